@@ -9,7 +9,7 @@
   <artifactId>murmur</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
-  <!-- Modules do not inherit it: each that is published has its own. -->
+  <!-- The name is not inherited, so each published module declares its own. -->
   <name>${project.artifactId}</name>
   <description>A leaderless, quorum-replicated, durable cache</description>
   <url>${project.home}</url>
@@ -69,7 +69,7 @@
   </modules>
 
   <properties>
-    <!-- Where the project lives: whoever publishes it says so here. -->
+    <!-- The project's home page. Set it before publishing. -->
     <project.home>https://murmur.example</project.home>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -112,8 +112,8 @@
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <logback.version>1.5.38</logback.version>
     <mapdb.version>3.1.0</mapdb.version>
-    <!-- The newest whose native epoll library is published. -->
     <micrometer.version>1.18.0</micrometer.version>
+    <!-- The newest Netty version with a published native epoll library. -->
     <netty.version>4.2.18.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
@@ -133,7 +133,7 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <xz.version>1.12</xz.version>
 
-    <!-- Error Prone's own errors, its warnings (by -Werror), and NullAway. Off: what is a matter of taste. -->
+    <!-- Fails on Error Prone's errors and warnings (-Werror) and on NullAway. Purely stylistic checks are off. -->
     <errorprone.checks>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:IfChainToSwitch:OFF -Xep:NonApiType:OFF -Xep:AnnotateFormatMethod:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:ArrayRecordComponent:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.*</errorprone.checks>
 
     <!-- The modules that applications compile against set this to false. -->
@@ -143,7 +143,7 @@
     <groups>none()</groups>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <test.jvmArgs/>
-    <!-- Tests, and the nodes that they start, end before the optimizing JIT has paid off. -Dtest.jit= runs them with it. -->
+    <!-- Tests and their nodes are too short-lived to benefit from the optimizing JIT. -Dtest.jit= enables it. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
     <!-- The regular tests take a tenth less CPU time with this collector than with G1. -->
     <test.gc>-XX:+UseSerialGC</test.gc>
@@ -331,7 +331,7 @@
         <artifactId>mapdb</artifactId>
         <version>${mapdb.version}</version>
       </dependency>
-      <!-- MapDB names these by version ranges; pinned, so that a build of next year is the build of today. -->
+      <!-- MapDB declares these with version ranges. They are pinned for reproducible builds. -->
       <dependency>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-stdlib</artifactId>
@@ -378,7 +378,7 @@
         <artifactId>cache-api</artifactId>
         <version>${jcache.version}</version>
       </dependency>
-      <!-- JCache's own tests. -->
+      <!-- The JCache TCK. -->
       <dependency>
         <groupId>javax.cache</groupId>
         <artifactId>cache-tests</artifactId>
@@ -415,7 +415,7 @@
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
         <version>${prometheus.version}</version>
       </dependency>
-      <!-- Line editing of the shell, alone; on Unix by way of stty, so that no native library is needed. -->
+      <!-- Line editing for the shell. On Unix it uses stty, so it needs no native library. -->
       <dependency>
         <groupId>org.jline</groupId>
         <artifactId>jline-reader</artifactId>
@@ -457,7 +457,7 @@
         <artifactId>xz</artifactId>
         <version>${xz.version}</version>
       </dependency>
-      <!-- Backups in a bucket, by the JDK's HTTP client alone. -->
+      <!-- S3 backups. They use the JDK's HTTP client, so the other HTTP clients are excluded. -->
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>s3</artifactId>
@@ -528,7 +528,7 @@
         <artifactId>selenium-chrome-driver</artifactId>
         <version>${selenium.version}</version>
       </dependency>
-      <!-- For axe.min.js alone: its Java classes are for another Selenium. -->
+      <!-- Only axe.min.js is used. The Java classes require a different Selenium version. -->
       <dependency>
         <groupId>com.deque.html.axe-core</groupId>
         <artifactId>selenium</artifactId>
@@ -560,7 +560,7 @@
         <artifactId>spring-data-redis</artifactId>
         <version>${spring-data-redis.version}</version>
       </dependency>
-      <!-- Named in different versions by what is used here. -->
+      <!-- Pinned, because other dependencies require conflicting versions of these. -->
       <dependency>
         <groupId>redis.clients.authentication</groupId>
         <artifactId>redis-authx-core</artifactId>
@@ -624,7 +624,7 @@
           <artifactId>maven-deploy-plugin</artifactId>
           <version>3.1.4</version>
           <configuration>
-            <!-- A build that fails publishes nothing. -->
+            <!-- Deploys only after all modules have been built successfully. -->
             <deployAtEnd>true</deployAtEnd>
           </configuration>
         </plugin>
@@ -658,9 +658,11 @@
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-path</arg>
               <arg>-Werror</arg>
-              <!-- Otherwise each string concatenation generates classes when it first runs, which stalls an event loop. -->
+              <!-- Otherwise each string concatenation generates classes when it first runs, which stalls an event
+                   loop. -->
               <arg>-XDstringConcat=inline</arg>
-              <!-- Used only when Maven runs on a JDK before 21 and has to start javac as a process. See .mvn/jvm.config. -->
+              <!-- Used only when Maven runs on a JDK before 21 and has to start javac as a process. See
+                   .mvn/jvm.config. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-Xms512m</arg>
@@ -677,7 +679,8 @@
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <properties>
-              <!-- A test that hangs fails by name. In a thread of its own, since one that reads from a socket cannot be interrupted, only left behind. -->
+              <!-- Fails a hanging test with a timeout. Tests run in a separate thread, because a blocked socket read
+                   cannot be interrupted. -->
               <configurationParameters>
                 junit.jupiter.execution.timeout.default = 15 m
                 junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
@@ -729,7 +732,7 @@
                   <version>[3.8.1,)</version>
                   <message>Murmur builds with Maven 3.8.1 or newer.</message>
                 </requireMavenVersion>
-                <!-- One version of each library, whichever module asks: what is tested is what runs. -->
+                <!-- Requires a single version of each library, so that tests and production use the same code. -->
                 <dependencyConvergence/>
               </rules>
             </configuration>
@@ -741,7 +744,7 @@
 
   <profiles>
     <profile>
-      <!-- A test that is selected by name runs even if it is tagged, except for its long repetitions. -->
+      <!-- A test that is selected by name runs even if it is tagged, unless it is a soak test. -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -793,7 +796,7 @@
       </build>
     </profile>
     <profile>
-      <!-- What a public repository asks for: mvn -Prelease deploy -DaltDeploymentRepository=... -->
+      <!-- Adds the artifacts that public repositories require: mvn -Prelease deploy -DaltDeploymentRepository=... -->
       <id>release</id>
       <build>
         <plugins>
@@ -840,14 +843,16 @@
       </build>
     </profile>
     <profile>
-      <!-- Adds the tests that run Kafka, Debezium and PostgreSQL. They are optional because of their large downloads. -->
+      <!-- Adds the tests that run Kafka, Debezium and PostgreSQL. They are optional because of their large
+           downloads. -->
       <id>kafka</id>
       <modules>
         <module>testing/kafka</module>
       </modules>
     </profile>
     <profile>
-      <!-- Adds the caches that "./murmur bench peers" compares Murmur with. They are optional because of their large downloads. -->
+      <!-- Adds the caches that "./murmur bench peers" compares Murmur with. They are optional because of their large
+           downloads. -->
       <id>peers</id>
       <modules>
         <module>benchmarks/peers/server</module>
@@ -859,7 +864,8 @@
       </modules>
     </profile>
     <profile>
-      <!-- Error Prone, NullAway, the formatter's check and doclint: mvn -Plint -DskipTests package. Maven itself must run on JDK 21 or newer. -->
+      <!-- Error Prone, NullAway, the formatter's check and doclint: mvn -Plint -DskipTests package. Maven itself must
+           run on JDK 21 or newer. -->
       <id>lint</id>
       <build>
         <plugins>

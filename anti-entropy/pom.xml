@@ -12,7 +12,7 @@
 
   <artifactId>murmur-anti-entropy</artifactId>
   <name>${project.artifactId}</name>
-  <description>Finding and mending what replicas disagree on</description>
+  <description>Merkle-tree comparison and repair of replicas</description>
 
   <dependencies>
     <dependency>

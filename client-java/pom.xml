@@ -16,7 +16,7 @@
 
   <properties>
     <doclint.skip>false</doclint.skip>
-    <!-- What applications run; the nodes and the tests run newer ones. -->
+    <!-- Applications may use Java 17. Nodes and tests need Java 21. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>21</maven.compiler.testRelease>
   </properties>
@@ -54,7 +54,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- For those who have them. -->
+    <!-- Optional metrics and tracing, for applications that already use these libraries. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>

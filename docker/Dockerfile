@@ -1,4 +1,4 @@
-# An image of what has been built; docker/image builds both.
+# Packages an existing build of Murmur. Run docker/image to build both Murmur and the image.
 ARG BASE=eclipse-temurin:25.0.3_9-jre-noble
 FROM ${BASE}
 
@@ -11,19 +11,19 @@ COPY node/target/murmur-node-*.jar /opt/murmur/node/target/
 COPY murmur /opt/murmur/
 COPY docker/in-container/* /usr/local/bin/
 
-# Settings come from the environment; these are what differs from a node outside a container. Its name and address: in-container/murmur.
+# Container-specific defaults. in-container/murmur sets the node's name and advertised address.
 ENV MURMUR_DATA=/var/lib/murmur \
     MURMUR_HOST=0.0.0.0 \
     MURMUR_HTTP_HOST=0.0.0.0
 
-# What the JVM has learnt in a training run: a node starts a second sooner, and is warm sooner.
+# Creates the JVM's class archive, with which a node starts a second sooner and warms up faster.
 RUN murmur train
 
 USER 7101:7101
 VOLUME /var/lib/murmur
 EXPOSE 6379 7101 8101
 STOPSIGNAL SIGTERM
-# Alive, not ready: who restarts unhealthy containers must not restart a node for catching up.
+# Checks liveness, not readiness, so that an orchestrator does not restart a node that is still catching up.
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["murmur-health", "live"]
 ENTRYPOINT ["murmur"]
 CMD ["node"]

@@ -1,12 +1,12 @@
-# Six nodes in three zones: a network for each zone, and one between the zones that all nodes are on. Nodes advertise their names, so that
-# two of one zone still find each other when the network between the zones is gone, and all do when addresses change.
+# Six nodes in three zones. Each zone has its own network, and all nodes share an inter-zone network. Nodes advertise
+# host names, so they still reach each other after an address change, and within a zone if the shared network fails.
 #
 #   docker/compose up                 builds the image if there is none, starts the nodes and waits until they are ready
-#   docker/compose client             an example client puts a value and gets it
-#   docker/compose scale zone-a 2     two more nodes in zone-a; 0 takes them out again
-#   docker/compose down               stops all; the data stays, unless --volumes is added
+#   docker/compose client             runs an example client that writes and reads a value
+#   docker/compose scale zone-a 2     runs two extra nodes in zone-a; 0 removes them
+#   docker/compose down               removes all containers; --volumes also deletes the data
 #
-# The same by hand: docker compose -f docker/compose.yaml up -d
+# Without the script: docker compose -f docker/compose.yaml up -d
 x-node: &node
   image: ${MURMUR_IMAGE:-murmur:local}
   build:
@@ -15,7 +15,7 @@ x-node: &node
     args:
       BASE: ${MURMUR_BASE:-eclipse-temurin:25.0.3_9-jre-noble}
   mem_limit: ${MURMUR_MEMORY:-768m}
-  # Calls on their way are finished first (timeouts.drain), then files are closed.
+  # Allows time to finish requests in flight (timeouts.drain) and to close files.
   stop_grace_period: 30s
   restart: unless-stopped
   healthcheck:
@@ -87,7 +87,7 @@ services:
     volumes: ["c2:/var/lib/murmur"]
     ports: ["127.0.0.1:8106:8101", "127.0.0.1:6384:6379"]
 
-  # More nodes of a zone, as many as docker/compose scale says. They are named after their containers, and their data goes with them.
+  # Extra nodes for docker/compose scale. They are named after their containers, and their data is deleted with them.
   more-a:
     <<: *node
     profiles: [more]

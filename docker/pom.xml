@@ -11,11 +11,11 @@
   </parent>
 
   <artifactId>murmur-docker</artifactId>
-  <description>The image and the tests on real networks</description>
+  <description>The container image, and fault tests on real networks</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- The client of the tests is not on the containers' networks: it finds their names in a file, and asks again each time. -->
+    <!-- The test client runs outside the container networks, so it resolves names from a hosts file, uncached. -->
     <test.jvmArgs>-Djdk.net.hosts.file=${project.build.directory}/hosts -Dsun.net.inetaddr.ttl=0 -Dsun.net.inetaddr.negative.ttl=0</test.jvmArgs>
   </properties>
 
@@ -59,7 +59,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <!-- The reaper is an image, and there may be no registry to pull it from. -->
+            <!-- Disables Ryuk, Testcontainers' cleanup container, because there may be no registry to pull it from. -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
           </environmentVariables>
         </configuration>

@@ -1,4 +1,4 @@
-# Finds the nodes by their names on the network between the zones, those of docker/compose scale as well.
+# Discovers the nodes by DNS on the inter-zone network, including nodes added by docker/compose scale.
 global:
   scrape_interval: 5s
 
@@ -10,6 +10,6 @@ scrape_configs:
         port: 8101
         refresh_interval: 10s
     relabel_configs:
-      # The name that was asked for; of scaled nodes there are several addresses, told apart by "instance".
+      # Labels each target with its DNS name. Scaled nodes share a name and differ in the "instance" label.
       - source_labels: [__meta_dns_name]
         target_label: node

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Debezium 3.7.1.Final with pgoutput, and Debian's PostgreSQL (observed with 15), with the default replica identity.
-# An UPDATE leaves three large (TOAST) columns unchanged. Debezium marks the text column with unavailable.value.placeholder. For real[] and
-# boolean[] it only logs a warning and sends null, which a consumer cannot distinguish from an update to NULL:
+# An UPDATE leaves three large (TOAST) columns unchanged. Debezium marks the text column with
+# unavailable.value.placeholder. For real[] and boolean[] it only logs a warning and sends null, which a consumer cannot
+# distinguish from an update to NULL:
 #   body=__debezium_unavailable_value reals=null flags=null
 # Needs root, Maven and a JDK.
 set -euo pipefail

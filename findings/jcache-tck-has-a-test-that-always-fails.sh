@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# JSR-107 TCK 1.1.1 (javax.cache:cache-tests, classifier tests): CachingTest.dummyTest fails for every JCache provider, and without any.
+# JSR-107 TCK 1.1.1 (javax.cache:cache-tests, classifier tests): CachingTest.dummyTest fails with every JCache provider,
+# and also without one.
 #   without a resource named ExcludeList:                                     1 failed
 #   with one that has the line org.jsr107.tck.CachingTest#dummyTest:          0 failed
-# The test does nothing but fail: it shows whether the kit's own list of excluded tests is read. Whoever runs the kit without that list looks for a fault in his provider.
+# The test fails on purpose, to check that the TCK's exclude list is loaded. Without that list, the failure looks like a
+# bug in the provider.
 set -euo pipefail
 
 folder=$(mktemp -d)

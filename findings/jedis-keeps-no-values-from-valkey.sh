@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Jedis 8.0.2 and Valkey 8.1 (Debian 13's valkey-server), both with their defaults.
-# Jedis has a cache in the client, which the server keeps up to date (CLIENT TRACKING). Valkey has that command, and it works. But Jedis looks at what the
-# server calls itself, and opens no connection with such a cache, also when Valkey is told to call itself redis:
+# Jedis implements client-side caching with CLIENT TRACKING, which Valkey supports. However, Jedis checks the server's
+# name and version and rejects the connection, even if Valkey is configured to identify itself as Redis:
 #   valkey 8.1.1: CLIENT TRACKING ON answered OK
 #   with a cache: Client side caching is only supported with 'Redis 7.4' or later.
 #   redis 7.2.4 (extended-redis-compatibility yes): the same two answers
-# Needs root, for a folder with Debian 13 (debootstrap).
+# Needs root, to install Debian 13 into a directory with debootstrap.
 set -euo pipefail
 
 folder=$(mktemp -d)

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Jedis 8.0.2 (jedis), cluster client with its default settings: 2 s for an answer, 5 attempts.
-# A node stops answering, and every other node knows at once that another one has its slots. The call waits 2 s for its answer, opens a new connection to
-# the same node, waits 2 s for that to be greeted, and only then asks for the new map:
+# Jedis 8.0.2 (jedis), cluster client with its default settings: a 2 s timeout and 5 attempts.
+# A node stops responding, and the other nodes immediately report a new owner for its slots. Jedis waits 2 s for the
+# reply, reconnects to the same node, waits 2 s for the handshake, and only then refreshes its slot map:
 #   GET answered 'found' by the other node
 #   the silent node heard GET, HELLO
 #   it took 4 to 9 s
-# Nothing that the other nodes do makes such a call shorter than 4 s.
+# The command therefore takes at least 4 s, however fast the cluster fails over.
 set -euo pipefail
 
 folder=$(mktemp -d)

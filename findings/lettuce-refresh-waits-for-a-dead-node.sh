@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Lettuce 7.9.0.RELEASE (lettuce-core), cluster client that refreshes its map five times a second.
-# A node ends in the midst of a refresh: it has taken the connection, and closes it before it has answered. Lettuce keeps the question for the next
-# connection, and begins no other refresh until that times out, by default after 60 s and here after 8 s. The other node has the new map at once:
+# Lettuce 7.9.0.RELEASE (lettuce-core), cluster client that refreshes its topology five times per second.
+# A node dies during a refresh: it accepts the connection and closes it without replying. Lettuce queues the request for
+# a reconnect, and starts no other refresh until the request times out (60 s by default, 8 s here), although the other
+# node already has the new slot map:
 #   one timeout for all commands: the map is new after more than 6 s
 #   1 s for CLUSTER and INFO: the map is new within 6 s
 set -euo pipefail

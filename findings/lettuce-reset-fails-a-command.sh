@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Lettuce 7.9.0.RELEASE (lettuce-core), auto-reconnect on, as it is by default.
-# A command is under way when the server's side of the connection ends. When it is closed, the command is sent again over the next connection
-# and answered. When it is reset, the command fails, though the next connection is there as soon:
+# Lettuce 7.9.0.RELEASE (lettuce-core) with auto-reconnect enabled, which is the default.
+# The server disconnects while a command is in flight. After a normal close, Lettuce reconnects and resends the command.
+# After a TCP reset, the command fails, although Lettuce reconnects just as quickly:
 #   closed: GET answered 'second'
 #   reset: GET failed, recvAddress(..) failed: Connection reset by peer
-# A server that ends with requests unread resets its connections, so one command on each fails whatever the other nodes do.
+# A server that exits with unread requests resets its connections, so one command per connection fails, however fast the
+# cluster fails over.
 set -euo pipefail
 
 folder=$(mktemp -d)

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Redis 8.8.0 and Valkey 9.1.0 (conda-forge; needs micromamba). OVERFLOW SAT is documented to store the minimum on underflow. Setting an i8
-# to -1000 stores -128, but setting it to -9223372036854775807 stores 127 (old and new value of each):
+# Redis 8.8.0 and Valkey 9.1.0 (conda-forge; needs micromamba). BITFIELD's OVERFLOW SAT is documented to store the
+# minimum on underflow. Setting an i8 to -1000 stores -128, but setting it to -9223372036854775807 stores 127 (old and
+# new value of each):
 #   redis-server=8.8.0: 0 -128 0 127
 #   valkey-server=9.1.0: 0 -128 0 127
 set -euo pipefail

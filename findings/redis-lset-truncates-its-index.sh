@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Redis 8.8.0 and Valkey 9.1.0 (conda-forge; needs micromamba). LSET is documented to fail for an index out of range, but on a small list it
-# uses only the low 32 bits. After RPUSH l a b c, LSET l 4294967297 x overwrites the second element:
+# Redis 8.8.0 and Valkey 9.1.0 (conda-forge; needs micromamba). LSET is documented to fail for an index out of range,
+# but on a small list it uses only the low 32 bits. After RPUSH l a b c, LSET l 4294967297 x overwrites the second
+# element:
 #   redis-server=8.8.0: 3 OK a x c
 #   valkey-server=9.1.0: 3 OK a x c
 set -euo pipefail

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Redisson 4.8.0 with a master and a replica (Redis 7.0), as it is by default.
-# When a master takes longer than 3 s to answer, Redisson sends the call that takes an RLock again. Both calls have effect, and count as two by one
-# thread. So its one unlock() leaves the lock taken: others wait until its lease of 30 s has run out.
+# Redisson 4.8.0 with default settings, against a master and a replica (Redis 7.0).
+# If the master takes more than 3 s to reply, Redisson retries the command that acquires an RLock. Both attempts take
+# effect, so the hold count is 2. One unlock() then leaves the lock held, and other clients wait until its 30 s lease
+# expires.
 #   taken 2 times
 #   after unlock: taken 1 times
-# What helps: unlock() until isHeldByCurrentThread() is false.
+# Workaround: call unlock() until isHeldByCurrentThread() returns false.
 set -euo pipefail
 
 folder=$(mktemp -d)

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Spring Data Redis 4.1.3 and 3.3.13 (spring-data-redis), with the cache manager that RedisCacheManager.create makes, as Spring Boot does.
-# Eight threads call a method with @Cacheable(sync = true) for one key that is not in the cache. "sync" is to have one of them load the value while the
-# others wait. Since 3.4 each of them loads it:
+# Spring Data Redis 4.1.3 and 3.3.13 (spring-data-redis), with the default cache manager (RedisCacheManager.create), as
+# in Spring Boot.
+# Eight threads call a @Cacheable(sync = true) method with the same uncached key. One thread should load the value while
+# the others wait. Since 3.4, every thread loads it:
 #   4.1.3: 8 loads of one key by 8 callers
 #   3.3.13: 1 loads of one key by 8 callers
-# The connection to Redis is a map in memory here, which answers as a server does.
+# This script replaces the Redis connection with an in-memory fake.
 set -euo pipefail
 
 folder=$(mktemp -d)

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Spring 7.1.0 (spring-context-support) with Hazelcast 5.7.0 as its JCache.
-# @Cacheable(sync = true) works for all keys while there is one member. When a second one has joined, the method throws for each key that is held by the
-# other member, about half of them; without "sync" it works for all. Spring has JCache call the method where the entry is, and a method call cannot be sent:
+# Spring 7.1.0 (spring-context-support) with Hazelcast 5.7.0 as its JCache provider.
+# @Cacheable(sync = true) works with one member. After a second member joins, the method throws for every key that the
+# other member owns, about half of them. Without "sync", all keys work. Spring invokes the method from a JCache entry
+# processor, which runs on the key's owner, but the invocation cannot be serialized:
 #   1 member: 100 of 100 keys, 100 with sync = true
 #   2 members: 100 of 100 keys, 45 with sync = true, 55 ReflectiveCompactSerializationUnsupportedException
-# Which half it is differs from run to run. An application with one instance, as on a developer's machine, shows nothing of it.
+# The failing keys differ between runs. A single instance, as on a developer's machine, never shows the problem.
 set -euo pipefail
 
 folder=$(mktemp -d)

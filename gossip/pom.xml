@@ -12,7 +12,7 @@
 
   <artifactId>murmur-gossip</artifactId>
   <name>${project.artifactId}</name>
-  <description>Who is there and who is alive</description>
+  <description>Node discovery and failure detection</description>
 
   <dependencies>
     <dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>murmur-hinted-handoff</artifactId>
   <name>${project.artifactId}</name>
-  <description>Keeping a write for a replica that is away</description>
+  <description>Stores writes for unreachable replicas and delivers them later</description>
 
   <dependencies>
     <dependency>

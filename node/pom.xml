@@ -12,7 +12,7 @@
 
   <artifactId>murmur-node</artifactId>
   <name>${project.artifactId}</name>
-  <description>The process</description>
+  <description>The Murmur server and command-line tools</description>
 
   <properties>
     <!-- Many of these tests wait for a cluster, so two JVMs finish sooner than one. -->
@@ -76,7 +76,7 @@
       <groupId>io.murmur</groupId>
       <artifactId>murmur-redis</artifactId>
     </dependency>
-    <!-- The command line speaks to a cluster as any client does. -->
+    <!-- The command-line tools use the regular Java client. -->
     <dependency>
       <groupId>io.murmur</groupId>
       <artifactId>murmur-client-java</artifactId>
@@ -141,7 +141,7 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
-    <!-- For backups at s3:// alone. Optional, so that applications that start a node in their tests do not get them. -->
+    <!-- Needed only for S3 backups. Optional, so that applications that embed a node do not inherit them. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
@@ -152,7 +152,7 @@
       <artifactId>url-connection-client</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Credentials of a role: role_arn in a profile, or the web identity of a pod. -->
+    <!-- Supports IAM role credentials: role_arn in a profile, or a pod's web identity. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>sts</artifactId>
@@ -169,7 +169,7 @@
       <artifactId>murmur-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Certificates for tests: good, expired, of another authority. -->
+    <!-- Generates valid, expired and untrusted certificates for tests. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
@@ -226,7 +226,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- A server of S3 for the tests. It runs as a process of its own, so its libraries are on no class path of ours. -->
+            <!-- An S3 server for tests. It runs in a separate process, to keep its libraries off the class path. -->
             <id>s3-server</id>
             <phase>process-test-resources</phase>
             <goals>

@@ -67,7 +67,7 @@
               <skip>false</skip>
               <includes>
                 <include>io/murmur/quorum/Bench*</include>
-                <include>io/murmur/quorum/HandTime*</include>
+                <include>io/murmur/quorum/ManualShardTime*</include>
                 <include>io/murmur/quorum/Layouts*</include>
               </includes>
             </configuration>

@@ -1,4 +1,4 @@
-# Runs the stages of .ci/run as parallel jobs. The nightly run has the long repetitions.
+# Runs the stages of .ci/run as parallel jobs. The long stages, such as the soak tests, run nightly.
 name: gate
 
 on:
@@ -28,7 +28,7 @@ jobs:
       volumes:
         - /var/lib/docker
     env:
-      # The folder that setup-java caches. Maven would use /root/.m2 in a container.
+      # The directory that setup-java caches. Maven would use /root/.m2 in a container.
       MAVEN_OPTS: -Dmaven.repo.local=/github/home/.m2/repository
     timeout-minutes: 60
     strategy:

@@ -13,7 +13,7 @@
 
   <artifactId>murmur-engine</artifactId>
   <name>${project.artifactId}</name>
-  <description>A whole node without sockets, threads, files and clocks</description>
+  <description>The logic of a node, independent of sockets, threads, files and clocks</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
 
   <artifactId>murmur-membership</artifactId>
   <name>${project.artifactId}</name>
-  <description>The ring agreed, and changed while it is used</description>
+  <description>Leaderless consensus on the ring, and online membership changes</description>
 
   <dependencies>
     <dependency>

@@ -16,7 +16,7 @@
   <description>The client protocol: handshake, requests, replies and their wire format</description>
 
   <properties>
-    <!-- What applications run; the nodes and the tests run newer ones. -->
+    <!-- Applications may use Java 17. Nodes and tests need Java 21. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>21</maven.compiler.testRelease>
   </properties>

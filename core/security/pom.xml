@@ -13,7 +13,7 @@
 
   <artifactId>murmur-security</artifactId>
   <name>${project.artifactId}</name>
-  <description>Users, rights and TLS for the ports of a node</description>
+  <description>Users, permissions and TLS for the ports of a node</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
 
   <artifactId>murmur-storage</artifactId>
   <name>${project.artifactId}</name>
-  <description>One replica's data on one machine</description>
+  <description>The storage engine: commit log, memtables, SSTables, compaction and row cache</description>
 
   <dependencies>
     <dependency>

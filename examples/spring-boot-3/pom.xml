@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>murmur-example-spring-boot-3</artifactId>
-  <description>The same starter with Spring Boot 3.5</description>
+  <description>An example of the Murmur starter with Spring Boot 3.5</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -20,7 +20,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Spring Boot 3.5 has Netty 4.1 otherwise. An application whose parent is Spring Boot's sets the property netty.version. -->
+      <!-- Overrides Spring Boot 3.5's Netty 4.1. With Spring Boot's parent POM, set netty.version instead. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>

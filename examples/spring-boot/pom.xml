@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>murmur-example-spring-boot</artifactId>
-  <description>A web application whose products are in PostgreSQL, and cached</description>
+  <description>An example web application that caches products from PostgreSQL</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -68,7 +68,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- What the application is started with: target/dependency. -->
+        <!-- Copies the dependencies to target/dependency, for the application's class path. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>murmur-example-write-behind</artifactId>
-  <description>A game whose scores go to the cache at once, and to PostgreSQL a second later</description>
+  <description>An example of write-behind: game scores go to the cache first, and to PostgreSQL later</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -39,7 +39,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- What the application is started with: target/dependency. -->
+        <!-- Copies the dependencies to target/dependency, for the application's class path. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

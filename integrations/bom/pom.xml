@@ -4,13 +4,13 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- No parent: an application that imports this would get the versions of all libraries that Murmur is built with. -->
+  <!-- Has no parent, so that importing this BOM does not also import Murmur's third-party library versions. -->
   <groupId>io.murmur</groupId>
   <artifactId>murmur-bom</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>${project.artifactId}</name>
-  <description>The versions of what an application uses of Murmur</description>
+  <description>The bill of materials (BOM) for Murmur's client and integrations</description>
   <url>https://murmur.example</url>
   <licenses>
     <license>
@@ -72,11 +72,11 @@
           <artifactId>maven-deploy-plugin</artifactId>
           <version>3.1.4</version>
           <configuration>
-            <!-- A build that fails publishes nothing. -->
+            <!-- Deploys only after all modules have been built successfully. -->
             <deployAtEnd>true</deployAtEnd>
           </configuration>
         </plugin>
-        <!-- So that "mvn spotless:apply" finds it here as well. -->
+        <!-- Declared so that "mvn spotless:apply" also resolves in this module. -->
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
@@ -88,7 +88,7 @@
 
   <profiles>
     <profile>
-      <!-- As in the other POM, from which this one inherits nothing. -->
+      <!-- Repeats the release profile of the root POM, which is not this POM's parent. -->
       <id>release</id>
       <build>
         <plugins>

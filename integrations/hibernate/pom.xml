@@ -13,11 +13,11 @@
 
   <artifactId>murmur-hibernate</artifactId>
   <name>${project.artifactId}</name>
-  <description>Hibernate's second-level cache</description>
+  <description>A Hibernate second-level cache backed by Murmur</description>
 
   <properties>
     <doclint.skip>false</doclint.skip>
-    <!-- What applications run; the nodes and the tests run newer ones. -->
+    <!-- Applications may use Java 17. Nodes and tests need Java 21. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>21</maven.compiler.testRelease>
   </properties>

@@ -13,11 +13,11 @@
 
   <artifactId>murmur-jcache</artifactId>
   <name>${project.artifactId}</name>
-  <description>JCache (JSR-107)</description>
+  <description>A JCache (JSR-107) provider backed by Murmur</description>
 
   <properties>
     <doclint.skip>false</doclint.skip>
-    <!-- What applications run; the nodes and the tests run newer ones. -->
+    <!-- Applications may use Java 17. Nodes and tests need Java 21. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>21</maven.compiler.testRelease>
   </properties>
@@ -66,7 +66,7 @@
       <artifactId>junit-vintage-engine</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- A certificate for a node that has users. -->
+    <!-- Generates certificates for tests with security enabled. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
@@ -140,7 +140,7 @@
                 <include>javax/cache/**/*Test.java</include>
                 <include>javax/cache/**/*Test1.java</include>
               </includes>
-              <!-- Annotations are the business of who calls a cache: Spring, CDI. -->
+              <!-- Frameworks such as Spring and CDI implement the annotations, not the cache provider. -->
               <excludes>
                 <exclude>**/annotation/*</exclude>
               </excludes>

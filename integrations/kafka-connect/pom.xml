@@ -17,7 +17,7 @@
 
   <properties>
     <doclint.skip>false</doclint.skip>
-    <!-- What workers run. -->
+    <!-- Kafka Connect workers may use Java 17. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>21</maven.compiler.testRelease>
   </properties>

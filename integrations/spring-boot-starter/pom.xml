@@ -17,7 +17,7 @@
 
   <properties>
     <doclint.skip>false</doclint.skip>
-    <!-- What applications run; the nodes and the tests run newer ones. -->
+    <!-- Applications may use Java 17. Nodes and tests need Java 21. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>21</maven.compiler.testRelease>
   </properties>
@@ -39,7 +39,7 @@
       <groupId>io.murmur</groupId>
       <artifactId>murmur-client-java</artifactId>
     </dependency>
-    <!-- Which Boot it is, the application says. -->
+    <!-- Optional, so that the application chooses the Spring Boot version. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-autoconfigure</artifactId>
@@ -60,7 +60,7 @@
       <artifactId>opentelemetry-api</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Health of Boot 4, and of Boot 3. -->
+    <!-- The health indicator APIs of Spring Boot 4 and 3. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
@@ -112,7 +112,7 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Of the same version as logback-classic, not of Spring Boot's. -->
+    <!-- Overrides Spring Boot's version to match logback-classic. -->
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-core</artifactId>

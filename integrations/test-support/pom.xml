@@ -13,7 +13,7 @@
 
   <artifactId>murmur-test-support</artifactId>
   <name>${project.artifactId}</name>
-  <description>A node for tests, in their own process or in a container</description>
+  <description>An embedded or containerized Murmur node for application tests</description>
 
   <properties>
     <doclint.skip>false</doclint.skip>
@@ -26,7 +26,7 @@
       <groupId>io.murmur</groupId>
       <artifactId>murmur-node</artifactId>
       <exclusions>
-        <!-- The node logs by whatever the application has. -->
+        <!-- The embedded node uses the application's logging backend. -->
         <exclusion>
           <groupId>ch.qos.logback</groupId>
           <artifactId>logback-classic</artifactId>
@@ -38,7 +38,7 @@
       <artifactId>murmur-client-java</artifactId>
     </dependency>
     <dependency>
-      <!-- For MurmurContainer alone. -->
+      <!-- Needed only by MurmurContainer. -->
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>
       <optional>true</optional>

@@ -29,7 +29,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Makes Java classes of Lua's WebAssembly module: LuaModule. -->
+        <!-- Compiles Lua's WebAssembly module to the Java class LuaModule. -->
         <groupId>run.endive</groupId>
         <artifactId>endive-compiler-maven-plugin</artifactId>
         <version>${endive.version}</version>

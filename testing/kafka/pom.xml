@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>murmur-kafka-tests</artifactId>
-  <description>Tests with processes of Kafka, Debezium and PostgreSQL</description>
+  <description>Integration tests with real Kafka, Debezium and PostgreSQL processes</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

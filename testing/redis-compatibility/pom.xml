@@ -12,17 +12,17 @@
   </parent>
 
   <artifactId>murmur-redis-compatibility</artifactId>
-  <description>Redis clients against a cluster</description>
+  <description>Compatibility tests that run Redis clients against a Murmur cluster</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
 
-    <!-- Each its newest; Bucket4j's modules are not released together. -->
+    <!-- The latest version of each; Bucket4j releases its modules separately. -->
     <bucket4j-jedis.version>8.17.0</bucket4j-jedis.version>
     <bucket4j-lettuce.version>8.19.0</bucket4j-lettuce.version>
     <shedlock.version>7.10.1</shedlock.version>
     <spring-cloud-gateway.version>5.1.0</spring-cloud-gateway.version>
-    <!-- What Spring Integration and Spring Session are made for. -->
+    <!-- The version that Spring Integration and Spring Session require. -->
     <spring-data-redis.version>4.2.0</spring-data-redis.version>
     <spring-session.version>4.2.0</spring-session.version>
   </properties>
@@ -93,7 +93,7 @@
       <version>${bucket4j-jedis.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- For its script alone. -->
+    <!-- Needed only for its rate limiter script. -->
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-gateway-server-webflux</artifactId>

@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>murmur-simulation</artifactId>
-  <description>A whole cluster in one thread under a seed</description>
+  <description>A deterministic simulator that runs a whole cluster in one thread</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -31,7 +31,7 @@
       <groupId>io.murmur</groupId>
       <artifactId>murmur-cluster</artifactId>
     </dependency>
-    <!-- For the contracts, which the tests of other modules extend; those have JUnit and AssertJ themselves. -->
+    <!-- For the contract tests that other modules extend. Those modules provide JUnit and AssertJ. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

@@ -1,7 +1,7 @@
-// What an application may expect of ioredis: conformance.js single|cluster HOST:PORT...
+// Contract tests for ioredis. Usage: conformance.js single|cluster HOST:PORT...
 //
-// It checks, then writes until a line on standard input says that a server was killed ("killed", or "killed, and calls may fail"), goes on,
-// and looks for all that was acknowledged. Its last line is PASSED, or it ends with an error.
+// Runs the checks, then writes until standard input reports a killed server ("killed", or "killed, and calls may fail").
+// Continues writing, then verifies every acknowledged write. Prints PASSED as its last line, or exits with an error.
 'use strict';
 const assert = require('node:assert/strict');
 const { randomUUID } = require('node:crypto');
@@ -28,7 +28,7 @@ function connect(number) {
   const client = clustered
     ? new Redis.Cluster([server], { slotsRefreshInterval: 1000, retryDelayOnFailover: 300, maxRedirections: 50 })
     : new Redis(server);
-  // Lost connections are said here and made anew; calls that fail for it fail by themselves.
+  // Ignore connection errors: the client reconnects, and affected commands fail individually.
   client.on('error', () => {});
   open.add(client);
   return client;
@@ -95,7 +95,7 @@ async function increments(client) {
 }
 
 async function manyKeys(client) {
-  // A cluster's client sends a command with many keys to one server: these have one slot.
+  // A cluster client sends a multi-key command to one server, so the keys must share a slot.
   const tag = clustered ? '{tag}' : '';
   const keys = Array.from({ length: KEYS }, (_, i) => `${prefix}many:${tag}${i}`);
   await client.mset(keys.flatMap((key) => [key, `value of ${key}`]));
@@ -133,7 +133,7 @@ async function respThree(client) {
   assert.match(await client.client('INFO'), / resp=3/);
 }
 
-/** Whom this server names for each slot, in CLUSTER SLOTS. */
+/** Returns the master of each slot according to the server's CLUSTER SLOTS. */
 async function named(server) {
   const plain = new Redis(server);
   try {

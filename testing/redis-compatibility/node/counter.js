@@ -1,6 +1,6 @@
-// The cluster client of ioredis, which increases a counter that is its own until its standard input ends: counter.js PORT
+// Increments a counter with the ioredis cluster client until standard input closes. Usage: counter.js PORT
 //
-// It says "counting" once it has begun, and "PASSED" in the end unless an increment was done twice or lost.
+// Prints "counting" once started, and "PASSED" at the end if no increment was lost or applied twice.
 'use strict';
 
 const { Cluster } = require('ioredis');
@@ -12,7 +12,7 @@ async function main() {
   client.on('error', () => {});
   let last = await client.incr('ioredis');
   console.log('counting');
-  // What failed may have been done, once.
+  // Each failed increment may have been applied, but at most once.
   let unclear = 0;
   while (open || unclear > 0) {
     const now = await client.incr('ioredis').catch(() => null);

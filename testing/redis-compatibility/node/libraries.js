@@ -1,8 +1,10 @@
-// Libraries that keep their state in Redis, while a server dies and another stands still: libraries.js HOST:PORT HOST:PORT HOST:PORT
+// Tests Redis-backed libraries while a server is killed, restarted and paused.
+// Usage: libraries.js HOST:PORT HOST:PORT HOST:PORT
 //
-// Each does rounds of work, and each round checks what its users rely on. When all have done some it says WORKING, and reads a line that tells what
-// happened to the last server ("killed", "restarted", "thawed"), and so on until standard input ends. Nothing may happen to the others: some clients
-// know one of them alone. Its last line is PASSED, or it ends with an error.
+// Each library runs rounds of work that check its guarantees. When all have made progress, the script prints WORKING
+// and reads the next event for the last server ("killed", "restarted", "thawed"), until standard input closes.
+// The other servers must stay up, because some clients know only one of them.
+// Prints PASSED as its last line, or exits with an error.
 'use strict';
 const assert = require('node:assert/strict');
 const { randomUUID } = require('node:crypto');
@@ -16,10 +18,10 @@ const { createClient, createCluster } = require('redis');
 
 const LIMIT = 10;
 const ROUNDS = 20;
-// Servers that have just started may answer a call too late.
+// Commands may time out while the servers warm up.
 const COLD_ROUNDS = 20;
 const MINUTE = 60_000;
-// A broadcast is not kept for who was not there.
+// Broadcasts are not stored for disconnected subscribers, so the wait for one is limited.
 const HEARD_WITHIN = 2000;
 
 const servers = process.argv.slice(2).map((address) => {
@@ -40,14 +42,14 @@ async function until(what, holds) {
   }
 }
 
-// Lost connections are said here and made anew; calls that fail for it fail by themselves.
+// Ignore connection errors: the client reconnects, and affected commands fail individually.
 const quiet = (client) => client.on('error', () => {});
 
 const ioredisCluster = () => quiet(new Redis.Cluster(servers.map(({ host, port }) => ({ host, port }))));
 const nodeRedis = (number) => quiet(createClient({ url: servers[number].url })).connect();
 const nodeRedisCluster = () => quiet(createCluster({ rootNodes: servers.map(({ url }) => ({ url })) })).connect();
 
-/** An application at a port of its own; what it cannot do is answered with 503. */
+/** Serves an application on a free port. Errors produce status 503. */
 async function listen(app) {
   app.use((error, request, response, next) => response.status(503).send(error.stack));
   const server = createServer(app).listen(0, '127.0.0.1');
@@ -62,14 +64,14 @@ async function ask(url, options) {
   return { status: answer.status, text, cookie: answer.headers.get('set-cookie')?.split(';')[0] };
 }
 
-/** Checks how many of these calls were let through, those of a round with failed calls as well. */
+/** Checks how many requests the rate limiter allowed, even if some requests failed. */
 async function limited(calls) {
   const ended = await Promise.allSettled(calls);
   const through = ended.filter(({ value }) => value === true).length;
   assert.ok(through <= LIMIT, `${through} were let through, of ${LIMIT}`);
   const failed = ended.find(({ status }) => status === 'rejected');
   if (failed) throw failed.reason;
-  // A client that sends a call again counts it twice.
+  // A retried command counts twice against the limit.
   if (!disturbed) assert.equal(through, LIMIT);
 }
 
@@ -138,7 +140,7 @@ async function expressSession() {
 async function keyv() {
   const { Keyv } = require('keyv');
   const { default: KeyvRedis } = require('@keyv/redis');
-  // Its cluster client never leaves a dead server, here or with Redis.
+  // Keyv's cluster client never fails over from a dead server, with Murmur or with Redis.
   const caches = servers
     .slice(0, 2)
     .map(({ url }) => quiet(new Keyv(new KeyvRedis(url, { throwOnErrors: true }), { namespace: prefix, throwOnErrors: true })));
@@ -159,7 +161,7 @@ async function keyv() {
   };
 }
 
-/** Servers with one room, in which a client of each is. */
+/** Starts Socket.IO servers that share one room, with one client each. */
 async function room(adapters) {
   const { Server } = require('socket.io');
   const { io: connect } = require('socket.io-client');
@@ -180,7 +182,7 @@ async function room(adapters) {
     members.push(member);
     rooms.push(server);
   }
-  // Adapters do not tell when they have subscribed.
+  // Adapters do not signal when they have subscribed, so probe until messages arrive.
   const reached = new Set();
   members.forEach((member, to) => member.on('test', (from) => reached.add(`${from} ${to}`)));
   await until(
@@ -198,12 +200,12 @@ async function room(adapters) {
     await all;
     assert.equal(heard.get(name), members.length);
     const known = (await server.in('room').fetchSockets()).length;
-    // A server that has lost its connection is missed until it has another.
+    // A disconnected server is not counted until it reconnects.
     if (known !== members.length) throw new Error(`${known} known in the room`);
   };
 }
 
-// These ask how many servers there are: each server counts its own subscribers, and clients of a cluster add them up.
+// These adapters count Socket.IO servers: each node reports its local subscribers, and cluster clients sum them.
 async function socketIo() {
   const { createAdapter } = require('@socket.io/redis-adapter');
   const clients = servers.map(ioredisCluster);
@@ -241,7 +243,7 @@ async function main() {
       const enough = libraries.map(({ rounds }) => Math.max(rounds, COLD_ROUNDS) + ROUNDS);
       const late = () => libraries.filter(({ rounds }, number) => rounds < enough[number]);
       await until(() => late().map(({ name, failures }) => `${name} goes on: ${failures.at(-1)?.stack}`).join('\n'), () => !late().length);
-      // What happens next happens after this line.
+      // Faults can start as soon as WORKING is printed.
       disturbed = true;
       console.log('WORKING');
       if ((await lines.next()).done) break;

@@ -1,10 +1,10 @@
-// A client that knows its sentinels alone, and writes a new key every 50 ms: sentinel.js ioredis|node-redis PREFIX HOST:PORT...
+// Writes a new key every 50 ms through a Sentinel client. Usage: sentinel.js ioredis|node-redis PREFIX HOST:PORT...
 //
-// It says of each write how it went: "ok KEY MILLISECONDS" or "failed KEY MILLISECONDS why". It ends when its standard input does.
+// Prints "ok KEY MILLISECONDS" or "failed KEY MILLISECONDS REASON" for each write. Exits when standard input closes.
 'use strict';
 
 const INTERVAL = 50;
-// A frozen process closes no connection, and by default these libraries wait for it for ever.
+// A paused process keeps its connections open, and by default these libraries wait forever.
 const TIMEOUT = 2000;
 
 const [library, prefix, ...addresses] = process.argv.slice(2);
@@ -17,12 +17,12 @@ async function connect() {
   if (library === 'ioredis') {
     const Redis = require('ioredis');
     const client = new Redis({ sentinels, name: 'mymaster', failoverDetector: true, sentinelCommandTimeout: TIMEOUT });
-    // Lost connections are said here and made anew; calls that fail for it fail by themselves.
+    // Ignore connection errors: the client reconnects, and affected commands fail individually.
     client.on('error', () => {});
     return client;
   }
   const { createSentinel } = require('redis');
-  // Who says something each second is silent for longer only when it is lost.
+  // With a ping every second, the socket times out only if the server is unresponsive.
   const options = { pingInterval: TIMEOUT / 2, socket: { socketTimeout: TIMEOUT } };
   const client = createSentinel({
     name: 'mymaster',

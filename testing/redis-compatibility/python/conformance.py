@@ -1,8 +1,8 @@
 #!/usr/bin/python3
-"""What an application may expect of redis-py: conformance.py single|cluster HOST:PORT...
+"""Contract tests for redis-py. Usage: conformance.py single|cluster HOST:PORT...
 
-It checks, then writes until a line on standard input says that a server was killed ("killed", or "killed, and calls may fail"), goes on, and
-looks for all that was acknowledged. Its last line is PASSED, or it ends with an error.
+Runs the checks, then writes until standard input reports a killed server ("killed", or "killed, and calls may fail").
+Continues writing, then verifies every acknowledged write. Prints PASSED as its last line, or exits with an error.
 """
 
 import faulthandler
@@ -38,12 +38,12 @@ def connect(number):
 
 
 def outlive_the_first(client):
-    """Up to 4.3 redis-py does not get over the death of the server that is the first in its map, here or with Redis: two bugs of its own."""
-    # It copies what it calls when it connects: itself and its lock, which fails each time. A function is not copied.
+    """Works around two bugs in redis-py <= 4.3 that break failover from the first server, also with Redis."""
+    # redis-py deep-copies its bound connect callback, which fails on its lock. A plain function is not copied.
     on_connect = client.on_connect
     manager = client.nodes_manager
     manager.connection_kwargs["redis_connect_func"] = lambda connection: on_connect(connection)
-    # It keeps a node's former role, and fails once when no node is left that was a primary.
+    # redis-py keeps a node's previous role, and fails once when none of the original primaries is left.
     get_or_create = manager._get_or_create_cluster_node
 
     def with_its_role(host, port, role, found):
@@ -154,7 +154,7 @@ def errors(client):
 
 
 def named(server):
-    """Whom this server names for each slot, in CLUSTER SLOTS."""
+    """Returns the master of each slot according to the server's CLUSTER SLOTS."""
     owners = {}
     with redis.Redis(host=server[0], port=server[1], decode_responses=True) as plain:
         for start, end, (host, port, *_), *_ in plain.execute_command("CLUSTER", "SLOTS"):
@@ -209,7 +209,7 @@ def outage():
     told = sys.stdin.readline().strip()
     more()
     if clustered:
-        # This client reads the map anew only when a call fails, as every writer's do: its map leaves the dead out, and may be a moment's.
+        # redis-py refreshes its slot map only after an error, so the map may be stale but must omit the dead node.
         for client in clients:
             until("the map leaves the dead out", lambda: set(asked(client).values()) <= set(named(servers[0]).values()))
     more()
@@ -225,7 +225,7 @@ def outage():
 
 
 def main():
-    # It logs each error with its stack, those that are asked for here as well.
+    # redis-py logs a stack trace for every error, including the expected ones.
     logging.disable()
     client = connect(0)
     for check in [strings, conditions, expiry, increments, many_keys, pipelines, errors, slots]:

@@ -1,9 +1,11 @@
 #!/usr/bin/python3
-"""Libraries that keep their state in Redis, while a server dies and another stands still: libraries.py HOST:PORT HOST:PORT HOST:PORT
+"""Tests Redis-backed libraries while a server is killed, restarted and paused.
+Usage: libraries.py HOST:PORT HOST:PORT HOST:PORT
 
-Each does rounds of work, and each round checks what its users rely on. When all have done some it says WORKING, and reads a line that tells what
-happened to the last server ("killed", "restarted", "thawed"), and so on until standard input ends. Nothing may happen to the others: some clients
-know one of them alone. Its last line is PASSED, or it ends with an error.
+Each library runs rounds of work that check its guarantees. When all have made progress, the script prints WORKING
+and reads the next event for the last server ("killed", "restarted", "thawed"), until standard input closes.
+The other servers must stay up, because some clients know only one of them.
+Prints PASSED as its last line, or exits with an error.
 """
 
 import logging
@@ -21,7 +23,7 @@ import redis
 from redis.sentinel import Sentinel
 
 ROUNDS = 10
-# Servers that have just started may answer a call too late.
+# Commands may time out while the servers warm up.
 COLD_ROUNDS = 10
 MINUTE = 60
 TOTAL = 100
@@ -33,7 +35,7 @@ def equal(got, expected):
 
 
 def at_once(calls):
-    """Calls each in a thread of its own; what is untrue is raised before what has failed."""
+    """Runs the functions concurrently. Assertion failures take precedence over other errors."""
     with ThreadPoolExecutor(len(calls)) as threads:
         errors = [future.exception() for future in [threads.submit(call) for call in calls]]
     errors = [error for error in errors if error]
@@ -42,7 +44,7 @@ def at_once(calls):
 
 
 def clients(servers):
-    """Two that know one server each, and one that asks for a living one."""
+    """Returns two standalone clients and one Sentinel client."""
     plain = [redis.Redis(host=host, port=port) for host, port in servers[:2]]
     return [*plain, Sentinel(servers, socket_timeout=2).master_for("mymaster")]
 
@@ -133,7 +135,7 @@ def broker(host, port):
 
 
 def worker(queue, host, port):
-    """Does tasks in a process of its own, for as long as the one that started it is there."""
+    """Runs a Celery worker until the parent process exits."""
     app = broker(host, port)
 
     @app.task(name="add")
@@ -151,7 +153,7 @@ def worker(queue, host, port):
 def tasks(servers):
     queue = str(uuid.uuid4())
     host, port = servers[1]
-    # It warns of being root.
+    # Suppress Celery's warning about running as root.
     command = [sys.executable, "-W", "ignore", __file__, "worker", queue, host, str(port)]
     process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL)
     app = broker(*servers[0])
@@ -205,7 +207,7 @@ def go_on(libraries, state):
 
 
 def main():
-    # Lost connections are logged with their stacks.
+    # Suppress the stack traces of lost connections.
     logging.disable()
     servers = [(host, int(port)) for host, port in (address.split(":") for address in sys.argv[1:])]
     state = State()
@@ -214,7 +216,7 @@ def main():
     for thread in threads:
         thread.start()
     go_on(libraries, state)
-    # What happens next happens after this line.
+    # Faults can start as soon as WORKING is printed.
     state.disturbed = True
     print("WORKING", flush=True)
     for _ in sys.stdin:

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Delays what this network namespace sends to some addresses, where the kernel has no netem.
+"""Delays packets from this network namespace to the given addresses, for kernels without netem.
 
     late_packets.py MILLIS SOURCE ADDRESS...    as root
 
-Packets to the addresses are routed into a TUN device, wait here, and leave through a raw socket whose mark takes them past that route.
-Says "relaying" once it does. SIGTERM ends it: the routes go, what waits is sent, and the number of packets that were late is printed.
+Routes the packets into a TUN device, queues them, and resends them through a raw socket whose mark bypasses that route.
+Prints "relaying" when ready. On SIGTERM, removes the routes, flushes the queue and prints the count of delayed packets.
 """
 
 import collections
@@ -38,7 +38,7 @@ def main():
     fcntl.ioctl(tun, TUNSETIFF, struct.pack("16sH", DEVICE.encode(), IFF_TUN | IFF_NO_PI))
     raw = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_RAW)
     raw.setsockopt(socket.SOL_SOCKET, socket.SO_MARK, MARK)
-    # What comes in from the addresses comes by another device than what goes there leaves by.
+    # Disables reverse-path filtering, because packets arrive and leave through different devices.
     for device in os.listdir("/proc/sys/net/ipv4/conf"):
         with open(f"/proc/sys/net/ipv4/conf/{device}/rp_filter", "w") as knob:
             knob.write("0")
@@ -59,10 +59,10 @@ def main():
             try:
                 raw.sendto(packet, (socket.inet_ntoa(packet[16:20]), 0))
             except OSError:
-                pass  # as lost on the way; the network may be gone
+                pass  # treated as packet loss; the network may be disconnected
             sent += 1
-        patience = max(0, waiting[0][0] - time.monotonic()) if waiting else None
-        readable, _, _ = select.select([stop_in, tun], [], [], patience)
+        timeout = max(0, waiting[0][0] - time.monotonic()) if waiting else None
+        readable, _, _ = select.select([stop_in, tun], [], [], timeout)
         if stop_in in readable and not stopping:
             stopping = True
             for _ in addresses:

@@ -7,8 +7,8 @@
   <root level="WARN">
     <appender-ref ref="OUT"/>
   </root>
-  <!-- It warns of a missing reaper: this JVM's end, and docker/engine stop, do its work. -->
+  <!-- Hides the warning that Ryuk is disabled. JVM shutdown and "docker/engine stop" clean up instead. -->
   <logger name="org.testcontainers.utility.ResourceReaper" level="ERROR"/>
-  <!-- The client's view of what happens to the nodes, beside their own logs in target/node-logs. -->
+  <!-- Logs the client's view of node failures. The nodes' logs are in target/node-logs. -->
   <logger name="io.murmur" level="INFO"/>
 </configuration>

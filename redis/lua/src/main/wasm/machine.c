@@ -1,4 +1,4 @@
-/* What surrounds Lua in its WebAssembly module: how scripts call the host, and how the host ends them. */
+/* Glue between Lua and the Java host in the WebAssembly module: host function calls and the timeout hook. */
 #include "lua.h"
 #include "lauxlib.h"
 #include "lualib.h"
@@ -6,15 +6,15 @@
 
 #define EXPORT(name) __attribute__((export_name(name)))
 
-/* Runs a function of the host; below zero: the value on top is its error. */
+/* Calls a host function. Returns the number of results, or a negative value if the top of the stack is an error. */
 IMPORT("function") int host_function(lua_State *L, int number);
 
-/* Called after each so many instructions; does not return when the script has run for too long. */
+/* Called at a fixed interval of Lua instructions. Does not return if the script has timed out. */
 IMPORT("tick") void host_tick(void);
 
 typedef void (*Protected)(lua_State *L, void *data);
 
-/* For host_try. */
+/* Called back by host_try to run the protected function. */
 EXPORT("protected") void murmur_protected(Protected function, lua_State *L, void *data) { function(L, data); }
 
 static int call_host(lua_State *L) {
@@ -56,7 +56,7 @@ static int open_all(lua_State *L) {
   return 0;
 }
 
-/* A state with its libraries, which calls the host after each so many instructions; null when there is no memory for it. */
+/* Creates a Lua state with its libraries and a hook at the given instruction interval. Returns null if out of memory. */
 EXPORT("open") lua_State *murmur_open(int instructions) {
   lua_State *L = luaL_newstate();
   if (L != 0) {

@@ -1,6 +1,6 @@
 /*
- * How errors unwind. WebAssembly has no longjmp: Lua's protected calls go through the host, which throws an exception and catches it. Included by
- * ldo.c, where "f" and "ud" are the function that is protected and its data.
+ * WebAssembly has no longjmp, so Lua's protected calls go through the host, which unwinds errors with a Java exception.
+ * Included by ldo.c, where "f" and "ud" are the protected function and its user data.
  */
 #ifndef MACHINE_H
 #define MACHINE_H

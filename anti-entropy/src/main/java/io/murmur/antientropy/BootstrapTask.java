@@ -3,25 +3,29 @@ package io.murmur.antientropy;
 import io.murmur.model.NodeId;
 import java.util.List;
 
-/** A node's catching up with one partition, which goes on until it is done, has failed, or is given up. On the shard's thread. */
+/** A running catch-up, which fetches one partition from its other replicas. Use only on the shard's thread. */
 public interface BootstrapTask {
 
-    /** Gives it up: nothing more is asked for, and no outcome follows. What has been written stays. Without effect when it has ended. */
+    /**
+     * Cancels the catch-up without reporting an outcome. Cells already written remain. Does nothing if the catch-up has
+     * ended.
+     */
     void cancel();
 
-    /** How it ended. */
+    /** The result of a catch-up. */
     sealed interface Outcome {}
 
     /**
-     * All that the partition's owners had accepted before it was as it is now, and that any majority of them could know of, is held here,
-     * durably.
+     * This node durably stores every write that a majority of the replicas accepted before the partition's last
+     * ownership change.
      *
-     * @param sources the owners read to the end, this node itself aside
-     * @param bytesReceived about
-     * @param entriesReceived cells pulled
-     * @param keysMended cells pulled that are what this node holds for their key now; some of a copied slot it may have had before
+     * @param sources the other replicas that were read completely
+     * @param bytesReceived estimated bytes received
+     * @param entriesReceived number of cells pulled
+     * @param keysRepaired number of pulled cells that are now the local cell of their key; for a slot that was copied
+     *     in full, this may include cells that were already present
      */
-    record CaughtUp(List<NodeId> sources, long bytesReceived, long entriesReceived, long keysMended)
+    record CaughtUp(List<NodeId> sources, long bytesReceived, long entriesReceived, long keysRepaired)
             implements Outcome {
         public CaughtUp {
             sources = List.copyOf(sources);
@@ -29,10 +33,9 @@ public interface BootstrapTask {
     }
 
     /**
-     * It cannot go on: the ring has changed, so that there is something else to catch up with or nothing, or the own storage does not take
-     * what comes.
+     * The catch-up failed, because a ring change made it obsolete or the local storage failed.
      *
-     * @param reason one line for people
+     * @param reason a one-line, human-readable explanation
      */
     record Failed(String reason) implements Outcome {}
 }

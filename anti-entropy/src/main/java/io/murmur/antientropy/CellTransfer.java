@@ -8,32 +8,32 @@ import io.murmur.protocol.ClientRequest;
 import java.util.Collections;
 import java.util.List;
 
-/** Transfer of single cells between a session's source and this node, either way, in requests of bounded size. */
+/** Pushes cells to, and pulls cells from, the remote replica of a diff, in requests of bounded size. */
 final class CellTransfer {
 
-    /** Keys in one request, in bytes. A key may have 64 KiB. */
-    private static final long KEY_BYTES = 256 << 10;
+    /** Maximum total size of the keys in one request, in bytes. A single key can be 64 KiB. */
+    private static final long MAX_KEY_BYTES_PER_REQUEST = 256 << 10;
 
     private final SyncContext context;
-    private final PartitionDiff.Part part;
-    private final PartitionDiffSource source;
+    private final MerkleDiff.Scope scope;
+    private final MerkleDiffRemote source;
     private final SyncCounters counters;
-    private final PartitionDiffReplica replica;
+    private final MerkleDiffLocal replica;
 
     CellTransfer(
             SyncContext context,
-            PartitionDiff.Part part,
-            PartitionDiffSource source,
+            MerkleDiff.Scope scope,
+            MerkleDiffRemote source,
             SyncCounters counters,
-            PartitionDiffReplica replica) {
+            MerkleDiffLocal replica) {
         this.context = context;
-        this.part = part;
+        this.scope = scope;
         this.source = source;
         this.counters = counters;
         this.replica = replica;
     }
 
-    /** Brings the source the cells of these keys, in order. */
+    /** Sends the local cells of {@code keys}, which must be sorted, to the remote replica. */
     void push(List<Key> keys, Runnable done) {
         push(keys, 0, done);
     }
@@ -43,27 +43,27 @@ final class CellTransfer {
             done.run();
             return;
         }
-        PageInTheMaking<Entry> page = new PageInTheMaking<>(context.settings().pageBytes());
-        List<Key> some = keys.subList(from, Math.min(keys.size(), from + SyncRequest.MAX_PUSHED));
-        new CellReads(
+        BoundedPage<Entry> page = new BoundedPage<>(context.settings().pageBytes());
+        List<Key> batchKeys = keys.subList(from, Math.min(keys.size(), from + SyncRequest.MAX_PUSHED));
+        new BatchedCellReader(
                         context.environment().storage(),
                         context.environment().timers(),
                         context.scan(),
-                        some,
-                        replica::isWanted,
-                        entry -> page.take(entry, WireBytes.of(entry)),
-                        how -> {
-                            switch (how) {
-                                case SteppedScan.End.Whole ignored ->
-                                    push(keys, page.taken(), from + some.size(), done);
-                                case SteppedScan.End.Cut ignored -> {
-                                    Key last = page.taken()
-                                            .get(page.taken().size() - 1)
+                        batchKeys,
+                        replica::isActive,
+                        entry -> page.offer(entry, WireBytes.of(entry)),
+                        result -> {
+                            switch (result) {
+                                case SteppedScan.Result.Completed ignored ->
+                                    push(keys, page.items(), from + batchKeys.size(), done);
+                                case SteppedScan.Result.Stopped ignored -> {
+                                    Key last = page.items()
+                                            .get(page.items().size() - 1)
                                             .key();
-                                    push(keys, page.taken(), Collections.binarySearch(keys, last) + 1, done);
+                                    push(keys, page.items(), Collections.binarySearch(keys, last) + 1, done);
                                 }
-                                case SteppedScan.End.Unwanted ignored -> {}
-                                case SteppedScan.End.Refused refused ->
+                                case SteppedScan.Result.Cancelled ignored -> {}
+                                case SteppedScan.Result.Refused refused ->
                                     replica.refused(refused.fault(), refused.detail(), () -> push(keys, from, done));
                             }
                         })
@@ -71,26 +71,27 @@ final class CellTransfer {
     }
 
     private void push(List<Key> keys, List<Entry> entries, int next, Runnable done) {
-        if (!replica.isWanted()) {
+        if (!replica.isActive()) {
             return;
         }
         if (entries.isEmpty()) {
-            // What was there has been forgotten meanwhile.
+            // The cells were purged since the comparison.
             push(keys, next, done);
             return;
         }
-        source.ask(
+        source.request(
                 entries.stream().mapToLong(WireBytes::of).sum(),
                 0,
-                (id, deadlineNanos) -> new SyncRequest.Push(id, part.since(), deadlineNanos, part.partition(), entries),
-                SyncReply.Taken.class,
+                (id, deadlineNanos) ->
+                        new SyncRequest.Push(id, scope.since(), deadlineNanos, scope.partition(), entries),
+                SyncReply.PushAck.class,
                 taken -> {
                     counters.pushed(entries);
                     push(keys, next, done);
                 });
     }
 
-    /** Takes the source's cells of these keys, in order. */
+    /** Fetches and stores the remote replica's cells of {@code keys}, which must be sorted. */
     void pull(List<Key> keys, Runnable done) {
         pull(keys, 0, done);
     }
@@ -100,33 +101,37 @@ final class CellTransfer {
             done.run();
             return;
         }
-        PageInTheMaking<Key> batch = new PageInTheMaking<>(KEY_BYTES);
+        BoundedPage<Key> batch = new BoundedPage<>(MAX_KEY_BYTES_PER_REQUEST);
         int to = from;
         while (to < keys.size()
                 && to - from < ClientRequest.MAX_BATCH
-                && batch.take(keys.get(to), WireBytes.of(keys.get(to)))) {
+                && batch.offer(keys.get(to), WireBytes.of(keys.get(to)))) {
             to++;
         }
         int end = to;
-        List<Key> asked = batch.taken();
-        source.ask(
+        List<Key> requestedKeys = batch.items();
+        source.request(
                 context.settings().pageBytes(),
-                (id, deadlineNanos) -> new SyncRequest.Cells(id, part.since(), deadlineNanos, part.partition(), asked),
+                (id, deadlineNanos) ->
+                        new SyncRequest.Cells(id, scope.since(), deadlineNanos, scope.partition(), requestedKeys),
                 SyncReply.Entries.class,
                 page -> {
-                    List<Key> got = page.entries().stream().map(Entry::key).toList();
-                    int firstSlot = asked.get(0).slot();
-                    int lastSlot = asked.get(asked.size() - 1).slot();
-                    boolean isStuck = page.more() && got.isEmpty();
-                    if (!source.isInOrder(got.stream(), firstSlot, lastSlot, null, isStuck)) {
+                    List<Key> receivedKeys =
+                            page.entries().stream().map(Entry::key).toList();
+                    int firstSlot = requestedKeys.get(0).slot();
+                    int lastSlot = requestedKeys.get(requestedKeys.size() - 1).slot();
+                    boolean isStuck = page.more() && receivedKeys.isEmpty();
+                    if (!source.validatePage(receivedKeys.stream(), firstSlot, lastSlot, null, isStuck)) {
                         return;
                     }
-                    if (got.stream().anyMatch(key -> Collections.binarySearch(asked, key) < 0)) {
-                        source.misanswered("cells of other keys");
+                    if (receivedKeys.stream().anyMatch(key -> Collections.binarySearch(requestedKeys, key) < 0)) {
+                        source.failInvalidReply("keys that were not requested");
                         return;
                     }
-                    int next = page.more() ? 1 + Collections.binarySearch(keys, got.get(got.size() - 1)) : end;
-                    replica.take(page.entries(), () -> pull(keys, next, done));
+                    int next = page.more()
+                            ? 1 + Collections.binarySearch(keys, receivedKeys.get(receivedKeys.size() - 1))
+                            : end;
+                    replica.store(page.entries(), () -> pull(keys, next, done));
                 });
     }
 }

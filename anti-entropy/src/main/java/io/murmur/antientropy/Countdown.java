@@ -1,19 +1,22 @@
 package io.murmur.antientropy;
 
-/** Countdown that runs something once all of several have been done, and one more: whoever begins them, so that it never runs before all have begun. */
+/**
+ * Runs a callback once a number of tasks have completed. The caller must count down one extra time after starting all
+ * tasks, so that the callback cannot run before then.
+ */
 final class Countdown {
 
-    private final Runnable then;
-    private int left;
+    private final Runnable callback;
+    private int remaining;
 
-    Countdown(int context, Runnable then) {
-        this.left = context + 1;
-        this.then = then;
+    Countdown(int tasks, Runnable callback) {
+        this.remaining = tasks + 1;
+        this.callback = callback;
     }
 
-    void one() {
-        if (--left == 0) {
-            then.run();
+    void countDown() {
+        if (--remaining == 0) {
+            callback.run();
         }
     }
 }

@@ -5,25 +5,29 @@ import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.model.Digest;
 
 /**
- * Arithmetic of {@link SlotDigest}s. They are sums, so the order of the entries does not matter, the digest of two disjoint sets is the sum
- * of theirs, and a write that puts one cell in another's place takes away the one's and adds the other's: a {@link HashTree} can be kept up to date
- * without reading anew.
+ * Computes and combines {@link SlotDigest}s. A digest is a sum of entry hashes, so it is independent of entry order,
+ * and digests of disjoint sets can be added. An overwrite subtracts the old hash and adds the new one, so a
+ * {@link MerkleTree} can be updated without a scan.
  */
 final class Digests {
 
     private Digests() {}
 
-    /** Of one entry alone: a tombstone and an expired cell count like any other, since a replica without them is behind. */
+    /**
+     * Returns the digest of one entry. Tombstones and expired cells count too, because a replica that lacks them is
+     * stale.
+     */
     static SlotDigest of(Entry entry) {
         return new SlotDigest(EntryHash.of(entry.key(), Digest.of(entry.cell())), 1, WireBytes.of(entry));
     }
 
-    static SlotDigest plus(SlotDigest one, SlotDigest other) {
-        return new SlotDigest(one.sum() + other.sum(), one.entries() + other.entries(), one.bytes() + other.bytes());
+    static SlotDigest plus(SlotDigest first, SlotDigest second) {
+        return new SlotDigest(
+                first.sum() + second.sum(), first.entries() + second.entries(), first.bytes() + second.bytes());
     }
 
-    /** Whether both are digests of the same entries. How many bytes these take is weighed, not compared. */
-    static boolean areOfTheSame(SlotDigest one, SlotDigest other) {
-        return one.sum() == other.sum() && one.entries() == other.entries();
+    /** Returns whether two digests describe the same entries. Byte sizes are ignored. */
+    static boolean match(SlotDigest first, SlotDigest second) {
+        return first.sum() == second.sum() && first.entries() == second.entries();
     }
 }

@@ -9,11 +9,11 @@ import io.murmur.model.KeyHash;
 import io.murmur.model.Version;
 
 /**
- * 64 bits of a key and its cell's fingerprint, to be summed up. The sums of different sets of entries are equal by chance only, one time in 2^64.
- * Nothing is proof against one who chooses keys so that they collide; but what such keys could hide is that one node lacks the other's
- * version of them, until the next write.
+ * Computes a 64-bit hash of a key and its cell's digest. The hash sums of two different entry sets collide with
+ * probability 2^-64. The hash is not cryptographic, but deliberate collisions can only hide a difference in the
+ * colliding keys until their next write.
  *
- * <p>Nodes compare what they computed: a change of this function is a change of the protocol.
+ * <p>Nodes compare these hashes, so changing the function changes the protocol.
  */
 final class EntryHash {
 
@@ -23,9 +23,7 @@ final class EntryHash {
         return of(KeyHash.of(key), digest);
     }
 
-    /**
-     * @param keyHash the {@link KeyHash}, which need not be taken twice when a cell takes another's place
-     */
+    /** @param keyHash the precomputed {@link KeyHash}, so that an overwrite hashes its key only once */
     static long of(long keyHash, Digest digest) {
         Version version = digest.version();
         long hash = mix(keyHash, digest.checksum());

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 
-/** The digests of a slot's leaves, summed up. */
+/** Accumulates the digests of a slot's Merkle tree leaves. */
 final class LeafSums {
 
     private final int bits;
@@ -19,7 +19,7 @@ final class LeafSums {
     }
 
     void add(Entry entry) {
-        int leaf = Leaves.of(entry.key(), bits);
+        int leaf = MerkleLeaves.of(entry.key(), bits);
         sums[leaf] = Digests.plus(sums[leaf], Digests.of(entry));
     }
 
@@ -27,11 +27,11 @@ final class LeafSums {
         return List.of(sums);
     }
 
-    /** The leaves that are not what they are elsewhere. */
+    /** Returns the indexes of the leaves whose digests differ from the remote ones. */
     BitSet differentFrom(List<SlotDigest> theirs) {
         BitSet different = new BitSet();
         for (int leaf = 0; leaf < sums.length; leaf++) {
-            if (!Digests.areOfTheSame(sums[leaf], theirs.get(leaf))) {
+            if (!Digests.match(sums[leaf], theirs.get(leaf))) {
                 different.set(leaf);
             }
         }

@@ -19,19 +19,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Catch-up of one partition: whom it is read from, and when that is enough ({@link RingSteps}).
+ * Runs the catch-up of one partition: chooses the source replicas, and decides when enough have been read
+ * ({@link RingSteps}).
  *
- * <p>Every source that is believed alive is read, one after the other, the nearest first: it brings nearly everything, and the others only
- * what differs. One that fails is tried again later, after the others. In the end it may be left out, if those that have been read, and
- * this node itself where it is an owner, have a member in common with every majority; until they have, all are tried for ever. One pass
- * over each is enough: whatever is written while it goes on is written to this node as well, which is an owner, or one to be.
+ * <p>All live sources are read in sequence, nearest first. The first supplies almost all data, and the others only
+ * differences. A failed source is retried after the others. It can be skipped once the sources read, plus this node if
+ * it is an owner, intersect every majority; until then, retries continue indefinitely. One pass per source is enough,
+ * because this node is a current or next owner and so receives all concurrent writes.
  *
- * <p>As for what was written before the partition became as it is: each source waits until the writes it had accepted by then have taken
- * effect, before it reads anything for an asker. So does this node with its own, before it counts itself.
+ * <p>To cover writes from before the ownership change, each source applies all writes that it has accepted before it
+ * serves a request. This node does the same before it counts itself.
  */
 final class PartitionBootstrap implements BootstrapTask {
 
-    /** So often a source may fail before it is left out, if it can be. */
+    /** Number of failures after which a source is skipped, if the other sources are sufficient. */
     private static final int MAX_FAILURES = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionBootstrap.class);
@@ -39,41 +40,41 @@ final class PartitionBootstrap implements BootstrapTask {
     private final SyncContext context;
     private final int partition;
     private final long since;
-    private final Consumer<Outcome> then;
-    private final Consumer<PartitionBootstrap> whenEnded;
+    private final Consumer<Outcome> callback;
+    private final Consumer<PartitionBootstrap> onEnded;
     private final SyncCounters counters;
 
-    /** Read to the end. */
+    /** Sources that have been read completely. */
     private final Set<NodeId> read = new LinkedHashSet<>();
 
     private final Map<NodeId, Integer> failures = new TreeMap<>();
     private final boolean wasDamaged;
     private long purgeBoundaryMillis = PurgeBoundaries.NONE;
-    private @Nullable PartitionDiff session;
-    private int rounds;
+    private @Nullable MerkleDiff session;
+    private int retries;
     private boolean ended;
 
     PartitionBootstrap(
             SyncContext context,
             int partition,
             SyncCounters counters,
-            Consumer<Outcome> then,
-            Consumer<PartitionBootstrap> whenEnded) {
+            Consumer<Outcome> callback,
+            Consumer<PartitionBootstrap> onEnded) {
         this.context = context;
         this.partition = partition;
         Ring ring = context.environment().ring().current();
-        this.since = ring.since(partition);
+        this.since = ring.ownershipEpoch(partition);
         this.wasDamaged = isDamaged(ring);
         this.counters = counters;
-        this.then = then;
-        this.whenEnded = whenEnded;
+        this.callback = callback;
+        this.onEnded = onEnded;
     }
 
-    /** Never ends before this returns. */
-    void begin() {
+    /** Starts the catch-up. The callback never runs before this method returns. */
+    void start() {
         context.environment().timers().after(Duration.ZERO, () -> {
             if (!ended) {
-                context.environment().storage().settled(this::next);
+                context.environment().storage().afterPendingWrites(this::next);
             }
         });
     }
@@ -81,86 +82,90 @@ final class PartitionBootstrap implements BootstrapTask {
     @Override
     public void cancel() {
         if (!ended) {
-            leave();
+            cleanUp();
         }
     }
 
-    /** There is another ring. Answers whether it goes on under it. */
-    boolean goesOn() {
+    /** Returns whether the catch-up is still valid under the current ring, and fails it if not. */
+    boolean checkRing() {
         Ring ring = context.environment().ring().current();
-        if (ring.since(partition) == since && ring.isOwner(context.environment().self(), partition, ring.replicas())) {
+        if (ring.ownershipEpoch(partition) == since
+                && ring.isOwner(context.environment().self(), partition, ring.replicas())) {
             return true;
         }
         if (!ended) {
-            end(new Failed("partition " + partition + " is not what it was in the ring of epoch " + since
-                    + " any more; there is nothing, or something else, to catch up with"));
+            end(new Failed("partition " + partition + " changed owners after ring epoch " + since
+                    + " or is not owned by this node; this catch-up has nothing to do"));
         }
         return false;
     }
 
     private void next() {
-        if (ended || !goesOn()) {
+        if (ended || !checkRing()) {
             return;
         }
         Ring ring = context.environment().ring().current();
         NodeId source = nextSource(ring);
-        boolean isEnough = RingSteps.areEnough(
-                ring, partition, countedIn(ring), context.replicas().counts());
+        boolean isEnough = RingSteps.hasEnoughSources(
+                ring, partition, coveredReplicas(ring), context.replicas().counts());
         int failed = source == null ? 0 : failures.getOrDefault(source, 0);
         if (source != null && failed == 0) {
             read(ring, source);
         } else if (source != null && (failed < MAX_FAILURES || !isEnough)) {
-            later(this::tryAgain);
+            scheduleRetry(this::retry);
         } else if (isEnough) {
             LOG.debug("partition {}: caught up from {}", partition, read);
-            mendOwn(ring);
+            finishRebuild(ring);
         } else {
-            if (rounds == 0) {
-                LOG.info("partition {}: too few of its owners are alive to catch up from; waiting", partition);
+            if (retries == 0) {
+                LOG.info("partition {}: too few replicas are alive to catch up; waiting for more", partition);
             }
-            later(this::next);
+            scheduleRetry(this::next);
         }
     }
 
-    /** What was damaged is whole; and what its sources have forgotten, this node may forget, too: it holds what they hold. */
-    private void mendOwn(Ring ring) {
-        OwnReplica replica = context.environment().replica();
+    /**
+     * Marks damaged slots as rebuilt and adopts the sources' purge boundary, which is safe now that this node has their
+     * data.
+     */
+    private void finishRebuild(Ring ring) {
+        RepairStorage replica = context.environment().replica();
         int firstSlot = ring.firstSlot(partition);
         int lastSlot = firstSlot + ring.slotsPerPartition() - 1;
         if (!replica.isDamaged(firstSlot, lastSlot)) {
-            takePurgeBoundary(firstSlot, lastSlot);
+            adoptPurgeBoundary(firstSlot, lastSlot);
         } else if (!wasDamaged) {
-            // What was compared before that may be gone.
-            end(new Failed("partition " + partition + " was damaged meanwhile"));
+            // Cells compared before the damage occurred may have been lost.
+            end(new Failed("partition " + partition + " was damaged during catch-up"));
         } else {
-            replica.rebuild().done(firstSlot, lastSlot, () -> takePurgeBoundary(firstSlot, lastSlot));
+            replica.rebuild().markRebuilt(firstSlot, lastSlot, () -> adoptPurgeBoundary(firstSlot, lastSlot));
         }
     }
 
-    private void takePurgeBoundary(int firstSlot, int lastSlot) {
+    private void adoptPurgeBoundary(int firstSlot, int lastSlot) {
         if (purgeBoundaryMillis > context.environment().replica().purgeBoundary(firstSlot, lastSlot)) {
             context.environment()
                     .replica()
                     .purgeBoundaries()
-                    .raise(firstSlot, lastSlot, purgeBoundaryMillis, this::endWell);
+                    .raise(firstSlot, lastSlot, purgeBoundaryMillis, this::complete);
         } else {
-            endWell();
+            complete();
         }
     }
 
-    private void endWell() {
-        if (ended || !goesOn()) {
+    private void complete() {
+        if (ended || !checkRing()) {
             return;
         }
         if (isDamaged(context.environment().ring().current())) {
-            end(new Failed("partition " + partition + " was damaged once more"));
+            end(new Failed("partition " + partition + " was damaged again during catch-up"));
         } else {
             end(counters.caughtUp(List.copyOf(read)));
         }
     }
 
-    /** After a while: another may be the better one by now. */
-    private void tryAgain() {
+    /** Retries after a backoff. Chooses the source again, because the best one may have changed. */
+    private void retry() {
         Ring ring = context.environment().ring().current();
         NodeId source = nextSource(ring);
         if (source == null) {
@@ -170,7 +175,7 @@ final class PartitionBootstrap implements BootstrapTask {
         }
     }
 
-    private Set<NodeId> countedIn(Ring ring) {
+    private Set<NodeId> coveredReplicas(Ring ring) {
         Set<NodeId> counted = new LinkedHashSet<>(read);
         int firstSlot = ring.firstSlot(partition);
         boolean isDamaged =
@@ -186,9 +191,9 @@ final class PartitionBootstrap implements BootstrapTask {
         return context.environment().replica().isDamaged(firstSlot, firstSlot + ring.slotsPerPartition() - 1);
     }
 
-    /** The best of those that are alive and have not been read: that has failed least, and is nearest. */
+    /** Returns the live, unread source with the fewest failures, preferring the nearest, or null if there is none. */
     private @Nullable NodeId nextSource(Ring ring) {
-        // The first of equals, hence in order of preference.
+        // min() returns the first of equal elements, so ties follow the ring's preference order.
         return RingSteps.sources(ring, context.environment().self(), partition).stream()
                 .filter(source -> !read.contains(source)
                         && context.environment().liveness().isAlive(source))
@@ -198,50 +203,50 @@ final class PartitionBootstrap implements BootstrapTask {
     }
 
     private int distance(Ring ring, NodeId source) {
-        Member here = ring.member(context.environment().self());
-        Member there = ring.member(source);
-        if (here == null || there == null || !here.region().equals(there.region())) {
+        Member local = ring.member(context.environment().self());
+        Member remote = ring.member(source);
+        if (local == null || remote == null || !local.region().equals(remote.region())) {
             return 2;
         }
-        return here.zone().equals(there.zone()) ? 0 : 1;
+        return local.zone().equals(remote.zone()) ? 0 : 1;
     }
 
     private void read(Ring ring, NodeId source) {
-        OptionalInt leastReplicas = leastInCommon(ring, source);
-        if (leastReplicas.isEmpty()) {
+        OptionalInt minReplicas = minSharedFactor(ring, source);
+        if (minReplicas.isEmpty()) {
             read.add(source);
             next();
             return;
         }
         int firstSlot = ring.firstSlot(partition);
-        PartitionDiff.Part part = new PartitionDiff.Part(
-                partition, since, firstSlot, firstSlot + ring.slotsPerPartition() - 1, leastReplicas.getAsInt());
+        MerkleDiff.Scope scope = new MerkleDiff.Scope(
+                partition, since, firstSlot, firstSlot + ring.slotsPerPartition() - 1, minReplicas.getAsInt());
         int failed = failures.getOrDefault(source, 0);
-        session = new PartitionDiff(context, part, PartitionDiff.Manner.CATCH_UP, source, failed, counters, how -> {
+        session = new MerkleDiff(context, scope, MerkleDiff.Mode.CATCH_UP, source, failed, counters, result -> {
             session = null;
-            switch (how) {
-                case PartitionDiff.End.Whole whole -> {
+            switch (result) {
+                case MerkleDiff.Result.Completed whole -> {
                     purgeBoundaryMillis = Math.max(purgeBoundaryMillis, whole.purgeBoundaryMillis());
                     read.add(source);
                     next();
                 }
-                case PartitionDiff.End.SourceFailed failure -> {
-                    LOG.info("partition {}: source {} {}", partition, source.abbreviated(), failure.why());
+                case MerkleDiff.Result.SourceFailed failure -> {
+                    LOG.info("partition {}: source {} failed: {}", partition, source.abbreviated(), failure.reason());
                     failures.merge(source, 1, Integer::sum);
                     next();
                 }
-                case PartitionDiff.End.SelfFailed failure ->
-                    end(new Failed("the own storage refused: " + failure.detail()));
+                case MerkleDiff.Result.LocalFailed failure ->
+                    end(new Failed("local storage failed: " + failure.detail()));
             }
         });
-        session.begin();
+        session.start();
     }
 
     /**
-     * Of caches with at least so many replicas the source is an owner, and this node is or is to be. Of others it may hold what was left
-     * from when it was one, and that it holds nothing says nothing.
+     * Returns the lowest replication factor at which the source is a replica and this node is a current or next
+     * replica. The source is not authoritative for caches with a lower factor: it may have stale data or none.
      */
-    private OptionalInt leastInCommon(Ring ring, NodeId source) {
+    private OptionalInt minSharedFactor(Ring ring, NodeId source) {
         return context.replicas().counts().stream()
                 .filter(count -> ring.owners(partition, count).contains(source)
                         && ring.isOwner(context.environment().self(), partition, count))
@@ -249,24 +254,24 @@ final class PartitionBootstrap implements BootstrapTask {
                 .findFirst();
     }
 
-    private void later(Runnable task) {
-        context.environment().timers().after(context.backoff().after(rounds++), () -> {
-            if (!ended && goesOn()) {
+    private void scheduleRetry(Runnable task) {
+        context.environment().timers().after(context.backoff().after(retries++), () -> {
+            if (!ended && checkRing()) {
                 task.run();
             }
         });
     }
 
     private void end(Outcome outcome) {
-        leave();
-        then.accept(outcome);
+        cleanUp();
+        callback.accept(outcome);
     }
 
-    private void leave() {
+    private void cleanUp() {
         ended = true;
         if (session != null) {
             session.cancel();
         }
-        whenEnded.accept(this);
+        onEnded.accept(this);
     }
 }

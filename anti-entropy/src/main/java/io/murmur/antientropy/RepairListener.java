@@ -1,20 +1,23 @@
 package io.murmur.antientropy;
 
-/** Listener to the repairs that this node takes part in, whoever leads them. On the shard's thread. */
+/** Receives events for the repair rounds that this node leads or takes part in. Called on the shard's thread. */
 public interface RepairListener {
 
-    /** Hears nothing. */
+    /** A listener that ignores all events. */
     RepairListener NONE = new RepairListener() {
         @Override
-        public void began(int partition) {}
+        public void onStarted(int partition) {}
 
         @Override
-        public void completed(int partition) {}
+        public void onCompleted(int partition) {}
     };
 
-    /** From now on a round compares what the owners hold of this partition: what was missed before, is found. */
-    void began(int partition);
+    /**
+     * Called when a repair of the partition starts. The repair will find any write that a replica missed before this
+     * point.
+     */
+    void onStarted(int partition);
 
-    /** The round has been completed among all owners: they have what any of them had when it began. */
-    void completed(int partition);
+    /** Called when every replica of the partition has all the data that any replica had when the repair started. */
+    void onCompleted(int partition);
 }

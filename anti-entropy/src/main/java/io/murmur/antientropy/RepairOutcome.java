@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Outcome of a repair.
+ * The result of a repair round.
  *
- * @param completed partitions of which all owners had, at some moment after the round began, all that any of them had at its beginning
- * @param incomplete the others: an owner was away, or refused, or the partition was moving
- * @param differing partitions of which some owner differed from this node
- * @param keysPulled cells that this node had not
- * @param keysPushed cells that were sent to owners that had not
+ * @param completed partitions in which every replica now has all the data that any replica had at the start
+ * @param incomplete partitions that were moving, or had a replica that was down or rejected a request
+ * @param differing number of partitions in which another replica differed from this node
+ * @param keysPulled number of cells repaired on this node
+ * @param keysPushed number of cells sent to replicas that lacked them
  */
 public record RepairOutcome(
         List<Integer> completed, List<Integer> incomplete, int differing, long keysPulled, long keysPushed) {
@@ -19,7 +19,7 @@ public record RepairOutcome(
         incomplete = List.copyOf(incomplete);
     }
 
-    static final RepairOutcome NOTHING = new RepairOutcome(List.of(), List.of(), 0, 0, 0);
+    static final RepairOutcome EMPTY = new RepairOutcome(List.of(), List.of(), 0, 0, 0);
 
     RepairOutcome plus(RepairOutcome other) {
         return new RepairOutcome(
@@ -30,7 +30,7 @@ public record RepairOutcome(
                 keysPushed + other.keysPushed);
     }
 
-    private static List<Integer> concat(List<Integer> some, List<Integer> others) {
-        return Stream.concat(some.stream(), others.stream()).toList();
+    private static List<Integer> concat(List<Integer> first, List<Integer> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
     }
 }

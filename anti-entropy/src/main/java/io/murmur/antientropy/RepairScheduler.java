@@ -17,37 +17,37 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedule that has each partition compared among its owners in time: one round at a time, of as many partitions as are due. The first owner
- * that is alive leads; each owner looks at that by itself, and two who both think it is their turn do no harm. When an owner has come back, what
- * it owns is due soon; and so is what is owed to it, because a hint could not be kept, with whoever knows of it in the lead.
+ * Schedules a shard's repair rounds. One round runs at a time and covers the partitions that are due.
+ *
+ * <p>The first live owner of a partition leads its repair. Each owner decides this independently; two concurrent
+ * leaders are harmless. A partition is repaired early when one of its owners recovers, or when a hint was dropped. In
+ * the second case, the owner that knows about the dropped hint leads.
  */
 final class RepairScheduler implements RepairListener {
 
-    private static final Duration LONGEST_TICK = Duration.ofSeconds(1);
+    private static final Duration MAX_TICK_INTERVAL = Duration.ofSeconds(1);
 
-    /** After an owner's return; its hints come first. */
-    private static final Duration SOON = Duration.ofSeconds(10);
+    /** Maximum delay before an early repair. The delay lets hints reach a recovered replica first. */
+    private static final Duration EARLY_REPAIR_DELAY = Duration.ofSeconds(10);
 
     private final SyncContext context;
     private final RepairTimes schedule;
     private final RepairListener listener;
-    private final Set<NodeId> away = new HashSet<>();
-    private final Deque<Asked> asked = new ArrayDeque<>();
+    private final Set<NodeId> downNodes = new HashSet<>();
+    private final Deque<RepairRequest> requests = new ArrayDeque<>();
     private @Nullable RepairSession running;
-    private boolean wasAsked;
+    private boolean wasLastOnDemand;
 
-    /** Partitions to be compared at once, because somebody wants it. */
-    private record Asked(List<Integer> partitions, Consumer<RepairOutcome> then) {}
+    /** An on-demand repair that is waiting to run. */
+    private record RepairRequest(List<Integer> partitions, Consumer<RepairOutcome> callback) {}
 
-    /**
-     * @param listener hears of rounds, led by whichever owner
-     */
+    /** @param listener notified of all rounds, including those led by other nodes */
     RepairScheduler(SyncContext context, RepairListener listener) {
         this.context = context;
         this.listener = listener;
         this.schedule = new RepairTimes(
                 context.settings().roundInterval().toNanos(),
-                SOON.toNanos(),
+                EARLY_REPAIR_DELAY.toNanos(),
                 context.environment().random());
     }
 
@@ -57,7 +57,7 @@ final class RepairScheduler implements RepairListener {
     }
 
     void ringChanged() {
-        schedule.owns(owned(), nowNanos());
+        schedule.setOwned(owned(), nowNanos());
     }
 
     private List<Integer> owned() {
@@ -78,52 +78,54 @@ final class RepairScheduler implements RepairListener {
     }
 
     private void tick() {
-        noteWhoIsBack();
-        beginIfDue();
+        detectRecoveredNodes();
+        startIfDue();
         Duration eighth = context.settings().roundInterval().dividedBy(8);
-        context.environment().timers().after(eighth.compareTo(LONGEST_TICK) < 0 ? eighth : LONGEST_TICK, this::tick);
+        context.environment()
+                .timers()
+                .after(eighth.compareTo(MAX_TICK_INTERVAL) < 0 ? eighth : MAX_TICK_INTERVAL, this::tick);
     }
 
-    private void noteWhoIsBack() {
+    private void detectRecoveredNodes() {
         Ring ring = context.environment().ring().current();
-        Set<NodeId> back = new HashSet<>();
+        Set<NodeId> recovered = new HashSet<>();
         ring.members().forEach(member -> {
             NodeId id = member.id();
             boolean isAlive = id.equals(context.environment().self())
                     || context.environment().liveness().isAlive(id);
-            if (isAlive && away.remove(id)) {
-                back.add(id);
+            if (isAlive && downNodes.remove(id)) {
+                recovered.add(id);
             } else if (!isAlive) {
-                away.add(id);
+                downNodes.add(id);
             }
         });
-        if (!back.isEmpty()) {
+        if (!recovered.isEmpty()) {
             for (int partition : owned()) {
-                if (ring.owners(partition).stream().anyMatch(back::contains)) {
-                    schedule.soon(partition, nowNanos());
+                if (ring.owners(partition).stream().anyMatch(recovered::contains)) {
+                    schedule.expedite(partition, nowNanos());
                 }
             }
         }
     }
 
-    private void beginIfDue() {
+    private void startIfDue() {
         if (running != null) {
             return;
         }
-        List<Integer> due = schedule.due(nowNanos(), this::leads, SyncRequest.MAX_PARTITIONS);
-        Asked first = asked.peek();
-        // In turn: whoever asks again and again does not keep the others waiting.
-        if (first != null && (due.isEmpty() || !wasAsked)) {
-            wasAsked = true;
-            asked.remove();
-            run(first.partitions(), first.then());
+        List<Integer> due = schedule.due(nowNanos(), this::isLeader, SyncRequest.MAX_PARTITIONS);
+        RepairRequest first = requests.peek();
+        // Alternate between on-demand and scheduled repairs, so that neither starves.
+        if (first != null && (due.isEmpty() || !wasLastOnDemand)) {
+            wasLastOnDemand = true;
+            requests.remove();
+            run(first.partitions(), first.callback());
         } else if (!due.isEmpty()) {
-            wasAsked = false;
+            wasLastOnDemand = false;
             run(due, ignored -> {});
         }
     }
 
-    private boolean leads(int partition) {
+    private boolean isLeader(int partition) {
         Ring ring = context.environment().ring().current();
         for (NodeId owner : ring.owners(partition)) {
             if (owner.equals(context.environment().self())) {
@@ -136,48 +138,49 @@ final class RepairScheduler implements RepairListener {
         return false;
     }
 
-    private void run(List<Integer> partitions, Consumer<RepairOutcome> then) {
-        partitions.forEach(this::began);
+    private void run(List<Integer> partitions, Consumer<RepairOutcome> callback) {
+        partitions.forEach(this::onStarted);
         running = new RepairSession(context, partitions, outcome -> {
             running = null;
-            context.counters().round(outcome);
-            outcome.completed().forEach(this::completed);
+            context.counters().recordRound(outcome);
+            outcome.completed().forEach(this::onCompleted);
             outcome.incomplete().forEach(partition -> schedule.failed(partition, nowNanos()));
-            then.accept(outcome);
-            beginIfDue();
+            callback.accept(outcome);
+            startIfDue();
         });
-        running.begin();
+        running.start();
     }
 
     @Override
-    public void began(int partition) {
-        listener.began(partition);
+    public void onStarted(int partition) {
+        listener.onStarted(partition);
     }
 
-    /** Another owner has led a round, or this one. */
+    /** Records a completed repair, led by this node or another owner. */
     @Override
-    public void completed(int partition) {
+    public void onCompleted(int partition) {
         schedule.completed(partition, nowNanos());
-        listener.completed(partition);
+        listener.onCompleted(partition);
     }
 
-    void owed(int partition) {
-        schedule.owed(partition, nowNanos());
+    void markForRepair(int partition) {
+        schedule.markForRepair(partition, nowNanos());
     }
 
-    /** Compares these now, led by this node, those before it aside; answers when all have been. */
-    void ask(Collection<Integer> partitions, Consumer<RepairOutcome> then) {
-        askFrom(List.copyOf(partitions), 0, RepairOutcome.NOTHING, then);
+    /** Queues an on-demand repair led by this node. The callback runs once all partitions have been processed. */
+    void repair(Collection<Integer> partitions, Consumer<RepairOutcome> callback) {
+        repairFrom(List.copyOf(partitions), 0, RepairOutcome.EMPTY, callback);
     }
 
-    private void askFrom(List<Integer> all, int from, RepairOutcome soFar, Consumer<RepairOutcome> then) {
+    private void repairFrom(List<Integer> all, int from, RepairOutcome total, Consumer<RepairOutcome> callback) {
         if (from == all.size()) {
-            then.accept(soFar);
+            callback.accept(total);
             return;
         }
         int to = Math.min(all.size(), from + SyncRequest.MAX_PARTITIONS);
-        asked.add(new Asked(all.subList(from, to), outcome -> askFrom(all, to, soFar.plus(outcome), then)));
-        beginIfDue();
+        requests.add(new RepairRequest(
+                all.subList(from, to), outcome -> repairFrom(all, to, total.plus(outcome), callback)));
+        startIfDue();
     }
 
     boolean isRunning() {

@@ -22,42 +22,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A round among the owners of some partitions, led by one of them: after it all that any owner had when it began is held by every owner that
- * took part.
- *
+ * One repair round over a set of partitions, led by this node. Afterwards, every participating replica has all the data
+ * that any of them had at the start.
  * <ol>
- *   <li>With each other owner in turn, the roots of all partitions are compared, many in one message, and where they differ a {@link PartitionDiff}
- *       makes this node and that owner equal.
- *   <li>What came from a later owner an earlier one may lack. So where anything came, all are compared once more; this node has everything by
- *       then, so twice is enough.
- *   <li>A partition is completed when every owner took part, it was not moving, and the ring has not changed it since. Then what is dead and
- *       was written a hint window before the round began may be forgotten: all owners have it, none has a lesser cell in its place, and no
- *       hint that is older will be handed over (invariant 5). Every owner is told to raise its purge boundary.
+ *   <li>The leader compares Merkle roots with each other replica, many partitions per message, and runs a
+ *       {@link MerkleDiff} where they differ.
+ *   <li>A replica visited early may lack cells pulled from a later one, so partitions with pulled cells get a second
+ *       pass. The leader has all data by then, so two passes suffice.
+ *   <li>A partition is complete if all owners took part, it was not moving, and its owners did not change. All owners
+ *       then raise their purge boundary to one hint window before the start of the round. Older tombstones can be
+ *       purged safely: every replica has them, and no older hint will be delivered (invariant 5).
  * </ol>
  *
- * <p>One that does not hear of the purge boundary keeps its dead a little longer, and hears of the next.
+ * <p>A replica that misses the new purge boundary keeps its tombstones until the next round.
  */
 final class RepairSession {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepairSession.class);
 
-    /** Then other work has its turn. */
-    static final int ROOTS_IN_A_TURN = 16;
+    /** Number of Merkle roots computed before yielding to the event loop. */
+    static final int ROOTS_PER_ITERATION = 16;
 
     private static final int PASSES = 2;
 
     private final SyncContext context;
     private final SyncCounters counters;
-    private final Consumer<RepairOutcome> then;
+    private final Consumer<RepairOutcome> callback;
     private final Map<Integer, Partition> partitions = new TreeMap<>();
     private final Deque<Comparison> comparisons = new ArrayDeque<>();
-    private final Deque<Meeting> meetings = new ArrayDeque<>();
+    private final Deque<PendingDiff> pendingDiffs = new ArrayDeque<>();
     private final Set<Integer> differing = new HashSet<>();
-    private final long beganWallMillis;
+    private final long startWallMillis;
 
     private int pass;
 
-    /** A partition's part in the round. */
+    /** The state of one partition in this round. */
     private static final class Partition {
         final int number;
         final long since;
@@ -73,23 +72,23 @@ final class RepairSession {
         }
     }
 
-    /** Roots to be compared with another owner's. */
-    private record Comparison(NodeId with, int leastReplicas, List<Partition> about) {}
+    /** A pending comparison of Merkle roots with another replica. */
+    private record Comparison(NodeId peer, int minReplicas, List<Partition> scope) {}
 
-    /** A session to be held. */
-    private record Meeting(NodeId with, int leastReplicas, Partition about) {}
+    /** A pending diff of one partition with another replica. */
+    private record PendingDiff(NodeId peer, int minReplicas, Partition scope) {}
 
     /**
-     * @param wanted partitions of this shard
-     * @param then called once, after {@link #begin} has returned
+     * @param requested the partitions to repair, which must belong to this shard
+     * @param callback called once, after {@link #start} has returned
      */
-    RepairSession(SyncContext context, Collection<Integer> wanted, Consumer<RepairOutcome> then) {
+    RepairSession(SyncContext context, Collection<Integer> requested, Consumer<RepairOutcome> callback) {
         this.context = context;
-        this.counters = context.counters().part();
-        this.then = then;
-        this.beganWallMillis = context.environment().clock().wallMillis();
+        this.counters = context.counters().newChild();
+        this.callback = callback;
+        this.startWallMillis = context.environment().clock().wallMillis();
         Ring ring = ring();
-        for (int number : wanted) {
+        for (int number : requested) {
             partitions.put(number, participants(ring, number));
         }
     }
@@ -97,16 +96,21 @@ final class RepairSession {
     private Partition participants(Ring ring, int number) {
         List<NodeId> owners = ring.owners(number);
         if (!owners.contains(self())) {
-            return new Partition(number, ring.since(number), List.of(), true);
+            return new Partition(number, ring.ownershipEpoch(number), List.of(), true);
         }
-        List<NodeId> others = owners.stream().filter(one -> !one.equals(self())).toList();
+        List<NodeId> others =
+                owners.stream().filter(owner -> !owner.equals(self())).toList();
         List<NodeId> alive = others.stream()
-                .filter(one -> context.environment().liveness().isAlive(one))
+                .filter(owner -> context.environment().liveness().isAlive(owner))
                 .toList();
-        // Whoever leads a round that completes must own the keys of all caches.
-        boolean leads = ring.owners(number, context.replicas().counts().get(0)).contains(self());
+        // A round can complete only if its leader is a replica of every cache.
+        boolean canLead =
+                ring.owners(number, context.replicas().counts().get(0)).contains(self());
         return new Partition(
-                number, ring.since(number), alive, ring.isMoving(number) || !leads || alive.size() < others.size());
+                number,
+                ring.ownershipEpoch(number),
+                alive,
+                ring.isMoving(number) || !canLead || alive.size() < others.size());
     }
 
     private NodeId self() {
@@ -117,40 +121,40 @@ final class RepairSession {
         return context.environment().ring().current();
     }
 
-    void begin() {
+    void start() {
         context.environment().timers().after(Duration.ZERO, () -> {
-            // What this node had accepted must be in what it compares, as it is in what the others do.
-            context.environment().storage().settled(() -> beginPass(partitions.values()));
+            // Wait until accepted writes are applied, as the other replicas do, so that the comparison includes them.
+            context.environment().storage().afterPendingWrites(() -> startPass(partitions.values()));
         });
     }
 
     // ---- comparing
 
-    private void beginPass(Collection<Partition> about) {
+    private void startPass(Collection<Partition> scope) {
         pass++;
         Map<NodeId, Map<Integer, List<Partition>>> groups = new TreeMap<>();
         Ring ring = ring();
-        for (Partition partition : about) {
+        for (Partition partition : scope) {
             for (NodeId other : partition.others) {
-                int least = leastInCommon(ring, partition.number, other);
-                if (least > 0) {
+                int minFactor = minSharedFactor(ring, partition.number, other);
+                if (minFactor > 0) {
                     groups.computeIfAbsent(other, ignored -> new TreeMap<>())
-                            .computeIfAbsent(least, ignored -> new ArrayList<>())
+                            .computeIfAbsent(minFactor, ignored -> new ArrayList<>())
                             .add(partition);
                 }
             }
         }
-        groups.forEach((other, byLeast) -> byLeast.forEach((least, some) -> {
-            for (int from = 0; from < some.size(); from += SyncRequest.MAX_PARTITIONS) {
-                int to = Math.min(some.size(), from + SyncRequest.MAX_PARTITIONS);
-                comparisons.add(new Comparison(other, least, List.copyOf(some.subList(from, to))));
+        groups.forEach((other, byMinFactor) -> byMinFactor.forEach((minFactor, batch) -> {
+            for (int from = 0; from < batch.size(); from += SyncRequest.MAX_PARTITIONS) {
+                int to = Math.min(batch.size(), from + SyncRequest.MAX_PARTITIONS);
+                comparisons.add(new Comparison(other, minFactor, List.copyOf(batch.subList(from, to))));
             }
         }));
         next();
     }
 
-    /** Both own the keys of caches with so many replicas or more; 0 when of none. */
-    private int leastInCommon(Ring ring, int partition, NodeId other) {
+    /** Returns the lowest replication factor at which both nodes are replicas, or 0 if there is none. */
+    private int minSharedFactor(Ring ring, int partition, NodeId other) {
         for (int count : context.replicas().counts()) {
             List<NodeId> owners = ring.owners(partition, count);
             if (owners.contains(self()) && owners.contains(other)) {
@@ -161,9 +165,9 @@ final class RepairSession {
     }
 
     private void next() {
-        Meeting meeting = meetings.poll();
-        if (meeting != null) {
-            meet(meeting);
+        PendingDiff pendingDiff = pendingDiffs.poll();
+        if (pendingDiff != null) {
+            runDiff(pendingDiff);
             return;
         }
         Comparison comparison = comparisons.poll();
@@ -171,19 +175,19 @@ final class RepairSession {
             compare(comparison);
             return;
         }
-        List<Partition> again =
+        List<Partition> secondPass =
                 partitions.values().stream().filter(one -> one.hasPulled).toList();
-        if (pass < PASSES && !again.isEmpty()) {
-            again.forEach(one -> one.hasPulled = false);
-            beginPass(again);
+        if (pass < PASSES && !secondPass.isEmpty()) {
+            secondPass.forEach(one -> one.hasPulled = false);
+            startPass(secondPass);
         } else {
-            conclude();
+            raisePurgeBoundaries();
         }
     }
 
-    private boolean isAsItWas(Partition partition) {
+    private boolean checkOwnersUnchanged(Partition partition) {
         Ring ring = ring();
-        if (ring.since(partition.number) == partition.since
+        if (ring.ownershipEpoch(partition.number) == partition.since
                 && ring.owners(partition.number).contains(self())) {
             return true;
         }
@@ -192,44 +196,45 @@ final class RepairSession {
     }
 
     private void compare(Comparison comparison) {
-        List<Partition> about =
-                comparison.about().stream().filter(this::isAsItWas).toList();
-        ownRoots(comparison.leastReplicas(), about, 0, new LinkedHashMap<>(), roots -> {
+        List<Partition> scope =
+                comparison.scope().stream().filter(this::checkOwnersUnchanged).toList();
+        computeLocalRoots(comparison.minReplicas(), scope, 0, new LinkedHashMap<>(), roots -> {
             if (roots.isEmpty()) {
                 next();
             } else {
-                askForRoots(comparison, roots);
+                sendRoots(comparison, roots);
             }
         });
     }
 
-    private void ownRoots(
-            int leastReplicas,
-            List<Partition> about,
-            int at,
+    private void computeLocalRoots(
+            int minReplicas,
+            List<Partition> scope,
+            int index,
             Map<Partition, SyncRequest.Root> roots,
-            Consumer<Map<Partition, SyncRequest.Root>> use) {
-        if (at == about.size()) {
-            use.accept(roots);
+            Consumer<Map<Partition, SyncRequest.Root>> onResult) {
+        if (index == scope.size()) {
+            onResult.accept(roots);
             return;
         }
-        Partition partition = about.get(at);
+        Partition partition = scope.get(index);
         Ring ring = ring();
         int first = ring.firstSlot(partition.number);
-        context.summaries().of(first, first + ring.slotsPerPartition() - 1, leastReplicas, () -> true, summary -> {
+        context.summaries().of(first, first + ring.slotsPerPartition() - 1, minReplicas, () -> true, summary -> {
             switch (summary) {
-                case SlotSummaries.Summary.Are are -> {
-                    SyncReply.SlotDigest root = are.root();
+                case SlotDigestProvider.Result.Computed response -> {
+                    SyncReply.SlotDigest root = response.root();
                     roots.put(partition, new SyncRequest.Root(partition.number, root.sum(), root.entries()));
                 }
-                case SlotSummaries.Summary.Unwanted ignored -> throw new IllegalStateException("it is wanted");
-                case SlotSummaries.Summary.Refused refused -> {
+                case SlotDigestProvider.Result.Cancelled ignored ->
+                    throw new IllegalStateException("unexpected cancellation");
+                case SlotDigestProvider.Result.Refused refused -> {
                     LOG.debug("partition {}: {} {}", partition.number, refused.fault(), refused.detail());
                     partition.isIncomplete = true;
                 }
             }
-            Runnable rest = () -> ownRoots(leastReplicas, about, at + 1, roots, use);
-            if ((at + 1) % ROOTS_IN_A_TURN == 0) {
+            Runnable rest = () -> computeLocalRoots(minReplicas, scope, index + 1, roots, onResult);
+            if ((index + 1) % ROOTS_PER_ITERATION == 0) {
                 context.environment().timers().after(Duration.ZERO, rest);
             } else {
                 rest.run();
@@ -237,159 +242,163 @@ final class RepairSession {
         });
     }
 
-    private void askForRoots(Comparison comparison, Map<Partition, SyncRequest.Root> roots) {
+    private void sendRoots(Comparison comparison, Map<Partition, SyncRequest.Root> roots) {
         Map<Integer, Partition> byNumber = new TreeMap<>();
         roots.keySet().forEach(one -> byNumber.put(one.number, one));
-        List<SyncRequest.Root> asked = List.copyOf(roots.values());
+        List<SyncRequest.Root> payload = List.copyOf(roots.values());
         long epoch = ring().epoch();
-        ask(
-                comparison.with(),
-                (long) WireBytes.OF_A_ROOT * asked.size(),
-                (long) WireBytes.OF_A_PARTITION * asked.size(),
+        request(
+                comparison.peer(),
+                (long) WireBytes.PER_ROOT * payload.size(),
+                (long) WireBytes.PER_PARTITION * payload.size(),
                 (id, deadlineNanos) ->
-                        new SyncRequest.Roots(id, epoch, deadlineNanos, comparison.leastReplicas(), asked),
-                answer -> {
-                    if (answer instanceof SyncReply.RootsAre are) {
-                        Set<Integer> left = new TreeSet<>(byNumber.keySet());
-                        are.equal().forEach(left::remove);
-                        are.different().forEach(left::remove);
-                        for (int number : are.different()) {
+                        new SyncRequest.Roots(id, epoch, deadlineNanos, comparison.minReplicas(), payload),
+                result -> {
+                    if (result instanceof SyncReply.RootsReply response) {
+                        Set<Integer> remaining = new TreeSet<>(byNumber.keySet());
+                        response.equal().forEach(remaining::remove);
+                        response.different().forEach(remaining::remove);
+                        for (int number : response.different()) {
                             Partition partition = byNumber.get(number);
                             if (partition != null) {
                                 differing.add(number);
-                                meetings.add(new Meeting(comparison.with(), comparison.leastReplicas(), partition));
+                                pendingDiffs.add(
+                                        new PendingDiff(comparison.peer(), comparison.minReplicas(), partition));
                             }
                         }
-                        if (left.size() == byNumber.size()) {
-                            fail(byNumber.values(), comparison.with(), "has nothing to say of them");
-                        } else if (!left.isEmpty()) {
+                        if (remaining.size() == byNumber.size()) {
+                            fail(byNumber.values(), comparison.peer(), "reply omits all partitions");
+                        } else if (!remaining.isEmpty()) {
                             List<Partition> rest =
-                                    left.stream().map(byNumber::get).toList();
-                            comparisons.addFirst(new Comparison(comparison.with(), comparison.leastReplicas(), rest));
+                                    remaining.stream().map(byNumber::get).toList();
+                            comparisons.addFirst(new Comparison(comparison.peer(), comparison.minReplicas(), rest));
                         }
                     } else {
-                        fail(byNumber.values(), comparison.with(), "answered with something else");
+                        fail(byNumber.values(), comparison.peer(), "unexpected reply type");
                     }
                 },
-                why -> fail(byNumber.values(), comparison.with(), why));
+                reason -> fail(byNumber.values(), comparison.peer(), reason));
     }
 
-    private static void fail(Collection<Partition> some, NodeId with, String why) {
-        LOG.info("owner {} {}: {} partitions could not be compared with it", with.abbreviated(), why, some.size());
-        some.forEach(one -> one.isIncomplete = true);
+    private static void fail(Collection<Partition> batch, NodeId peer, String reason) {
+        LOG.info("repair with {} failed ({}); {} partitions not compared", peer.abbreviated(), reason, batch.size());
+        batch.forEach(one -> one.isIncomplete = true);
     }
 
-    private void ask(
+    private void request(
             NodeId other,
             long sentBytes,
             long bytes,
-            SourceCall.Question question,
-            Consumer<SyncReply> use,
-            Consumer<String> gaveUp) {
-        SourceCall call = new SourceCall(context, other, 0, sentBytes, bytes, question, counters, answer -> {
-            switch (answer) {
-                case SourceCall.Answer.GaveUp no -> gaveUp.accept(no.why());
-                case SourceCall.Answer.Replied replied -> use.accept(replied.reply());
+            SourceCall.RequestFactory requestFactory,
+            Consumer<SyncReply> onResult,
+            Consumer<String> onFailure) {
+        SourceCall call = new SourceCall(context, other, 0, sentBytes, bytes, requestFactory, counters, result -> {
+            switch (result) {
+                case SourceCall.Result.Failed failure -> onFailure.accept(failure.reason());
+                case SourceCall.Result.Replied replied -> onResult.accept(replied.reply());
             }
             next();
         });
-        call.begin();
+        call.start();
     }
 
-    // ---- mending
+    // ---- repairing
 
-    private void meet(Meeting meeting) {
-        Partition partition = meeting.about();
-        if (!isAsItWas(partition)) {
+    private void runDiff(PendingDiff pendingDiff) {
+        Partition partition = pendingDiff.scope();
+        if (!checkOwnersUnchanged(partition)) {
             next();
             return;
         }
         Ring ring = ring();
         int first = ring.firstSlot(partition.number);
-        PartitionDiff.Part part = new PartitionDiff.Part(
+        MerkleDiff.Scope scope = new MerkleDiff.Scope(
                 partition.number,
                 partition.since,
                 first,
                 first + ring.slotsPerPartition() - 1,
-                meeting.leastReplicas());
-        SyncCounters before = counters.part();
-        PartitionDiff session =
-                new PartitionDiff(context, part, PartitionDiff.Manner.BECOME_EQUAL, meeting.with(), 0, before, how -> {
-                    partition.hasPulled |= before.hasReceivedEntries();
-                    switch (how) {
-                        case PartitionDiff.End.Whole ignored -> {}
-                        case PartitionDiff.End.SourceFailed failed ->
-                            fail(List.of(partition), meeting.with(), failed.why());
-                        case PartitionDiff.End.SelfFailed failed -> {
-                            LOG.info("partition {}: the own storage refused: {}", partition.number, failed.detail());
+                pendingDiff.minReplicas());
+        SyncCounters diffCounters = counters.newChild();
+        MerkleDiff session =
+                new MerkleDiff(context, scope, MerkleDiff.Mode.REPAIR, pendingDiff.peer(), 0, diffCounters, result -> {
+                    partition.hasPulled |= diffCounters.hasReceivedEntries();
+                    switch (result) {
+                        case MerkleDiff.Result.Completed ignored -> {}
+                        case MerkleDiff.Result.SourceFailed failed ->
+                            fail(List.of(partition), pendingDiff.peer(), failed.reason());
+                        case MerkleDiff.Result.LocalFailed failed -> {
+                            LOG.info("partition {}: local storage failed: {}", partition.number, failed.detail());
                             partition.isIncomplete = true;
                         }
                     }
                     next();
                 });
-        session.begin();
+        session.start();
     }
 
-    // ---- forgetting
+    // ---- raising purge boundaries
 
-    private void conclude() {
+    private void raisePurgeBoundaries() {
         List<Partition> completed = partitions.values().stream()
-                .filter(one -> isAsItWas(one) && !one.isIncomplete)
+                .filter(one -> checkOwnersUnchanged(one) && !one.isIncomplete)
                 .toList();
         long purgeBoundaryMillis =
-                beganWallMillis - context.settings().purgeAfter().toMillis();
+                startWallMillis - context.settings().purgeAfter().toMillis();
         if (completed.isEmpty() || purgeBoundaryMillis <= PurgeBoundaries.NONE) {
             end();
             return;
         }
-        Map<NodeId, List<Integer>> told = new TreeMap<>();
+        Map<NodeId, List<Integer>> partitionsByPeer = new TreeMap<>();
         for (Partition partition : completed) {
-            partition.others.forEach(other ->
-                    told.computeIfAbsent(other, ignored -> new ArrayList<>()).add(partition.number));
+            partition.others.forEach(other -> partitionsByPeer
+                    .computeIfAbsent(other, ignored -> new ArrayList<>())
+                    .add(partition.number));
         }
-        Countdown countdown = new Countdown(told.size() + completed.size(), this::end);
+        Countdown countdown = new Countdown(partitionsByPeer.size() + completed.size(), this::end);
         Ring ring = ring();
-        told.forEach((other, numbers) -> tell(other, ring.epoch(), purgeBoundaryMillis, numbers, countdown));
+        partitionsByPeer.forEach(
+                (other, numbers) -> sendPurge(other, ring.epoch(), purgeBoundaryMillis, numbers, countdown));
         for (Partition partition : completed) {
             int first = ring.firstSlot(partition.number);
             context.environment()
                     .replica()
                     .purgeBoundaries()
-                    .raise(first, first + ring.slotsPerPartition() - 1, purgeBoundaryMillis, countdown::one);
+                    .raise(first, first + ring.slotsPerPartition() - 1, purgeBoundaryMillis, countdown::countDown);
         }
-        countdown.one();
+        countdown.countDown();
     }
 
-    private void tell(NodeId other, long epoch, long purgeBoundaryMillis, List<Integer> numbers, Countdown countdown) {
-        List<Integer> some = numbers.subList(0, Math.min(numbers.size(), SyncRequest.MAX_PARTITIONS));
-        List<Integer> asked = List.copyOf(some);
+    private void sendPurge(
+            NodeId other, long epoch, long purgeBoundaryMillis, List<Integer> numbers, Countdown countdown) {
+        List<Integer> batch = numbers.subList(0, Math.min(numbers.size(), SyncRequest.MAX_PARTITIONS));
+        List<Integer> payload = List.copyOf(batch);
         new SourceCall(
                         context,
                         other,
                         0,
-                        (long) WireBytes.OF_A_PARTITION * asked.size(),
-                        (long) WireBytes.OF_A_PARTITION * asked.size(),
+                        (long) WireBytes.PER_PARTITION * payload.size(),
+                        (long) WireBytes.PER_PARTITION * payload.size(),
                         (id, deadlineNanos) ->
-                                new SyncRequest.Purge(id, epoch, deadlineNanos, purgeBoundaryMillis, asked),
+                                new SyncRequest.Purge(id, epoch, deadlineNanos, purgeBoundaryMillis, payload),
                         counters,
-                        answer -> {
-                            List<Integer> left = new ArrayList<>(numbers);
-                            if (answer instanceof SourceCall.Answer.Replied replied
+                        result -> {
+                            List<Integer> remaining = new ArrayList<>(numbers);
+                            if (result instanceof SourceCall.Result.Replied replied
                                     && replied.reply() instanceof SyncReply.Purged purged
-                                    && left.removeAll(purged.partitions())
-                                    && !left.isEmpty()) {
-                                tell(other, epoch, purgeBoundaryMillis, left, countdown);
+                                    && remaining.removeAll(purged.partitions())
+                                    && !remaining.isEmpty()) {
+                                sendPurge(other, epoch, purgeBoundaryMillis, remaining, countdown);
                             } else {
-                                countdown.one();
+                                countdown.countDown();
                             }
                         })
-                .begin();
+                .start();
     }
 
     private void end() {
         List<Integer> completed = new ArrayList<>();
         List<Integer> incomplete = new ArrayList<>();
         partitions.values().forEach(one -> (one.isIncomplete ? incomplete : completed).add(one.number));
-        then.accept(counters.repaired(completed, incomplete, differing.size()));
+        callback.accept(counters.repaired(completed, incomplete, differing.size()));
     }
 }

@@ -13,20 +13,20 @@ import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Times at which each partition of a shard is next to be compared among its owners. At random within bounds, so that the owners of many partitions do
- * not all begin at once. Pure, but for being mutable.
+ * Tracks when each partition of a shard is next due for repair. Times are jittered, so that repairs do not all start
+ * together. Not thread-safe.
  */
 final class RepairTimes {
 
     private final long intervalNanos;
-    private final long soonNanos;
+    private final long earlyDelayNanos;
     private final RandomGenerator random;
     private final Map<Integer, Entry> entries = new TreeMap<>();
 
     private static final class Entry {
         final long ownedSinceNanos;
         long dueAtNanos;
-        boolean isAskedFor;
+        boolean isRequested;
         boolean everCompleted;
         long completedAtNanos;
 
@@ -36,77 +36,80 @@ final class RepairTimes {
     }
 
     /**
-     * @param intervalNanos how long after a round the next is due, at most
-     * @param soonNanos how soon what is urgent is due, about
+     * @param intervalNanos maximum delay between two repairs of a partition
+     * @param earlyDelayNanos maximum delay before an early repair
      */
-    RepairTimes(long intervalNanos, long soonNanos, RandomGenerator random) {
+    RepairTimes(long intervalNanos, long earlyDelayNanos, RandomGenerator random) {
         this.intervalNanos = intervalNanos;
-        this.soonNanos = Math.max(2, Math.min(soonNanos, intervalNanos / 2));
+        this.earlyDelayNanos = Math.max(2, Math.min(earlyDelayNanos, intervalNanos / 2));
         this.random = random;
     }
 
-    /** These partitions are to be scheduled and no others. What is new is due soon: who knows what this node has missed. */
-    void owns(Collection<Integer> partitions, long nowNanos) {
+    /** Sets the partitions to schedule. New partitions are repaired early, because this node may have missed writes. */
+    void setOwned(Collection<Integer> partitions, long nowNanos) {
         Set<Integer> wanted = new HashSet<>(partitions);
         entries.keySet().retainAll(wanted);
         for (int partition : wanted) {
             entries.computeIfAbsent(partition, ignored -> {
                 Entry entry = new Entry(nowNanos);
-                entry.dueAtNanos = nowNanos + about(soonNanos);
+                entry.dueAtNanos = nowNanos + jitter(earlyDelayNanos);
                 return entry;
             });
         }
     }
 
-    /** An owner is back: what it has missed should not wait for its turn. */
-    void soon(int partition, long nowNanos) {
+    /** Schedules an early repair, for example after a replica has recovered. */
+    void expedite(int partition, long nowNanos) {
         Entry entry = entries.get(partition);
         if (entry != null) {
-            long soon = nowNanos + about(soonNanos);
-            entry.dueAtNanos = entry.dueAtNanos - soon > 0 ? soon : entry.dueAtNanos;
+            long early = nowNanos + jitter(earlyDelayNanos);
+            entry.dueAtNanos = entry.dueAtNanos - early > 0 ? early : entry.dueAtNanos;
         }
     }
 
-    /** Something was missed for certain: this node sees to the next round itself, whoever's turn it is. */
-    void owed(int partition, long nowNanos) {
+    /** Schedules an early repair led by this node, because a replica is known to have missed a write. */
+    void markForRepair(int partition, long nowNanos) {
         Entry entry = entries.get(partition);
         if (entry != null) {
-            entry.isAskedFor = true;
-            soon(partition, nowNanos);
+            entry.isRequested = true;
+            expedite(partition, nowNanos);
         }
     }
 
-    /** A round has been completed among all owners, by whomever. */
+    /** Records a completed repair, led by any owner, and schedules the next one. */
     void completed(int partition, long nowNanos) {
         Entry entry = entries.get(partition);
         if (entry != null) {
-            entry.isAskedFor = false;
+            entry.isRequested = false;
             entry.everCompleted = true;
             entry.completedAtNanos = nowNanos;
-            entry.dueAtNanos = nowNanos + about(intervalNanos);
+            entry.dueAtNanos = nowNanos + jitter(intervalNanos);
         }
     }
 
-    /** A round could not be completed: an owner is away, or something failed. */
+    /** Schedules a retry after an incomplete repair. */
     void failed(int partition, long nowNanos) {
         Entry entry = entries.get(partition);
         if (entry != null) {
-            entry.dueAtNanos = nowNanos + about(Math.max(soonNanos, intervalNanos / 8));
+            entry.dueAtNanos = nowNanos + jitter(Math.max(earlyDelayNanos, intervalNanos / 8));
         }
     }
 
-    /** What is due by now, longest due first. */
-    List<Integer> due(long nowNanos, IntPredicate isOurTurn, int most) {
+    /** Returns the due partitions that this node should lead, most overdue first. */
+    List<Integer> due(long nowNanos, IntPredicate isLeader, int limit) {
         return entries.entrySet().stream()
                 .filter(entry -> entry.getValue().dueAtNanos - nowNanos <= 0)
-                .filter(entry -> entry.getValue().isAskedFor || isOurTurn.test(entry.getKey()))
+                .filter(entry -> entry.getValue().isRequested || isLeader.test(entry.getKey()))
                 .sorted(Comparator.comparingLong(entry -> entry.getValue().dueAtNanos - nowNanos))
-                .limit(most)
+                .limit(limit)
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    /** How long ago the last round for a partition was completed; empty when none was since this node has owned it, or has started. */
+    /**
+     * Returns the time since the partition's last completed repair, or empty if there was none since this node started
+     * or became an owner.
+     */
     OptionalLong nanosSinceCompleted(int partition, long nowNanos) {
         Entry entry = entries.get(partition);
         return entry != null && entry.everCompleted
@@ -114,7 +117,7 @@ final class RepairTimes {
                 : OptionalLong.empty();
     }
 
-    /** How long the partition that has waited longest for a completed round has waited for one, 0 when none is owned. */
+    /** Returns the longest time that any partition has gone without a completed repair, or 0 if this node owns none. */
     long longestUnsyncedNanos(long nowNanos) {
         return entries.values().stream()
                 .mapToLong(entry -> unsyncedNanos(entry, nowNanos))
@@ -122,7 +125,7 @@ final class RepairTimes {
                 .orElse(0);
     }
 
-    /** Which partition that is. */
+    /** Returns the partition that has gone longest without a completed repair. */
     OptionalInt longestUnsynced(long nowNanos) {
         return entries.entrySet().stream()
                 .max(Comparator.comparingLong(entry -> unsyncedNanos(entry.getValue(), nowNanos)))
@@ -134,7 +137,7 @@ final class RepairTimes {
         return nowNanos - (entry.everCompleted ? entry.completedAtNanos : entry.ownedSinceNanos);
     }
 
-    private long about(long nanos) {
+    private long jitter(long nanos) {
         return nanos / 2 + random.nextLong(nanos / 2 + 1);
     }
 }

@@ -12,75 +12,75 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One question to one source: asked when the throttle allows it, asked again when no answer comes in time, when the source is busy or has
- * yet to hear of a ring; given up when the source is believed dead, cannot answer, or does not. A source that is alive and busy is asked
- * for as long as it is: it will answer one day.
+ * One throttled anti-entropy request to another replica. It is retried a few times after a timeout or a stale-ring
+ * rejection, and indefinitely while the replica is overloaded. It fails if the replica is down or returns any other
+ * error.
  */
-final class SourceCall implements PeerCalls.Asker {
+final class SourceCall implements PeerCalls.ReplyHandler {
 
-    /** So often a source may not answer, or refuse for its ring. */
+    /** Maximum number of attempts that end in a timeout or a stale-ring rejection. */
     private static final int MAX_TRIES = 3;
 
-    /** A source that takes long is looked after meanwhile. */
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+    /** Interval between liveness checks of the source while a request is in flight. */
+    private static final Duration LIVENESS_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private static final int MAX_DOUBLINGS = 4;
 
     private final SyncContext context;
     private final NodeId source;
-    private final int patience;
+    private final int timeoutDoublings;
     private final long sentBytes;
     private final long expectedBytes;
-    private final Question question;
+    private final RequestFactory requestFactory;
     private final SyncCounters counters;
-    private final Consumer<Answer> then;
+    private final Consumer<Result> callback;
 
     private int tries;
-    private int timesBusy;
+    private int overloadRetries;
     private boolean isReserved;
     private long id;
     private long deadlineNanos;
     private @Nullable Timer timer;
     private boolean ended;
 
-    /** What is asked, under whatever id. */
-    interface Question {
+    /** Creates the request for each attempt. */
+    interface RequestFactory {
         SyncRequest of(long id, long deadlineNanos);
     }
 
-    sealed interface Answer {
-        /** No refusal. */
-        record Replied(SyncReply reply) implements Answer {}
+    sealed interface Result {
+        /** A successful reply. */
+        record Replied(SyncReply reply) implements Result {}
 
-        record GaveUp(String why) implements Answer {}
+        record Failed(String reason) implements Result {}
     }
 
     /**
-     * @param patience how often the time allowed is doubled from the start
-     * @param sentBytes about what the question itself moves, when it is more than a few
-     * @param expectedBytes about what the answer will bring
-     * @param then called once, unless cancelled
+     * @param timeoutDoublings number of times the timeout of the first attempt is doubled
+     * @param sentBytes estimated request size, or 0 if negligible
+     * @param expectedBytes estimated reply size
+     * @param callback called once, unless the request is cancelled
      */
     SourceCall(
             SyncContext context,
             NodeId source,
-            int patience,
+            int timeoutDoublings,
             long sentBytes,
             long expectedBytes,
-            Question question,
+            RequestFactory requestFactory,
             SyncCounters counters,
-            Consumer<Answer> then) {
+            Consumer<Result> callback) {
         this.context = context;
         this.source = source;
-        this.patience = patience;
+        this.timeoutDoublings = timeoutDoublings;
         this.sentBytes = sentBytes;
         this.expectedBytes = expectedBytes;
-        this.question = question;
+        this.requestFactory = requestFactory;
         this.counters = counters;
-        this.then = then;
+        this.callback = callback;
     }
 
-    void begin() {
+    void start() {
         Duration wait = context.throttle().reserve(sentBytes + expectedBytes, nowNanos());
         isReserved = true;
         if (wait.isZero()) {
@@ -92,41 +92,43 @@ final class SourceCall implements PeerCalls.Asker {
 
     void cancel() {
         if (!ended) {
-            leave();
+            cleanUp();
         }
     }
 
     private void send() {
         if (!context.environment().liveness().isAlive(source)) {
-            giveUp("is believed dead");
+            fail("node is down");
             return;
         }
         id = context.environment().calls().open(this);
         deadlineNanos = nowNanos()
-                + (context.settings().requestTimeout().toNanos() << Math.min(patience + tries, MAX_DOUBLINGS));
+                + (context.settings().requestTimeout().toNanos() << Math.min(timeoutDoublings + tries, MAX_DOUBLINGS));
         isReserved = false;
-        context.environment().network().send(source, question.of(id, deadlineNanos));
-        look();
+        context.environment().network().send(source, requestFactory.of(id, deadlineNanos));
+        checkTimeout();
     }
 
-    private void look() {
-        long left = deadlineNanos - nowNanos();
+    private void checkTimeout() {
+        long remainingNanos = deadlineNanos - nowNanos();
         if (!context.environment().liveness().isAlive(source)) {
-            giveUp("is believed dead");
-        } else if (left > 0) {
+            fail("node is down");
+        } else if (remainingNanos > 0) {
             timer = context.environment()
                     .timers()
-                    .after(Duration.ofNanos(Math.min(left, LOOK_EVERY.toNanos())), this::look);
+                    .after(
+                            Duration.ofNanos(Math.min(remainingNanos, LIVENESS_CHECK_INTERVAL.toNanos())),
+                            this::checkTimeout);
         } else {
             context.environment().calls().close(id);
-            tryAgain("did not answer");
+            retry("request timed out");
         }
     }
 
-    /** Takes the answer to the question as it was last asked. */
+    /** Handles the reply to the latest attempt. */
     @Override
-    public void answered(NodeId from, Message.Reply answer) {
-        if (!from.equals(source) || !(answer instanceof SyncReply reply)) {
+    public void onReply(NodeId from, Message.Reply response) {
+        if (!from.equals(source) || !(response instanceof SyncReply reply)) {
             return;
         }
         context.environment().calls().close(id);
@@ -141,48 +143,48 @@ final class SourceCall implements PeerCalls.Asker {
         }
         counters.received(reply);
         ended = true;
-        then.accept(new Answer.Replied(reply));
+        callback.accept(new Result.Replied(reply));
     }
 
     private void refused(Failure failure) {
         switch (failure) {
-            case Failure.Overloaded ignored -> later(timesBusy++);
-            case Failure.StaleRing ignored -> tryAgain(failure.message());
-            case Failure.StorageFailed ignored -> giveUp(failure.message());
-            case Failure.BadRequest ignored -> giveUp(failure.message());
-            case Failure.Forbidden ignored -> giveUp(failure.message());
-            case Failure.CacheFull ignored -> giveUp(failure.message());
-            case Failure.Unavailable ignored -> giveUp(failure.message());
-            case Failure.Timeout ignored -> giveUp(failure.message());
-            case Failure.ClockDrift ignored -> giveUp(failure.message());
+            case Failure.Overloaded ignored -> scheduleRetry(overloadRetries++);
+            case Failure.StaleRing ignored -> retry(failure.message());
+            case Failure.StorageFailed ignored -> fail(failure.message());
+            case Failure.BadRequest ignored -> fail(failure.message());
+            case Failure.Forbidden ignored -> fail(failure.message());
+            case Failure.CacheFull ignored -> fail(failure.message());
+            case Failure.Unavailable ignored -> fail(failure.message());
+            case Failure.Timeout ignored -> fail(failure.message());
+            case Failure.ClockDrift ignored -> fail(failure.message());
         }
     }
 
-    private void tryAgain(String why) {
+    private void retry(String reason) {
         if (++tries == MAX_TRIES) {
-            giveUp(why + ", " + tries + " times");
+            fail(reason + " (" + tries + " attempts)");
         } else {
-            later(tries);
+            scheduleRetry(tries);
         }
     }
 
-    private void later(int failures) {
-        timer = context.environment().timers().after(context.backoff().after(failures), this::begin);
+    private void scheduleRetry(int failures) {
+        timer = context.environment().timers().after(context.backoff().after(failures), this::start);
     }
 
-    private void giveUp(String why) {
-        leave();
-        then.accept(new Answer.GaveUp(why));
+    private void fail(String reason) {
+        cleanUp();
+        callback.accept(new Result.Failed(reason));
     }
 
-    private void leave() {
+    private void cleanUp() {
         ended = true;
         context.environment().calls().close(id);
         if (timer != null) {
             timer.cancel();
         }
         if (isReserved) {
-            // Nothing was asked for; what was, may come yet.
+            // Refund only if the request was never sent; otherwise its reply may still arrive.
             context.throttle().correct(-sentBytes - expectedBytes);
             isReserved = false;
         }

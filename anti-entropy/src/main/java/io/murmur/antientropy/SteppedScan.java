@@ -13,9 +13,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans of any length in small steps, between which the shard's other work has its turn. A storage counts a step in entries and what is to
- * be bounded is bytes, so the steps grow while they bring little and shrink at once when one has brought much; what was learned is kept for
- * the next scan. (Keys are spread over the slots by a hash, so large values seldom come all at once after small ones.)
+ * Scans storage in small steps, yielding to the event loop between them.
+ *
+ * <p>Storage limits a step by entry count, but the goal is to limit bytes. The step size therefore grows while entries
+ * are small, shrinks immediately after an oversized step, and carries over to the next scan. Keys are hashed to slots,
+ * so a sudden run of large values is rare.
  */
 final class SteppedScan {
 
@@ -31,33 +33,33 @@ final class SteppedScan {
         this.timers = timers;
     }
 
-    /** What is scanned: {@link io.murmur.cluster.Storage#scan}. */
+    /** The underlying scan operation; see {@link io.murmur.cluster.Storage#scan}. */
     @FunctionalInterface
     interface Cells {
-        void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> then);
+        void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback);
     }
 
-    /** How a scan ended. */
-    sealed interface End {
-        /** All entries of the range have been taken. */
-        record Whole() implements End {}
+    /** The result of a scan. */
+    sealed interface Result {
+        /** All entries in the range were visited. */
+        record Completed() implements Result {}
 
-        /** One was not taken, and is behind the last that was. */
-        record Cut() implements End {}
+        /** The visitor stopped the scan, so at least one entry remains. */
+        record Stopped() implements Result {}
 
-        /** Nobody wanted it any more. */
-        record Unwanted() implements End {}
+        /** The scan was cancelled. */
+        record Cancelled() implements Result {}
 
-        record Refused(StorageFault fault, String detail) implements End {}
+        record Refused(StorageFault fault, String detail) implements Result {}
     }
 
-    /** How many entries, or cells, to read at once. */
+    /** Returns the number of entries to read in the next step. */
     int stepEntries() {
         return stepEntries;
     }
 
-    /** What so many brought. */
-    void learn(int entries, long bytes) {
+    /** Adjusts the step size, given the entry count and size of the last step. */
+    void adjustStepSize(int entries, long bytes) {
         if (bytes > STEP_BYTES) {
             stepEntries = (int) Math.max(1, stepEntries * STEP_BYTES / bytes);
         } else if (entries >= stepEntries && bytes < STEP_BYTES / 2) {
@@ -66,43 +68,45 @@ final class SteppedScan {
     }
 
     /**
-     * Reads the slots {@code firstSlot..lastSlot} behind a key, or from the first.
+     * Scans the slots {@code firstSlot..lastSlot}.
      *
-     * @param isWanted asked before each step
-     * @param taker gets each entry in key order; false ends the scan
-     * @param then called exactly once, unless the process ends first
+     * @param after the key to resume after, or null to scan from the start
+     * @param isActive polled before each step; returns false to cancel
+     * @param visitor receives each entry in key order; returns false to stop
+     * @param callback called exactly once, unless the process exits first
      */
     void run(
             int firstSlot,
             int lastSlot,
             @Nullable Key after,
-            BooleanSupplier isWanted,
-            Predicate<Entry> taker,
-            Consumer<End> then) {
-        if (!isWanted.getAsBoolean()) {
-            then.accept(new End.Unwanted());
+            BooleanSupplier isActive,
+            Predicate<Entry> visitor,
+            Consumer<Result> callback) {
+        if (!isActive.getAsBoolean()) {
+            callback.accept(new Result.Cancelled());
             return;
         }
         cells.scan(firstSlot, lastSlot, after, stepEntries, outcome -> {
             switch (outcome) {
-                case ScanOutcome.Refused refused -> then.accept(new End.Refused(refused.fault(), refused.detail()));
+                case ScanOutcome.Refused refused ->
+                    callback.accept(new Result.Refused(refused.fault(), refused.detail()));
                 case ScanOutcome.Page page -> {
                     List<Entry> entries = page.entries();
-                    learn(
+                    adjustStepSize(
                             entries.size(),
                             entries.stream().mapToLong(WireBytes::of).sum());
                     for (Entry entry : entries) {
-                        if (!taker.test(entry)) {
-                            then.accept(new End.Cut());
+                        if (!visitor.test(entry)) {
+                            callback.accept(new Result.Stopped());
                             return;
                         }
                     }
                     if (!page.more() || entries.isEmpty()) {
-                        then.accept(new End.Whole());
+                        callback.accept(new Result.Completed());
                         return;
                     }
                     Key last = entries.get(entries.size() - 1).key();
-                    timers.after(Duration.ZERO, () -> run(firstSlot, lastSlot, last, isWanted, taker, then));
+                    timers.after(Duration.ZERO, () -> run(firstSlot, lastSlot, last, isActive, visitor, callback));
                 }
             }
         });

@@ -3,23 +3,23 @@ package io.murmur.antientropy;
 import io.murmur.cluster.Backoff;
 
 /**
- * Parts that all repairs of a shard share.
+ * The components shared by all repairs and catch-ups of a shard.
  *
- * @param intake of what owners have of one another
- * @param catchUpIntake of what one who catches up has of them
- * @param scan of what this node holds, damaged slots included
- * @param summaries of what this node holds and is whole
- * @param scannedSummaries of what is damaged
+ * @param writer stores cells received during repairs
+ * @param catchUpWriter stores cells received during catch-ups
+ * @param scan scans local data, including damaged slots
+ * @param summaries provides the digests of intact slots
+ * @param scannedSummaries provides the digests of damaged slots
  */
 record SyncContext(
         SyncEnvironment environment,
         SyncSettings settings,
-        CacheReplicas replicas,
+        ReplicationFactors replicas,
         Backoff backoff,
         Throttle throttle,
-        Intake intake,
-        Intake catchUpIntake,
+        RepairWriter writer,
+        RepairWriter catchUpWriter,
         SteppedScan scan,
-        SlotSummaries summaries,
-        SlotSummaries scannedSummaries,
+        SlotDigestProvider summaries,
+        SlotDigestProvider scannedSummaries,
         SyncCounters counters) {}

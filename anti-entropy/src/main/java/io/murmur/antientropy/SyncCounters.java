@@ -6,37 +6,37 @@ import io.murmur.model.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Counters of what a shard, or one catch-up, has done. What is counted for a part is counted for the whole, too. */
+/** Anti-entropy counters of a shard or a single operation. A child's transfer counts are also added to its parent. */
 final class SyncCounters {
 
-    private final @Nullable SyncCounters whole;
+    private final @Nullable SyncCounters parent;
     private long bytesReceived;
     private long bytesSent;
     private long entriesReceived;
     private long entriesSent;
-    private long keysMended;
+    private long keysRepaired;
     private long pagesReceived;
     private long pagesSent;
-    private long requestsRefused;
+    private long requestsRejected;
     private long requestsExpired;
     private long entriesPushed;
     private long bytesPushed;
-    private long entriesTaken;
-    private long keysBuried;
+    private long pushedEntriesReceived;
+    private long staleKeysDeleted;
     private long partitionsCompleted;
     private long partitionsIncomplete;
     private long partitionsDiffering;
-    private long keysMendedByRounds;
+    private long keysRepairedByRounds;
 
     SyncCounters() {
         this(null);
     }
 
-    private SyncCounters(@Nullable SyncCounters whole) {
-        this.whole = whole;
+    private SyncCounters(@Nullable SyncCounters parent) {
+        this.parent = parent;
     }
 
-    SyncCounters part() {
+    SyncCounters newChild() {
         return new SyncCounters(this);
     }
 
@@ -44,38 +44,38 @@ final class SyncCounters {
         bytesReceived += WireBytes.of(reply);
         entriesReceived += entriesIn(reply);
         pagesReceived++;
-        if (whole != null) {
-            whole.received(reply);
+        if (parent != null) {
+            parent.received(reply);
         }
     }
 
-    void mended(int keys) {
-        keysMended += keys;
-        if (whole != null) {
-            whole.mended(keys);
+    void recordRepairedKeys(int keys) {
+        keysRepaired += keys;
+        if (parent != null) {
+            parent.recordRepairedKeys(keys);
         }
     }
 
     void pushed(List<Entry> entries) {
         entriesPushed += entries.size();
         bytesPushed += entries.stream().mapToLong(WireBytes::of).sum();
-        if (whole != null) {
-            whole.pushed(entries);
+        if (parent != null) {
+            parent.pushed(entries);
         }
     }
 
-    void buried(int keys) {
-        keysBuried += keys;
-        if (whole != null) {
-            whole.buried(keys);
+    void recordStaleKeysDeleted(int keys) {
+        staleKeysDeleted += keys;
+        if (parent != null) {
+            parent.recordStaleKeysDeleted(keys);
         }
     }
 
-    void round(RepairOutcome outcome) {
+    void recordRound(RepairOutcome outcome) {
         partitionsCompleted += outcome.completed().size();
         partitionsIncomplete += outcome.incomplete().size();
         partitionsDiffering += outcome.differing();
-        keysMendedByRounds += outcome.keysPulled() + outcome.keysPushed();
+        keysRepairedByRounds += outcome.keysPulled() + outcome.keysPushed();
     }
 
     /** Counts a request that was dropped because its deadline had passed. */
@@ -84,8 +84,8 @@ final class SyncCounters {
     }
 
     /** Counts cells that another replica has pushed to this node. */
-    void taken(int entries) {
-        entriesTaken += entries;
+    void recordPushReceived(int entries) {
+        pushedEntriesReceived += entries;
     }
 
     boolean hasReceivedEntries() {
@@ -94,17 +94,17 @@ final class SyncCounters {
 
     /** Returns the outcome of a catch-up that these counters belong to. */
     BootstrapTask.CaughtUp caughtUp(List<NodeId> sources) {
-        return new BootstrapTask.CaughtUp(sources, bytesReceived, entriesReceived, keysMended);
+        return new BootstrapTask.CaughtUp(sources, bytesReceived, entriesReceived, keysRepaired);
     }
 
     /** Returns the outcome of a repair that these counters belong to. */
     RepairOutcome repaired(List<Integer> completed, List<Integer> incomplete, int differing) {
-        return new RepairOutcome(completed, incomplete, differing, keysMended, entriesPushed);
+        return new RepairOutcome(completed, incomplete, differing, keysRepaired, entriesPushed);
     }
 
     void sent(SyncReply reply) {
         if (reply instanceof SyncReply.Refused) {
-            requestsRefused++;
+            requestsRejected++;
         } else {
             bytesSent += WireBytes.of(reply);
             entriesSent += entriesIn(reply);
@@ -123,19 +123,19 @@ final class SyncCounters {
                 bytesSent,
                 entriesReceived,
                 entriesSent,
-                keysMended,
+                keysRepaired,
                 pagesReceived,
                 pagesSent,
-                requestsRefused,
+                requestsRejected,
                 requestsExpired,
                 entriesPushed,
                 bytesPushed,
-                entriesTaken,
-                keysBuried,
+                pushedEntriesReceived,
+                staleKeysDeleted,
                 partitionsCompleted,
                 partitionsIncomplete,
                 partitionsDiffering,
-                keysMendedByRounds,
+                keysRepairedByRounds,
                 serving,
                 catchUps,
                 rounds,

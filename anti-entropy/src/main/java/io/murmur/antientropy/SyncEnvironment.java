@@ -10,14 +10,14 @@ import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import java.util.random.RandomGenerator;
 
-/** The world as one shard's sync sees it. */
+/** The external dependencies of a shard's anti-entropy. */
 public record SyncEnvironment(
         NodeId self,
         Clock clock,
         Timers timers,
         Network network,
         PeerCalls calls,
-        OwnReplica replica,
+        RepairStorage replica,
         Liveness liveness,
         RandomGenerator random,
         RingSource ring) {

@@ -7,19 +7,19 @@ import java.util.function.Supplier;
 /**
  * Settings of a shard's anti-entropy.
  *
- * @param shard the index of this shard, 0 to 255: request ids carry it in their low 8 bits, so that replies find their way back
- * @param shards how many there are; a partition p belongs to that with the index p mod shards
- * @param bytesPerSecond the most this shard pulls, whatever number of partitions it catches up with; at least 1
- * @param pageBytes about how much one reply holds, 1 KiB to 8 MiB; one entry may be larger
- * @param requestTimeout how long a source may take to answer at first; twice as long each time it was too short
- * @param shortestRetry about how long to wait before what has failed is tried again, at first
- * @param longestRetry and at most
- * @param maxServed requests of others answered at a time; one more is refused as overloaded
- * @param maxParked requests that wait for a ring this node has yet to hear of; one more is refused as overloaded
- * @param roundInterval each partition this node owns takes part in a round among its owners once in this time
- * @param purgeAfter what a completed round lets all owners forget is older than its beginning by this: the hint window, and a margin for
- *     clocks and for what was being handed over
- * @param replicas says how many replicas each cache has now, by its name
+ * @param shard the shard index, 0 to 255; stored in the low 8 bits of request ids to route replies
+ * @param shards the number of shards; partition p belongs to shard p mod shards
+ * @param bytesPerSecond the shard's transfer rate limit across all partitions, at least 1
+ * @param pageBytes target reply size, 1 KiB to 8 MiB; a single entry may exceed it
+ * @param requestTimeout timeout of the first attempt; doubles on retries
+ * @param minBackoff initial retry backoff
+ * @param maxBackoff maximum retry backoff
+ * @param maxServed maximum number of requests served concurrently; more are rejected as overloaded
+ * @param maxParked maximum number of requests waiting for a newer ring; more are rejected as overloaded
+ * @param roundInterval maximum interval between repairs of a partition
+ * @param purgeAfter how far the purge boundary lies before the start of a completed repair: the hint window plus a
+ *     margin for clock skew and hints in flight
+ * @param replicas supplies the current replication factor for each cache name
  */
 public record SyncSettings(
         int shard,
@@ -27,8 +27,8 @@ public record SyncSettings(
         long bytesPerSecond,
         int pageBytes,
         Duration requestTimeout,
-        Duration shortestRetry,
-        Duration longestRetry,
+        Duration minBackoff,
+        Duration maxBackoff,
         int maxServed,
         int maxParked,
         Duration roundInterval,
@@ -40,7 +40,7 @@ public record SyncSettings(
     public SyncSettings {
         if (shard < 0 || shard > 255 || shards <= shard) {
             throw new IllegalArgumentException(
-                    "shard must be 0 to 255, and below their number: " + shard + ", " + shards);
+                    "shard must be 0 to 255 and less than the shard count: " + shard + ", " + shards);
         }
         if (bytesPerSecond < 1) {
             throw new IllegalArgumentException("bytes per second must be at least 1: " + bytesPerSecond);
@@ -49,18 +49,18 @@ public record SyncSettings(
             throw new IllegalArgumentException("page bytes must be 1 KiB to 8 MiB: " + pageBytes);
         }
         if (!isPositive(roundInterval) || !isPositive(purgeAfter)) {
-            throw new IllegalArgumentException("times must be positive: " + roundInterval + ", " + purgeAfter);
+            throw new IllegalArgumentException("durations must be positive: " + roundInterval + ", " + purgeAfter);
         }
-        if (!isPositive(requestTimeout) || !isPositive(shortestRetry) || longestRetry.compareTo(shortestRetry) < 0) {
-            throw new IllegalArgumentException("times must be positive, and the longest retry no shorter than the"
-                    + " shortest: " + requestTimeout + ", " + shortestRetry + ", " + longestRetry);
+        if (!isPositive(requestTimeout) || !isPositive(minBackoff) || maxBackoff.compareTo(minBackoff) < 0) {
+            throw new IllegalArgumentException("durations must be positive, and the maximum backoff at least the"
+                    + " minimum: " + requestTimeout + ", " + minBackoff + ", " + maxBackoff);
         }
         if (maxServed < 1 || maxParked < 0) {
-            throw new IllegalArgumentException("at least one request must be served: " + maxServed + ", " + maxParked);
+            throw new IllegalArgumentException("need maxServed >= 1, maxParked >= 0: " + maxServed + ", " + maxParked);
         }
     }
 
-    /** The same with another rate. */
+    /** Returns a copy with the given rate limit. */
     public SyncSettings withBytesPerSecond(long bytes) {
         return new SyncSettings(
                 shard,
@@ -68,8 +68,8 @@ public record SyncSettings(
                 bytes,
                 pageBytes,
                 requestTimeout,
-                shortestRetry,
-                longestRetry,
+                minBackoff,
+                maxBackoff,
                 maxServed,
                 maxParked,
                 roundInterval,
@@ -77,7 +77,7 @@ public record SyncSettings(
                 replicas);
     }
 
-    /** The same with other times. */
+    /** Returns a copy with the given repair interval and purge delay. */
     public SyncSettings withRounds(Duration interval, Duration purge) {
         return new SyncSettings(
                 shard,
@@ -85,8 +85,8 @@ public record SyncSettings(
                 bytesPerSecond,
                 pageBytes,
                 requestTimeout,
-                shortestRetry,
-                longestRetry,
+                minBackoff,
+                maxBackoff,
                 maxServed,
                 maxParked,
                 interval,
@@ -99,8 +99,8 @@ public record SyncSettings(
     }
 
     /**
-     * The architecture's defaults: 24 MiB a second and node, shared among its shards; a round an hour, and nothing forgotten within the hint
-     * window of 3 hours.
+     * Returns the defaults: 24 MiB/s per node, divided among its shards, hourly repairs, and no purging within the
+     * 3-hour hint window.
      */
     public static SyncSettings of(int shard, int shards, Supplier<Map<String, Integer>> replicas) {
         return new SyncSettings(

@@ -16,153 +16,161 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Anti-entropy of one shard: its partitions become equal to those of their other owners, and stay so: rounds among the owners, catching up with what a node
- * is to own, rebuilding what is damaged; and the other side of each. All calls and callbacks on the shard's thread; nothing blocks.
+ * Runs anti-entropy for one shard: periodic repairs, catch-ups of newly assigned partitions, and rebuilds of damaged
+ * ones. Also serves these requests for other nodes.
+ *
+ * <p>All methods and callbacks run on the shard's thread and never block.
  */
 public final class SyncShard {
 
     private final SyncCounters counters = new SyncCounters();
-    private final KeptSummaries kept;
+    private final CachedSlotDigests cachedDigests;
     private final SyncContext context;
-    private final SyncSource source;
-    private final RepairScheduler rounds;
-    private final Rebuilds rebuilds;
+    private final SyncRequestHandler source;
+    private final RepairScheduler scheduler;
+    private final PartitionRebuilder rebuilds;
     private final List<PartitionBootstrap> running = new ArrayList<>();
 
     /**
-     * To be made before the shard's storage is called.
+     * Creates the shard's anti-entropy. Must be called before the shard's storage is first used.
      *
-     * @param listener hears of rounds
+     * @param listener notified of repair rounds
      */
     public SyncShard(SyncEnvironment environment, SyncSettings settings, RepairListener listener) {
-        Backoff backoff = new Backoff(settings.shortestRetry(), settings.longestRetry(), environment.random());
-        CacheReplicas replicas = new CacheReplicas(settings.replicas());
-        SteppedScan ownScan = new SteppedScan(environment.replica()::scan, environment.timers());
-        SteppedScan wholeScan = new SteppedScan(environment.storage()::scan, environment.timers());
-        this.kept = new KeptSummaries(wholeScan, replicas);
+        Backoff backoff = new Backoff(settings.minBackoff(), settings.maxBackoff(), environment.random());
+        ReplicationFactors replicas = new ReplicationFactors(settings.replicas());
+        SteppedScan damageTolerantScan = new SteppedScan(environment.replica()::scan, environment.timers());
+        SteppedScan intactScan = new SteppedScan(environment.storage()::scan, environment.timers());
+        this.cachedDigests = new CachedSlotDigests(intactScan, replicas);
         this.context = new SyncContext(
                 environment,
                 settings,
                 replicas,
                 backoff,
                 new Throttle(settings.bytesPerSecond(), environment.clock().monotonicNanos()),
-                new Intake(environment.replica()::write, environment.timers(), backoff),
-                new Intake(environment.replica()::writeAnyAge, environment.timers(), backoff),
-                ownScan,
-                kept,
-                new ScannedSummaries(ownScan, replicas),
+                new RepairWriter(environment.replica()::write, environment.timers(), backoff),
+                new RepairWriter(environment.replica()::writeForCatchUp, environment.timers(), backoff),
+                damageTolerantScan,
+                cachedDigests,
+                new ScannedSlotDigests(damageTolerantScan, replicas),
                 counters);
-        this.rounds = new RepairScheduler(context, listener);
-        this.source = new SyncSource(context, wholeScan, rounds, counters);
-        this.rebuilds = new Rebuilds(context, this::catchUp);
-        environment.replica().observation().accept(kept);
+        this.scheduler = new RepairScheduler(context, listener);
+        this.source = new SyncRequestHandler(context, intactScan, scheduler, counters);
+        this.rebuilds = new PartitionRebuilder(context, this::catchUp);
+        environment.replica().observerRegistry().accept(cachedDigests);
     }
 
-    /** Begins to see to rounds and rebuilding. Once, when the first ring is there. */
+    /** Starts scheduled repairs and rebuilds. Call once, after the first ring is available. */
     public void start() {
-        renewCaches();
+        refreshReplicationFactors();
         rebuilds.start();
-        rounds.start();
+        scheduler.start();
     }
 
-    /** Another node asks. The answer goes back through the network, or never, when its deadline passes first. */
+    /** Handles a request from another node. No reply is sent if the request's deadline passes first. */
     public void receive(NodeId from, SyncRequest request) {
         source.receive(from, request);
     }
 
-    /** The ring this shard sees is another. Whatever was begun for a partition that has changed fails. */
+    /** Handles a ring change. Running catch-ups of partitions whose owners changed fail. */
     public void ringChanged() {
-        renewCaches();
-        List.copyOf(running).forEach(PartitionBootstrap::goesOn);
+        refreshReplicationFactors();
+        List.copyOf(running).forEach(PartitionBootstrap::checkRing);
         source.ringChanged();
-        rounds.ringChanged();
-        rebuilds.beginIfDue();
+        scheduler.ringChanged();
+        rebuilds.startIfDue();
     }
 
-    private void renewCaches() {
-        if (context.replicas().renew()) {
-            kept.forgetAll();
+    private void refreshReplicationFactors() {
+        if (context.replicas().refresh()) {
+            cachedDigests.invalidateAll();
         }
     }
 
     /**
-     * Catches up with one of this shard's partitions, as the current ring has it. Goes on until all owners that are alive have been read
-     * and they are enough, however long that takes. Cheap when there is nothing to do: so whoever does not know whether it has been done
-     * does it again.
+     * Fetches one of this shard's partitions from its owners in the current ring. Runs without a time limit until
+     * enough owners have been read. Idempotent, and cheap if this node is already up to date.
      *
-     * @param partition one this node owns, or is to own; otherwise it fails
-     * @param then called once, after this has returned, unless cancelled first
+     * @param partition a partition of which this node is a current or next owner; otherwise the catch-up fails
+     * @param callback called once, after this method returns, unless the task is cancelled
      */
-    public BootstrapTask catchUp(int partition, Consumer<BootstrapTask.Outcome> then) {
-        PartitionBootstrap sync = new PartitionBootstrap(context, partition, counters.part(), then, running::remove);
+    public BootstrapTask catchUp(int partition, Consumer<BootstrapTask.Outcome> callback) {
+        PartitionBootstrap sync =
+                new PartitionBootstrap(context, partition, counters.newChild(), callback, running::remove);
         running.add(sync);
-        sync.begin();
+        sync.start();
         return sync;
     }
 
     /**
-     * Compares partitions of this shard among their owners, and mends what differs, at once instead of when it is their turn.
+     * Repairs the given partitions of this shard now, ahead of schedule.
      *
-     * @param partitions what this node does not own is incomplete at once
-     * @param then called once with the sum
+     * @param partitions the partitions to repair; any that this node does not own are reported as incomplete
+     * @param callback called once with the combined outcome
      */
-    public void repair(Collection<Integer> partitions, Consumer<RepairOutcome> then) {
-        rounds.ask(partitions, then);
+    public void repair(Collection<Integer> partitions, Consumer<RepairOutcome> callback) {
+        scheduler.repair(partitions, callback);
     }
 
     /**
-     * What this replica holds of some partitions, in digests, of the caches that have as many replicas as the ring, which all owners own: two
-     * owners with equal digests hold the same. Of what is damaged there is none.
+     * Computes the Merkle root of each given partition, over the caches that all owners replicate. Equal roots mean
+     * equal data. Damaged partitions are omitted.
      *
-     * @param then called once
+     * @param callback called once with the roots by partition
      */
-    public void digests(Collection<Integer> partitions, Consumer<Map<Integer, SlotDigest>> then) {
-        digests(List.copyOf(partitions), 0, new TreeMap<>(), then);
+    public void digests(Collection<Integer> partitions, Consumer<Map<Integer, SlotDigest>> callback) {
+        digests(List.copyOf(partitions), 0, new TreeMap<>(), callback);
     }
 
     private void digests(
             List<Integer> partitions,
             int next,
             Map<Integer, SlotDigest> found,
-            Consumer<Map<Integer, SlotDigest>> then) {
+            Consumer<Map<Integer, SlotDigest>> callback) {
         if (next == partitions.size()) {
-            then.accept(found);
+            callback.accept(found);
             return;
         }
         int partition = partitions.get(next);
         Ring ring = context.environment().ring().current();
         int first = ring.firstSlot(partition);
-        kept.of(first, first + ring.slotsPerPartition() - 1, ring.replicas(), () -> true, summary -> {
-            if (summary instanceof SlotSummaries.Summary.Are are) {
-                found.put(partition, are.root());
+        cachedDigests.of(first, first + ring.slotsPerPartition() - 1, ring.replicas(), () -> true, summary -> {
+            if (summary instanceof SlotDigestProvider.Result.Computed computed) {
+                found.put(partition, computed.root());
             }
-            context.environment().timers().after(Duration.ZERO, () -> digests(partitions, next + 1, found, then));
+            context.environment().timers().after(Duration.ZERO, () -> digests(partitions, next + 1, found, callback));
         });
     }
 
-    /** An owner of this partition has missed something: a round is due soon. Without effect unless this node is an owner, too. */
-    public void owed(int partition) {
-        rounds.owed(partition);
+    /** Schedules an early repair because a replica missed a write. Does nothing unless this node owns the partition. */
+    public void markForRepair(int partition) {
+        scheduler.markForRepair(partition);
     }
 
-    /** How long ago a round among all owners of a partition was completed; empty when none was since this node started, or has owned it. */
+    /**
+     * Returns the time since the partition's last completed repair, or empty if there was none since this node started
+     * or became an owner.
+     */
     public OptionalLong millisSinceCompleted(int partition) {
-        return rounds.millisSinceCompleted(partition);
+        return scheduler.millisSinceCompleted(partition);
     }
 
-    /** The partition that has waited longest for a completed round; empty when this node owns none of this shard. */
+    /**
+     * Returns the partition that has gone longest without a completed repair, or empty if this node owns none in this
+     * shard.
+     */
     public OptionalInt longestUnsynced() {
-        return rounds.longestUnsynced();
+        return scheduler.longestUnsynced();
     }
 
-    /** A snapshot of the counts, to be taken on the shard's thread. */
+    /** Returns a snapshot of the statistics. Call on the shard's thread. */
     public SyncStatistics statistics() {
         return counters.snapshot(
                 source.serving(),
                 running.size(),
-                rounds.isRunning() ? 1 : 0,
+                scheduler.isRunning() ? 1 : 0,
                 rebuilds.running(),
-                kept.knownSlots(),
-                rounds.longestUnsyncedMillis());
+                cachedDigests.knownSlots(),
+                scheduler.longestUnsyncedMillis());
     }
 }

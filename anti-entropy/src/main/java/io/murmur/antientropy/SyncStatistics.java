@@ -1,50 +1,51 @@
 package io.murmur.antientropy;
 
 /**
- * A shard's counts since it started, which only grow, and, from {@code serving} on, how things stand.
+ * Anti-entropy statistics of a shard. Components before {@code serving} are counters since startup; the rest are
+ * gauges.
  *
- * @param bytesReceived of entries and digests in replies of other owners, about
- * @param bytesSent likewise, to those who ask this node
- * @param entriesReceived cells pulled, each as often as it came
- * @param entriesSent cells sent to those who pull
- * @param keysMended cells that came, by pull or by push, and are what this node holds for their key now
- * @param pagesReceived replies used
- * @param pagesSent replies sent, refusals aside
- * @param requestsRefused requests of others answered with a refusal
- * @param requestsExpired requests of others dropped because their deadline had passed
- * @param entriesPushed cells that other owners lacked and have taken
- * @param bytesPushed their bytes, about
- * @param entriesTaken cells that other owners have pushed
- * @param keysBuried cells held since before all owners had forgotten them, found while catching up
- * @param partitionsCompleted rounds completed among all owners, led by this node, counted by partition
- * @param partitionsIncomplete rounds in which an owner did not take part, or that failed, likewise
- * @param partitionsDiffering partitions of these rounds of which some owner differed
- * @param keysMendedByRounds cells that an owner lacked and has got by these rounds, this node or another
- * @param serving requests of others being answered, or waiting for a newer ring
- * @param catchUps partitions being caught up with
- * @param rounds running ones
+ * @param bytesReceived estimated bytes of cells and digests in replies received
+ * @param bytesSent estimated bytes of cells and digests in replies sent
+ * @param entriesReceived cells pulled, including duplicates
+ * @param entriesSent cells that other nodes pulled from this node
+ * @param keysRepaired received cells, pulled or pushed, that became or matched the local cell
+ * @param pagesReceived successful replies received
+ * @param pagesSent successful replies sent
+ * @param requestsRejected incoming requests rejected
+ * @param requestsExpired incoming requests dropped after their deadline
+ * @param entriesPushed cells pushed to other replicas and acknowledged
+ * @param bytesPushed estimated size of the pushed cells
+ * @param pushedEntriesReceived cells that other replicas pushed to this node
+ * @param staleKeysDeleted stale local cells deleted during catch-ups because the replicas had purged their keys
+ * @param partitionsCompleted partition repairs led by this node that completed on all replicas
+ * @param partitionsIncomplete partition repairs led by this node that failed or missed a replica
+ * @param partitionsDiffering partition repairs led by this node that found a difference
+ * @param keysRepairedByRounds cells repaired on any replica by rounds that this node led
+ * @param serving incoming requests being served or waiting for a newer ring
+ * @param catchUps running catch-ups
+ * @param rounds running repair rounds
  * @param rebuilds damaged partitions being rebuilt
- * @param knownSlots slots whose digest is kept, of all 16384 in all shards
- * @param longestUnsyncedMillis how long the partition that has waited longest for a completed round has waited
+ * @param knownSlots slots with a cached digest, out of 16384 across all shards
+ * @param longestUnsyncedMillis the longest time that any partition has gone without a completed repair
  */
 public record SyncStatistics(
         long bytesReceived,
         long bytesSent,
         long entriesReceived,
         long entriesSent,
-        long keysMended,
+        long keysRepaired,
         long pagesReceived,
         long pagesSent,
-        long requestsRefused,
+        long requestsRejected,
         long requestsExpired,
         long entriesPushed,
         long bytesPushed,
-        long entriesTaken,
-        long keysBuried,
+        long pushedEntriesReceived,
+        long staleKeysDeleted,
         long partitionsCompleted,
         long partitionsIncomplete,
         long partitionsDiffering,
-        long keysMendedByRounds,
+        long keysRepairedByRounds,
         int serving,
         int catchUps,
         int rounds,

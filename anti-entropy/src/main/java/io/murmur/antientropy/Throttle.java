@@ -3,8 +3,8 @@ package io.murmur.antientropy;
 import java.time.Duration;
 
 /**
- * Limit of so many bytes a second, for all that a shard pulls. What is asked for is reserved before its size is known, and set right when it has
- * come. Nothing is saved up in idle times: after a pause there is no burst. Pure.
+ * Limits a shard's anti-entropy traffic in bytes per second. A request reserves its estimated size, which is corrected
+ * when the reply arrives. Idle time earns no burst credit. Not thread-safe.
  */
 final class Throttle {
 
@@ -12,8 +12,8 @@ final class Throttle {
     private long freeAtNanos;
 
     /**
-     * @param bytesPerSecond at least 1
-     * @param nowNanos of the clock all later calls are by
+     * @param bytesPerSecond the rate limit, at least 1
+     * @param nowNanos the current time, from the same monotonic clock as in later calls
      */
     Throttle(long bytesPerSecond, long nowNanos) {
         if (bytesPerSecond < 1) {
@@ -23,7 +23,7 @@ final class Throttle {
         this.freeAtNanos = nowNanos;
     }
 
-    /** How long to wait before asking for so many bytes. */
+    /** Reserves {@code bytes}, and returns how long to wait before sending the request. */
     Duration reserve(long bytes, long nowNanos) {
         if (freeAtNanos - nowNanos < 0) {
             freeAtNanos = nowNanos;
@@ -33,7 +33,7 @@ final class Throttle {
         return wait;
     }
 
-    /** It came to more than was reserved by so many bytes, or to less when negative. */
+    /** Corrects a reservation by {@code bytes}, the actual size minus the reserved size. */
     void correct(long bytes) {
         add(bytes);
     }

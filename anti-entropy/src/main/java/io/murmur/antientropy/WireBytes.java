@@ -7,22 +7,22 @@ import io.murmur.cluster.message.SyncReply.KeyDigest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 
-/** Estimates of how many bytes things take in a frame, never less than they do. */
+/** Estimates upper bounds for the encoded sizes of keys, cells and replies, in bytes. */
 final class WireBytes {
 
-    /** A version, and a checksum or a kind and lengths. */
+    /** Size of a version plus either a checksum or a cell type and lengths. */
     private static final int FINGERPRINT = 28;
 
     private static final int EXPIRY_AND_LENGTH = 16;
 
-    /** A {@link KeyDigest} of a key of ordinary length. */
-    static final int OF_A_KEY_DIGEST = FINGERPRINT + 32;
+    /** Size of a {@link KeyDigest} with a key of typical length. */
+    static final int PER_KEY_DIGEST = FINGERPRINT + 32;
 
-    static final int OF_A_SLOT_DIGEST = 24;
+    static final int PER_SLOT_DIGEST = 24;
 
-    static final int OF_A_ROOT = 14;
+    static final int PER_ROOT = 14;
 
-    static final int OF_A_PARTITION = 2;
+    static final int PER_PARTITION = 2;
 
     private WireBytes() {}
 
@@ -56,18 +56,18 @@ final class WireBytes {
         return switch (reply) {
             case SyncReply.Entries m ->
                 m.entries().stream().mapToLong(WireBytes::of).sum();
-            case SyncReply.SlotDigestsAre m ->
-                (long) OF_A_SLOT_DIGEST * m.digests().size();
-            case SyncReply.SlotVersionsAre m ->
+            case SyncReply.SlotDigestsReply m ->
+                (long) PER_SLOT_DIGEST * m.digests().size();
+            case SyncReply.SlotVersionsReply m ->
                 m.keys().stream().mapToLong(WireBytes::of).sum();
-            case SyncReply.LeafDigestsAre m ->
-                (long) OF_A_SLOT_DIGEST * m.digests().size();
-            case SyncReply.HeadsAre m ->
+            case SyncReply.LeafDigestsReply m ->
+                (long) PER_SLOT_DIGEST * m.digests().size();
+            case SyncReply.HeadsReply m ->
                 m.heads().stream().mapToLong(WireBytes::of).sum();
-            case SyncReply.RootsAre m ->
-                (long) OF_A_PARTITION * (m.equal().size() + m.different().size());
-            case SyncReply.Purged m -> (long) OF_A_PARTITION * m.partitions().size();
-            case SyncReply.Taken ignored -> 0;
+            case SyncReply.RootsReply m ->
+                (long) PER_PARTITION * (m.equal().size() + m.different().size());
+            case SyncReply.Purged m -> (long) PER_PARTITION * m.partitions().size();
+            case SyncReply.PushAck ignored -> 0;
             case SyncReply.Refused ignored -> 0;
         };
     }

@@ -16,9 +16,9 @@ import static io.murmur.antientropy.SyncWorld.live;
 import static io.murmur.antientropy.SyncWorld.tombstone;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.antientropy.SyncWorld.Plant;
 import io.murmur.antientropy.SyncWorld.Running;
 import io.murmur.antientropy.SyncWorld.Sent;
+import io.murmur.antientropy.SyncWorld.SyncMutant;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.message.SyncReply;
@@ -43,43 +43,43 @@ import org.junit.jupiter.api.Test;
 
 class BootstrapTaskTest {
 
-    /** One that d has to catch up with when it joins, and when it takes the place of c. */
+    /** A partition that node d must fetch both when it joins and when it replaces node c. */
     private final int partition = Rings.partition(D_JOINS, D, 3);
 
     private SyncWorld sync = new SyncWorld(1, D_JOINS);
 
-    /** The same cells at a, b and c. */
+    /** Writes the same cells to nodes a, b and c. */
     private void fill(int keys, int valueBytes) {
         for (int i = 0; i < keys; i++) {
             for (NodeId owner : List.of(A, B, C)) {
                 sync.write(owner, key(partition, i), live(100 + i, valueBytes));
             }
         }
-        sync.settle();
+        sync.awaitWrites();
     }
 
-    // ---- what it ends with
+    // ---- resulting data
 
     @Test
-    void aFreshOwnerHoldsTheJoinOfWhatTheSourcesHeld() {
+    void newOwnerGetsMergedDataOfAllSources() {
         Random random = new Random(11);
         for (int i = 0; i < 600; i++) {
             NodeId owner = List.of(A, B, C).get(random.nextInt(3));
             sync.write(owner, key(partition, random.nextInt(300)), any(random, 300));
         }
-        sync.settle();
+        sync.awaitWrites();
 
         BootstrapTask.CaughtUp caughtUp = sync.catchUp(D, partition);
 
-        assertThat(sync.held(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
+        assertThat(sync.storedCells(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
         assertThat(caughtUp.sources()).containsExactlyInAnyOrder(A, B, C);
-        assertThat(sync.held(D, partition).values())
+        assertThat(sync.storedCells(D, partition).values())
                 .anyMatch(cell -> cell instanceof Cell.Tombstone)
                 .anyMatch(cell -> cell instanceof Cell.Live value && value.expiresAtMillis() == 1);
     }
 
     @Test
-    void whatItMayHavePromisedItselfIsTakenOnAsWell() {
+    void promiseFloorCoversLocalPromises() {
         fill(5, 10);
         sync.promises(D).timestamp = 80;
         sync.promises(A).timestamp = 70;
@@ -90,9 +90,9 @@ class BootstrapTaskTest {
     }
 
     @Test
-    void whatEachSourceMayHavePromisedIsTakenOnBeforeItHasCaughtUp() {
+    void inheritsSourcePromisesBeforeCompleting() {
         fill(5, 10);
-        HandPromises own = sync.promises(D);
+        FakePromises own = sync.promises(D);
         sync.promises(A).timestamp = 70;
         sync.promises(B).timestamp = 90;
         own.failures = 1;
@@ -102,12 +102,12 @@ class BootstrapTaskTest {
         int first = D_JOINS.firstSlot(partition);
         int last = first + D_JOINS.slotsPerPartition() - 1;
         assertThat(own.floors)
-                .contains(new HandPromises.Floor(first, last, 70), new HandPromises.Floor(first, last, 90))
+                .contains(new FakePromises.Floor(first, last, 70), new FakePromises.Floor(first, last, 90))
                 .allMatch(floor -> floor.firstSlot() == first && floor.lastSlot() == last && floor.timestamp() > 0);
     }
 
     @Test
-    void cellsThatAreTakenAreToldOfSinceTheyMayComeBelowAPromise() {
+    void reportsPulledCellsToPaxosAcceptor() {
         fill(5, 10);
 
         sync.catchUp(D, partition);
@@ -123,20 +123,20 @@ class BootstrapTaskTest {
 
         sync.catchUp(D, partition);
 
-        assertThat(sync.held(D, other)).isEmpty();
+        assertThat(sync.storedCells(D, other)).isEmpty();
     }
 
     @Test
-    void eachOfTwoSourcesBringsWhatTheOtherLacks() {
+    void pullsKeysUniqueToEachSource() {
         fill(50, 50);
         sync.write(A, key(partition, 1000), live(1, 10));
         sync.write(B, key(partition, 1001), tombstone(2));
         sync.write(C, key(partition, 7), live(9_999, 10));
-        sync.settle();
+        sync.awaitWrites();
 
         sync.catchUp(D, partition);
 
-        assertThat(sync.held(D, partition))
+        assertThat(sync.storedCells(D, partition))
                 .isEqualTo(sync.mergeOf(partition, A, B, C))
                 .containsEntry(key(partition, 1000), live(1, 10))
                 .containsEntry(key(partition, 1001), tombstone(2))
@@ -144,14 +144,14 @@ class BootstrapTaskTest {
     }
 
     @Test
-    void aTombstoneThatOneSourceHasAloneIsFoundAmongEqualSlots() {
+    void findsTombstonePresentOnOnlyOneSource() {
         fill(50, 50);
         sync.write(B, key(partition, 1001), tombstone(2));
-        sync.settle();
+        sync.awaitWrites();
 
         sync.catchUp(D, partition);
 
-        assertThat(sync.held(D, partition)).containsEntry(key(partition, 1001), tombstone(2));
+        assertThat(sync.storedCells(D, partition)).containsEntry(key(partition, 1001), tombstone(2));
     }
 
     @Test
@@ -161,52 +161,52 @@ class BootstrapTaskTest {
             sync.write(B, key(partition, i), live(10 + i, i == 3 ? 100 : 5 << 20));
             sync.write(C, key(partition, i + 1), live(10 + i + 1, 5 << 20));
         }
-        sync.settle();
+        sync.awaitWrites();
 
         sync.catchUp(D, partition);
 
-        assertThat(sync.held(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
+        assertThat(sync.storedCells(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
     }
 
     @Test
-    void greaterCellsAreLeftAsTheyAreHereAndThere() {
+    void neitherOverwritesNorPushesNewerLocalCells() {
         fill(20, 20);
         sync.write(D, key(partition, 3), live(50_000, 5));
         sync.write(D, key(partition, 2000), live(50_001, 5));
-        sync.settle();
+        sync.awaitWrites();
 
         sync.catchUp(D, partition);
 
-        assertThat(sync.held(D, partition))
+        assertThat(sync.storedCells(D, partition))
                 .containsEntry(key(partition, 3), live(50_000, 5))
                 .containsEntry(key(partition, 2000), live(50_001, 5));
-        assertThat(sync.held(A, partition)).containsEntry(key(partition, 3), live(103, 20));
-        assertThat(sync.held(A, partition)).doesNotContainKey(key(partition, 2000));
+        assertThat(sync.storedCells(A, partition)).containsEntry(key(partition, 3), live(103, 20));
+        assertThat(sync.storedCells(A, partition)).doesNotContainKey(key(partition, 2000));
     }
 
     @Test
-    void whatIsSaidToBeHeldOutlivesAPowerCut() {
+    void completedCatchUpSurvivesPowerLoss() {
         fill(200, 50);
-        Running running = sync.begin(D, partition);
+        Running running = sync.startCatchUp(D, partition);
         sync.await(() -> running.outcome != null, Duration.ofMinutes(1));
         sync.world.crash(D);
         sync.world.start(D);
 
-        assertThat(sync.held(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
+        assertThat(sync.storedCells(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
     }
 
-    // ---- how much it moves
+    // ---- transfer volume
 
     @Test
     void threeEqualSourcesCostOneCopy() {
         fill(800, 100);
-        long copy = bytesOf(sync.held(A, partition));
+        long copy = bytesOf(sync.storedCells(A, partition));
 
         BootstrapTask.CaughtUp caughtUp = sync.catchUp(D, partition);
 
         assertThat(caughtUp.bytesReceived()).isBetween(copy, copy + copy / 10);
         assertThat(caughtUp.entriesReceived()).isEqualTo(800);
-        assertThat(caughtUp.keysMended()).isEqualTo(800);
+        assertThat(caughtUp.keysRepaired()).isEqualTo(800);
         assertThat(sync.shard(D).statistics().bytesReceived()).isEqualTo(caughtUp.bytesReceived());
         assertThat(sync.shard(A).statistics().bytesSent()
                         + sync.shard(B).statistics().bytesSent()
@@ -217,27 +217,27 @@ class BootstrapTaskTest {
     @Test
     void sourcesThatDifferInAFewKeysCostACopyAndTheDifference() {
         fill(800, 1000);
-        long copy = bytesOf(sync.held(A, partition));
+        long copy = bytesOf(sync.storedCells(A, partition));
         sync.write(A, key(partition, 1), live(70_000, 1000));
         sync.write(B, key(partition, 2), live(70_000, 1000));
-        sync.settle();
+        sync.awaitWrites();
 
         BootstrapTask.CaughtUp caughtUp = sync.catchUp(D, partition);
 
         assertThat(caughtUp.bytesReceived()).isBetween(copy, copy + copy / 10);
-        assertThat(sync.held(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
+        assertThat(sync.storedCells(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
     }
 
     @Test
-    void anOwnerToBeThatHoldsLittleButRecentWritesCopiesAllTheSame() {
+    void copiesSlotsThatHoldOnlyRecentWrites() {
         fill(800, 100);
-        long copy = bytesOf(sync.held(A, partition));
+        long copy = bytesOf(sync.storedCells(A, partition));
         for (int i = 0; i < 40; i++) {
             for (NodeId owner : List.of(A, B, C, D)) {
                 sync.write(owner, key(partition, i), live(80_000, 100));
             }
         }
-        sync.settle();
+        sync.awaitWrites();
 
         BootstrapTask.CaughtUp caughtUp = sync.catchUp(D, partition);
 
@@ -246,7 +246,7 @@ class BootstrapTaskTest {
     }
 
     @Test
-    void catchingUpAgainMovesNextToNothing() {
+    void repeatedCatchUpTransfersNoCells() {
         fill(800, 100);
         sync.catchUp(D, partition);
 
@@ -257,22 +257,22 @@ class BootstrapTaskTest {
     }
 
     @Test
-    void afterACrashOfEitherSideItGoesOnWhereItWas() {
-        sync = new SyncWorld(3, D_JOINS, throttled(100_000), Plant.NONE);
+    void resumesAfterBothSidesCrash() {
+        sync = new SyncWorld(3, D_JOINS, throttled(100_000), SyncMutant.NONE);
         fill(800, 100);
-        long copy = bytesOf(sync.held(A, partition));
-        sync.begin(D, partition);
-        sync.await(() -> sync.held(D, partition).size() > 400, Duration.ofMinutes(1));
+        long copy = bytesOf(sync.storedCells(A, partition));
+        sync.startCatchUp(D, partition);
+        sync.await(() -> sync.storedCells(D, partition).size() > 400, Duration.ofMinutes(1));
         sync.world.crash(D);
         sync.world.crash(C);
         sync.world.start(D);
         sync.world.start(C);
-        int had = sync.held(D, partition).size();
+        int had = sync.storedCells(D, partition).size();
 
         BootstrapTask.CaughtUp caughtUp = sync.catchUp(D, partition);
 
-        assertThat(sync.held(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
-        // One slot may have been in the middle of its copy.
+        assertThat(sync.storedCells(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
+        // One slot may have been partially copied.
         assertThat(caughtUp.entriesReceived()).isBetween(800L - had, 800L - had + 100);
         assertThat(caughtUp.bytesReceived()).isLessThan(copy * 3 / 4);
     }
@@ -283,24 +283,24 @@ class BootstrapTaskTest {
 
         sync.catchUp(D, partition);
 
-        long bytes = bytesOf(sync.held(D, partition));
+        long bytes = bytesOf(sync.storedCells(D, partition));
         int pages = (int) (bytes / SETTINGS.pageBytes()) + 1;
         assertThat(sync.sent(D, C, SyncRequest.Page.class)).hasSize(pages);
     }
 
     @Test
-    void aKeptOwnerPullsItsDifferenceOnly() {
+    void existingOwnerPullsOnlyDifferences() {
         Ring ring = C_LEAVES;
         sync = new SyncWorld(1, ring);
         fill(400, 500);
         sync.write(A, key(partition, 5), live(60_000, 500));
         sync.write(C, key(partition, 6), tombstone(60_001));
-        sync.settle();
+        sync.awaitWrites();
 
         BootstrapTask.CaughtUp caughtUp = sync.catchUp(B, partition);
 
         assertThat(caughtUp.entriesReceived()).isEqualTo(2);
-        assertThat(sync.held(B, partition)).isEqualTo(sync.mergeOf(partition, A, C));
+        assertThat(sync.storedCells(B, partition)).isEqualTo(sync.mergeOf(partition, A, C));
     }
 
     private static SyncSettings throttled(long bytesPerSecond) {
@@ -308,9 +308,9 @@ class BootstrapTaskTest {
     }
 
     @Test
-    void noMoreIsPulledASecondThanIsAllowedWhateverTheNumberOfPartitions() {
+    void rateLimitAppliesAcrossPartitions() {
         int bytesPerSecond = 50_000;
-        sync = new SyncWorld(2, D_JOINS, throttled(bytesPerSecond), Plant.NONE);
+        sync = new SyncWorld(2, D_JOINS, throttled(bytesPerSecond), SyncMutant.NONE);
         List<Running> all = new ArrayList<>();
         for (int which = 0; which < 3; which++) {
             int other = Rings.partition(D_JOINS, D, which);
@@ -318,10 +318,10 @@ class BootstrapTaskTest {
                 sync.write(A, key(other, i), live(100 + i, 200));
             }
         }
-        sync.settle();
+        sync.awaitWrites();
         long begun = sync.world.nowNanos();
         for (int which = 0; which < 3; which++) {
-            all.add(sync.begin(D, Rings.partition(D_JOINS, D, which)));
+            all.add(sync.startCatchUp(D, Rings.partition(D_JOINS, D, which)));
         }
 
         while (all.stream().anyMatch(one -> one.outcome == null)) {
@@ -334,11 +334,11 @@ class BootstrapTaskTest {
         double seconds = (sync.world.nowNanos() - begun) / 1e9;
         long bytes = sync.shard(D).statistics().bytesReceived();
         assertThat(bytes).isGreaterThan(300_000);
-        // And not much less is pulled than might be.
+        // The throughput is also close to the limit.
         assertThat(bytes / seconds).isGreaterThan(bytesPerSecond * 0.8);
     }
 
-    // ---- sources that come and go
+    // ---- source failures
 
     @Test
     void theNearestSourceIsReadFirst() {
@@ -350,67 +350,67 @@ class BootstrapTaskTest {
                 .filter(one -> one.message() instanceof SyncRequest)
                 .findFirst()
                 .orElseThrow();
-        // In the zone of d.
+        // Node c is in the same zone as node d.
         assertThat(first.to()).isEqualTo(C);
     }
 
     @Test
-    void aSourceThatDiesMidwayIsLeftOutWhenTheOthersAreEnough() {
-        sync = new SyncWorld(4, D_JOINS, throttled(200_000), Plant.NONE);
+    void skipsCrashedSourceWhenOthersSuffice() {
+        sync = new SyncWorld(4, D_JOINS, throttled(200_000), SyncMutant.NONE);
         fill(500, 100);
         sync.write(A, key(partition, 1000), live(3, 3));
-        sync.settle();
-        Running running = sync.begin(D, partition);
-        sync.await(() -> sync.held(D, partition).size() > 100, Duration.ofMinutes(1));
+        sync.awaitWrites();
+        Running running = sync.startCatchUp(D, partition);
+        sync.await(() -> sync.storedCells(D, partition).size() > 100, Duration.ofMinutes(1));
 
         sync.world.kill(C);
 
         assertThat(sync.caughtUp(running, Duration.ofMinutes(2)).sources()).containsExactlyInAnyOrder(A, B);
-        assertThat(sync.held(D, partition)).isEqualTo(sync.mergeOf(partition, A, B));
+        assertThat(sync.storedCells(D, partition)).isEqualTo(sync.mergeOf(partition, A, B));
         assertThat(sync.calls(D).size()).isZero();
     }
 
     @Test
-    void aSourceThatIsBackBeforeTheEndIsReadAsWell() {
-        sync = new SyncWorld(5, D_JOINS, throttled(100_000), Plant.NONE);
+    void readsSourceThatRecoversDuringCatchUp() {
+        sync = new SyncWorld(5, D_JOINS, throttled(100_000), SyncMutant.NONE);
         fill(500, 100);
         sync.write(C, key(partition, 1000), live(3, 3));
-        sync.settle();
+        sync.awaitWrites();
         sync.world.kill(C);
         sync.world.run(Duration.ofSeconds(1));
-        Running running = sync.begin(D, partition);
-        sync.await(() -> sync.held(D, partition).size() > 100, Duration.ofMinutes(1));
+        Running running = sync.startCatchUp(D, partition);
+        sync.await(() -> sync.storedCells(D, partition).size() > 100, Duration.ofMinutes(1));
         assertThat(sync.sent(D, C, SyncRequest.class)).isEmpty();
 
         sync.world.start(C);
 
         assertThat(sync.caughtUp(running, Duration.ofMinutes(2)).sources()).containsExactlyInAnyOrder(A, B, C);
-        assertThat(sync.held(D, partition)).containsEntry(key(partition, 1000), live(3, 3));
+        assertThat(sync.storedCells(D, partition)).containsEntry(key(partition, 1000), live(3, 3));
     }
 
     @Test
-    void tooFewSourcesAreWaitedForAsLongAsItTakes() {
+    void waitsIndefinitelyForEnoughSources() {
         sync = new SyncWorld(6, D_REPLACES_C);
         fill(50, 50);
         sync.write(B, key(partition, 1000), live(3, 3));
-        sync.settle();
+        sync.awaitWrites();
         sync.world.kill(C);
         sync.world.kill(B);
         sync.world.run(Duration.ofSeconds(1));
-        Running running = sync.begin(D, partition);
+        Running running = sync.startCatchUp(D, partition);
 
         sync.world.run(Duration.ofMinutes(30));
         assertThat(running.outcome).isNull();
         sync.world.start(B);
 
         assertThat(sync.caughtUp(running, Duration.ofSeconds(10)).sources()).containsExactlyInAnyOrder(A, B);
-        assertThat(sync.held(D, partition)).containsEntry(key(partition, 1000), live(3, 3));
+        assertThat(sync.storedCells(D, partition)).containsEntry(key(partition, 1000), live(3, 3));
     }
 
     @Test
-    void aSourceThatIsBelievedAliveAndNeverAnswersIsLeftOutInTheEnd() {
+    void skipsUnresponsiveSourceAfterRetries() {
         fill(20, 20);
-        sync.gate = one -> !one.to().equals(C);
+        sync.messageFilter = one -> !one.to().equals(C);
 
         BootstrapTask.CaughtUp caughtUp = sync.catchUp(D, partition);
 
@@ -419,8 +419,8 @@ class BootstrapTaskTest {
     }
 
     @Test
-    void aSourceWhoseFilesAreDamagedIsLeftOut() {
-        sync.storageSeenAs = (id, storage) -> id.equals(B) ? refusingScans(storage) : storage;
+    void skipsSourceWithDamagedFiles() {
+        sync.storageWrapper = (id, storage) -> id.equals(B) ? rejectingScans(storage) : storage;
         sync.world.kill(B);
         sync.world.start(B);
         fill(20, 20);
@@ -428,19 +428,23 @@ class BootstrapTaskTest {
         assertThat(sync.catchUp(D, partition).sources()).containsExactlyInAnyOrder(A, C);
     }
 
-    private static Storage refusingScans(Storage storage) {
-        return new Plants.Forwarding(storage) {
+    private static Storage rejectingScans(Storage storage) {
+        return new SyncMutants.Forwarding(storage) {
             @Override
-            public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> then) {
-                then.accept(new ScanOutcome.Refused(StorageFault.DAMAGED, "told so"));
+            public void scan(
+                    int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+                callback.accept(new ScanOutcome.Refused(StorageFault.DAMAGED, "injected"));
             }
         };
     }
 
-    // ---- writes that are under way
+    // ---- writes in flight
 
-    /** What makes the steps of a ring safe: see {@link io.murmur.model.ring.RingSteps}. */
-    private Key acceptedByTheOldRingAndStillInTheLog() {
+    /**
+     * Creates a write that was accepted under the old ring but is not applied yet; see
+     * {@link io.murmur.model.ring.RingSteps}.
+     */
+    private Key createPendingWriteUnderOldRing() {
         sync.adoptAll(THREE);
         fill(20, 20);
         Key key = key(partition, 1000);
@@ -453,26 +457,26 @@ class BootstrapTaskTest {
     }
 
     @Test
-    void whatASourceHadAcceptedAndNotYetDoneIsWaitedFor() {
-        Key key = acceptedByTheOldRingAndStillInTheLog();
+    void waitsForPendingWritesOnSource() {
+        Key key = createPendingWriteUnderOldRing();
 
         sync.catchUp(D, partition);
 
-        assertThat(sync.held(D, partition)).containsEntry(key, live(77, 7));
+        assertThat(sync.storedCells(D, partition)).containsEntry(key, live(77, 7));
     }
 
     @Test
-    void whoeverDoesNotWaitForItIsCaught() {
-        sync = new SyncWorld(1, D_JOINS, SETTINGS, Plant.DOES_NOT_WAIT_FOR_JOINS_UNDER_WAY);
-        Key key = acceptedByTheOldRingAndStillInTheLog();
+    void mutantThatIgnoresPendingWritesLosesData() {
+        sync = new SyncWorld(1, D_JOINS, SETTINGS, SyncMutant.DOES_NOT_WAIT_FOR_JOINS_UNDER_WAY);
+        Key key = createPendingWriteUnderOldRing();
 
         sync.catchUp(D, partition);
 
-        assertThat(sync.held(D, partition)).doesNotContainKey(key);
+        assertThat(sync.storedCells(D, partition)).doesNotContainKey(key);
     }
 
     @Test
-    void aKeptOwnerWaitsForItsOwnJoinsAsWell() {
+    void existingOwnerWaitsForLocalPendingWrites() {
         sync = new SyncWorld(1, C_LEAVES);
         sync.world.kill(C);
         sync.world.run(Duration.ofSeconds(1));
@@ -480,20 +484,20 @@ class BootstrapTaskTest {
         Key key = key(partition, 1);
         sync.write(B, key, live(77, 7));
 
-        // By b itself and by a, without c.
+        // Nodes a and b form a majority without c.
         assertThat(sync.catchUp(B, partition).sources()).containsExactly(A);
-        assertThat(sync.held(B, partition)).containsEntry(key, live(77, 7));
+        assertThat(sync.storedCells(B, partition)).containsEntry(key, live(77, 7));
     }
 
-    // ---- rings that differ
+    // ---- ring mismatches
 
     @Test
-    void aSourceThatHasYetToHearOfTheRingAnswersOnceItHas() {
+    void sourceRepliesAfterAdoptingNewRing() {
         fill(20, 20);
         for (NodeId owner : List.of(A, B, C)) {
             sync.adopt(owner, THREE);
         }
-        Running running = sync.begin(D, partition);
+        Running running = sync.startCatchUp(D, partition);
         sync.world.run(Duration.ofMillis(500));
         assertThat(running.outcome).isNull();
         assertThat(sync.askedForNewerRing).contains(C);
@@ -502,66 +506,66 @@ class BootstrapTaskTest {
         sync.adoptAll(D_JOINS);
 
         sync.caughtUp(running, Duration.ofSeconds(5));
-        // The first question was kept, not asked again.
+        // The source parked the first request, so no retry was needed.
         assertThat(sync.sent(D, C, SyncRequest.Page.class)).hasSize(1);
-        assertThat(sync.held(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
+        assertThat(sync.storedCells(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
     }
 
     @Test
-    void anAskerWithAnOldRingIsRefusedAndLearnsOfTheNewerOne() {
+    void fetchesNewRingAfterStaleRingRejection() {
         fill(20, 20);
-        Ring givenUp = Rings.begin(D_JOINS, new RingChange.Abort(D));
+        Ring aborted = Rings.start(D_JOINS, new RingChange.Abort(D));
         for (NodeId owner : List.of(A, B, C)) {
-            sync.adopt(owner, givenUp);
+            sync.adopt(owner, aborted);
         }
 
-        Running running = sync.begin(D, partition);
+        Running running = sync.startCatchUp(D, partition);
         sync.await(() -> sync.askedForNewerRing.contains(D), Duration.ofSeconds(5));
         assertThat(sync.sent(C, D, SyncReply.Refused.class).get(0).failure()).isInstanceOf(Failure.StaleRing.class);
 
-        sync.adopt(D, givenUp);
-        assertThat(sync.failureOf(running)).contains("not what it was");
-        assertThat(sync.held(D, partition)).isEmpty();
+        sync.adopt(D, aborted);
+        assertThat(sync.failureOf(running)).contains("changed owners");
+        assertThat(sync.storedCells(D, partition)).isEmpty();
         assertThat(sync.calls(D).size()).isZero();
     }
 
     @Test
-    void aChangeThatIsOverEndsIt() {
-        sync = new SyncWorld(1, D_JOINS, throttled(50_000), Plant.NONE);
+    void failsWhenRingChangeIsAborted() {
+        sync = new SyncWorld(1, D_JOINS, throttled(50_000), SyncMutant.NONE);
         fill(500, 100);
-        Running running = sync.begin(D, partition);
-        sync.await(() -> sync.held(D, partition).size() > 50, Duration.ofMinutes(1));
+        Running running = sync.startCatchUp(D, partition);
+        sync.await(() -> sync.storedCells(D, partition).size() > 50, Duration.ofMinutes(1));
 
-        sync.adopt(D, Rings.begin(D_JOINS, new RingChange.Abort(D)));
+        sync.adopt(D, Rings.start(D_JOINS, new RingChange.Abort(D)));
 
-        assertThat(sync.failureOf(running)).contains("not what it was");
+        assertThat(sync.failureOf(running)).contains("changed owners");
         assertThat(sync.shard(D).statistics().catchUps()).isZero();
     }
 
     @Test
-    void aNewRingInWhichThePartitionIsAsItWasEndsNothing() {
-        sync = new SyncWorld(1, D_JOINS, throttled(50_000), Plant.NONE);
+    void continuesAfterUnrelatedRingChange() {
+        sync = new SyncWorld(1, D_JOINS, throttled(50_000), SyncMutant.NONE);
         fill(100, 100);
-        Running running = sync.begin(D, partition);
-        sync.await(() -> sync.held(D, partition).size() > 20, Duration.ofMinutes(1));
+        Running running = sync.startCatchUp(D, partition);
+        sync.await(() -> sync.storedCells(D, partition).size() > 20, Duration.ofMinutes(1));
 
-        sync.adoptAll(Rings.begin(D_JOINS, new RingChange.Relocate(A, "elsewhere", 7001)));
+        sync.adoptAll(Rings.start(D_JOINS, new RingChange.Relocate(A, "elsewhere", 7001)));
 
         sync.caughtUp(running, Duration.ofMinutes(1));
-        assertThat(sync.held(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
+        assertThat(sync.storedCells(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
     }
 
     @Test
-    void whoeverDoesNotOwnAPartitionDoesNotCatchUpWithIt() {
+    void failsForUnownedPartition() {
         sync = new SyncWorld(1, THREE);
 
-        assertThat(sync.failureOf(sync.begin(D, partition))).contains("nothing");
+        assertThat(sync.failureOf(sync.startCatchUp(D, partition))).contains("nothing");
     }
 
-    // ---- a bad network
+    // ---- network faults
 
     @Test
-    void lostRepeatedAndDelayedMessagesChangeNothing() {
+    void toleratesLostDuplicatedAndDelayedMessages() {
         for (int seed = 1; seed <= 20; seed++) {
             sync = new SyncWorld(seed, D_JOINS);
             sync.world.conditions(
@@ -571,15 +575,15 @@ class BootstrapTaskTest {
                 NodeId owner = List.of(A, B, C).get(random.nextInt(3));
                 sync.write(owner, key(partition, random.nextInt(150)), any(random, 300));
             }
-            sync.settle();
+            sync.awaitWrites();
 
-            Running running = sync.begin(D, partition);
+            Running running = sync.startCatchUp(D, partition);
             BootstrapTask.CaughtUp caughtUp = sync.caughtUp(running, Duration.ofMinutes(30));
 
             NodeId[] sources = caughtUp.sources().toArray(NodeId[]::new);
             assertThat(sync.mergeOf(partition, D, sources[0], sources[1]))
                     .as("seed %d", seed)
-                    .isEqualTo(sync.held(D, partition));
+                    .isEqualTo(sync.storedCells(D, partition));
             sync.world.run(Duration.ofMinutes(1));
             assertThat(running.outcomes).as("seed %d", seed).isEqualTo(1);
             assertThat(sync.calls(D).size()).as("seed %d", seed).isZero();
@@ -587,19 +591,19 @@ class BootstrapTaskTest {
     }
 
     @Test
-    void aLateAnswerIsNotTakenForTheAnswerToWhatIsAskedNow() {
+    void ignoresLateReply() {
         fill(200, 100);
         List<Sent> late = new ArrayList<>();
         AtomicInteger pages = new AtomicInteger();
-        sync.gate = one -> {
+        sync.messageFilter = one -> {
             boolean holdsBack = one.message() instanceof SyncReply.Entries && pages.incrementAndGet() == 2;
             if (holdsBack) {
                 late.add(one);
             }
             return !holdsBack;
         };
-        Running running = sync.begin(D, partition);
-        // Asked again, answered, and further on by some pages.
+        Running running = sync.startCatchUp(D, partition);
+        // Wait until the request has been retried and further pages have arrived.
         sync.await(() -> pages.get() == 4, Duration.ofSeconds(10));
         long received = sync.shard(D).statistics().entriesReceived();
 
@@ -610,33 +614,33 @@ class BootstrapTaskTest {
         assertThat(received).isLessThan(200);
         BootstrapTask.CaughtUp caughtUp = sync.caughtUp(running, Duration.ofMinutes(1));
         assertThat(caughtUp.entriesReceived()).isEqualTo(200);
-        assertThat(sync.held(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
+        assertThat(sync.storedCells(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
     }
 
     @Test
-    void anAnswerFromSomebodyElseIsIgnored() {
+    void ignoresReplyFromWrongNode() {
         fill(20, 20);
         List<Sent> held = new ArrayList<>();
-        sync.gate = one -> {
+        sync.messageFilter = one -> {
             boolean holdsBack = held.isEmpty() && one.message() instanceof SyncReply;
             if (holdsBack) {
                 held.add(one);
             }
             return !holdsBack;
         };
-        sync.begin(D, partition);
+        sync.startCatchUp(D, partition);
         sync.await(() -> !held.isEmpty(), Duration.ofSeconds(1));
 
         sync.release(new Sent(B, D, held.get(0).message()));
         sync.world.run(Duration.ofMillis(100));
 
-        assertThat(sync.held(D, partition)).isEmpty();
+        assertThat(sync.storedCells(D, partition)).isEmpty();
     }
 
     @Test
-    void cellsOfOtherSlotsDoNotGetIn() {
+    void rejectsCellsOutsideRequestedSlots() {
         Key stray = key(Rings.partition(D_JOINS, D, 9), 1);
-        sync.gate = one -> {
+        sync.messageFilter = one -> {
             if (one.message() instanceof SyncReply.Entries entries && one.from().equals(C)) {
                 sync.release(new Sent(
                         C,
@@ -651,14 +655,14 @@ class BootstrapTaskTest {
 
         sync.catchUp(D, partition);
 
-        assertThat(sync.held(D, Rings.partition(D_JOINS, D, 9))).isEmpty();
+        assertThat(sync.storedCells(D, Rings.partition(D_JOINS, D, 9))).isEmpty();
         assertThat(sync.sent(D, C, SyncRequest.Page.class)).hasSize(1);
-        assertThat(sync.held(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
+        assertThat(sync.storedCells(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
     }
 
     @Test
-    void anAnswerThatDoesNotGoForwardIsNotFollowedForEver() {
-        sync.gate = one -> {
+    void stopsPagingWhenReplyMakesNoProgress() {
+        sync.messageFilter = one -> {
             if (one.message() instanceof SyncReply.Entries entries
                     && entries.entries().size() > 0
                     && one.from().equals(C)) {
@@ -672,15 +676,15 @@ class BootstrapTaskTest {
         sync.catchUp(D, partition);
 
         assertThat(sync.sent(D, C, SyncRequest.Page.class)).hasSize(1);
-        assertThat(sync.held(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
+        assertThat(sync.storedCells(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
     }
 
     @Test
-    void aBusySourceIsAskedUntilItIsNot() {
+    void retriesOverloadedSource() {
         fill(20, 20);
-        AtomicInteger refusals = new AtomicInteger();
-        sync.gate = one -> {
-            if (one.message() instanceof SyncReply.Entries entries && refusals.incrementAndGet() <= 8) {
+        AtomicInteger rejections = new AtomicInteger();
+        sync.messageFilter = one -> {
+            if (one.message() instanceof SyncReply.Entries entries && rejections.incrementAndGet() <= 8) {
                 sync.release(new Sent(
                         one.from(),
                         D,
@@ -691,55 +695,55 @@ class BootstrapTaskTest {
         };
 
         assertThat(sync.catchUp(D, partition).sources()).containsExactlyInAnyOrder(A, B, C);
-        assertThat(sync.held(D, partition)).hasSize(20);
+        assertThat(sync.storedCells(D, partition)).hasSize(20);
     }
 
-    // ---- an own storage that does not take it
+    // ---- local storage failures
 
     @Test
-    void aFullDiskEndsIt() {
+    void failsWhenDiskIsFull() {
         fill(20, 20);
-        sync.world.disk(D).fill(true);
+        sync.world.disk(D).setFull(true);
 
-        assertThat(sync.failureOf(sync.begin(D, partition))).contains("DISK_FULL");
+        assertThat(sync.failureOf(sync.startCatchUp(D, partition))).contains("DISK_FULL");
         assertThat(sync.calls(D).size()).isZero();
     }
 
     @Test
-    void aBusyStorageIsAskedAgainForWhatItRefused() {
+    void retriesWritesToOverloadedStorage() {
         AtomicInteger writes = new AtomicInteger();
-        sync.storageSeenAs = (id, storage) -> id.equals(D) ? refusingWrites(storage, writes) : storage;
+        sync.storageWrapper = (id, storage) -> id.equals(D) ? rejectingWrites(storage, writes) : storage;
         sync.world.kill(D);
         sync.world.start(D);
         fill(100, 50);
 
         sync.catchUp(D, partition);
 
-        assertThat(sync.held(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
+        assertThat(sync.storedCells(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
         assertThat(writes.get()).isGreaterThan(120);
     }
 
-    private static Storage refusingWrites(Storage storage, AtomicInteger writes) {
-        return new Plants.Forwarding(storage) {
+    private static Storage rejectingWrites(Storage storage, AtomicInteger writes) {
+        return new SyncMutants.Forwarding(storage) {
             @Override
-            public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
+            public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
                 if (writes.incrementAndGet() % 3 == 0) {
-                    then.accept(SyncWorld.refused(StorageFault.OVERLOADED));
+                    callback.accept(SyncWorld.refused(StorageFault.OVERLOADED));
                 } else {
-                    super.write(key, cell, durability, then);
+                    super.write(key, cell, durability, callback);
                 }
             }
         };
     }
 
-    // ---- giving it up
+    // ---- cancellation
 
     @Test
-    void whatIsCancelledMidwayAsksForNothingMoreAndHasNoOutcome() {
+    void cancelStopsRequestsAndReportsNoOutcome() {
         for (int millis = 0; millis < 400; millis += 7) {
-            sync = new SyncWorld(millis, D_JOINS, throttled(200_000), Plant.NONE);
+            sync = new SyncWorld(millis, D_JOINS, throttled(200_000), SyncMutant.NONE);
             fill(200, 100);
-            Running running = sync.begin(D, partition);
+            Running running = sync.startCatchUp(D, partition);
             sync.world.run(Duration.ofMillis(millis));
             boolean hasEnded = running.outcome != null;
             running.handle().cancel();
@@ -757,30 +761,32 @@ class BootstrapTaskTest {
     }
 
     @Test
-    void whatHasBeenJoinedBeforeItWasCancelledStays() {
-        sync = new SyncWorld(1, D_JOINS, throttled(100_000), Plant.NONE);
+    void cancelKeepsCellsAlreadyWritten() {
+        sync = new SyncWorld(1, D_JOINS, throttled(100_000), SyncMutant.NONE);
         fill(200, 100);
-        Running running = sync.begin(D, partition);
-        sync.await(() -> sync.held(D, partition).size() > 100, Duration.ofMinutes(1));
+        Running running = sync.startCatchUp(D, partition);
+        sync.await(() -> sync.storedCells(D, partition).size() > 100, Duration.ofMinutes(1));
         running.handle().cancel();
 
         assertThat(sync.catchUp(D, partition).entriesReceived()).isLessThan(150);
-        assertThat(sync.held(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
+        assertThat(sync.storedCells(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
     }
 
     @Test
-    void bothSidesCanBeSeveralThingsAtOnce() {
-        // c and d catch up with the same partition from each other's sources while a is read by both.
+    void nodesCatchUpFromEachOtherConcurrently() {
+        // Nodes a and b catch up on the same partition while serving as each other's source.
         sync = new SyncWorld(9, C_LEAVES);
         fill(300, 50);
         sync.write(C, key(partition, 1000), live(5, 5));
-        sync.settle();
+        sync.awaitWrites();
 
-        List<Running> both =
-                Arrays.asList(sync.begin(A, partition), sync.begin(B, partition), sync.begin(B, partition));
+        List<Running> both = Arrays.asList(
+                sync.startCatchUp(A, partition), sync.startCatchUp(B, partition), sync.startCatchUp(B, partition));
 
         both.forEach(one -> sync.caughtUp(one, Duration.ofMinutes(1)));
-        assertThat(sync.held(A, partition)).isEqualTo(sync.held(B, partition)).hasSize(301);
+        assertThat(sync.storedCells(A, partition))
+                .isEqualTo(sync.storedCells(B, partition))
+                .hasSize(301);
         assertThat(Set.copyOf(both)).hasSize(3);
     }
 }

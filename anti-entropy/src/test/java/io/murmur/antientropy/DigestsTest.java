@@ -34,7 +34,7 @@ class DigestsTest {
     }
 
     @Test
-    void whateverDiffersShows() {
+    void everyFieldAffectsDigest() {
         Cell cell = live(5, Cell.NEVER, "value");
         List<Entry> all = List.of(
                 entry("cache", "key", cell),
@@ -58,7 +58,7 @@ class DigestsTest {
     }
 
     @Test
-    void manySmallDifferencesDoNotMeet() {
+    void similarEntriesDoNotCollide() {
         Set<Long> sums = new HashSet<>();
         for (int i = 0; i < 200; i++) {
             for (int timestamp = 0; timestamp < 200; timestamp++) {
@@ -71,7 +71,7 @@ class DigestsTest {
     }
 
     @Test
-    void aSumDependsOnTheEntriesAndNotOnTheirOrder() {
+    void digestIsIndependentOfEntryOrder() {
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             entries.add(entry("cache", "key" + i, live(i, Cell.NEVER, "value" + i)));
@@ -80,14 +80,14 @@ class DigestsTest {
         Collections.shuffle(entries, new Random(1));
 
         assertThat(sum(entries)).isEqualTo(inOrder);
-        assertThat(Digests.areOfTheSame(inOrder, sum(entries.subList(1, 100)))).isFalse();
+        assertThat(Digests.match(inOrder, sum(entries.subList(1, 100)))).isFalse();
         assertThat(inOrder.entries()).isEqualTo(100);
         assertThat(Digests.plus(sum(entries.subList(0, 40)), sum(entries.subList(40, 100))))
                 .isEqualTo(inOrder);
     }
 
     @Test
-    void twoThatSwapTheirCellsDoNotCancelOut() {
+    void swappingCellsBetweenKeysChangesDigest() {
         Cell one = live(1, Cell.NEVER, "a");
         Cell two = live(2, Cell.NEVER, "b");
 
@@ -96,9 +96,9 @@ class DigestsTest {
                         sum(List.of(entry("c", "x", two), entry("c", "y", one))).sum());
     }
 
-    /** A change of the function is a change of the protocol: nodes of two releases would copy everything. */
+    /** The hash is part of the protocol: if it changed, nodes of different releases would disagree on every slot. */
     @Test
-    void theHashIsWhatItHasAlwaysBeen() {
+    void hashIsStableAcrossReleases() {
         assertThat(Digests.of(entry("cache", "some longer key", live(5, 7, "value")))
                         .sum())
                 .isEqualTo(7_904_783_516_689_485_620L);

@@ -12,7 +12,7 @@ import static io.murmur.antientropy.SyncWorld.any;
 import static io.murmur.antientropy.SyncWorld.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.antientropy.SyncWorld.Plant;
+import io.murmur.antientropy.SyncWorld.SyncMutant;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
@@ -37,7 +37,7 @@ class RepairSessionTest {
 
     private static final Duration PURGE_AFTER = Duration.ofSeconds(10);
 
-    /** Of each node one shard that has all partitions. */
+    /** Settings for a node with a single shard. */
     private static final SyncSettings ONE_SHARD = settings(0, 1, Map.of("cache", 3));
 
     private static SyncSettings settings(int shard, int shards, Map<String, Integer> replicas) {
@@ -47,8 +47,8 @@ class RepairSessionTest {
                 SETTINGS.bytesPerSecond(),
                 SETTINGS.pageBytes(),
                 SETTINGS.requestTimeout(),
-                SETTINGS.shortestRetry(),
-                SETTINGS.longestRetry(),
+                SETTINGS.minBackoff(),
+                SETTINGS.maxBackoff(),
                 SETTINGS.maxServed(),
                 SETTINGS.maxParked(),
                 Duration.ofHours(1),
@@ -57,7 +57,7 @@ class RepairSessionTest {
     }
 
     private final int partition = Rings.partition(D_JOINS, D, 3);
-    private SyncWorld sync = new SyncWorld(1, THREE, ONE_SHARD, Plant.NONE);
+    private SyncWorld sync = new SyncWorld(1, THREE, ONE_SHARD, SyncMutant.NONE);
 
     private RepairOutcome repair(NodeId leader, List<Integer> partitions) {
         List<RepairOutcome> outcomes = new ArrayList<>();
@@ -78,8 +78,8 @@ class RepairSessionTest {
         return new Version(wallMillis << 16, A);
     }
 
-    /** The same as if written now. */
-    private Cell young(Cell cell) {
+    /** Returns a copy of the cell with a current timestamp. */
+    private Cell recent(Cell cell) {
         Version version = new Version((nowMillis() << 16) + cell.version().timestamp(), A);
         return switch (cell) {
             case Cell.Live live -> new Cell.Live(version, live.expiresAtMillis(), live.value());
@@ -87,85 +87,85 @@ class RepairSessionTest {
         };
     }
 
-    private Key threefold(int number) {
+    private Key threeReplicaKey(int number) {
         return key(partition, 1 + number * 5);
     }
 
-    private void joinAtAll(Key key, Cell cell) {
+    private void writeToAll(Key key, Cell cell) {
         THREE.owners(partition).forEach(owner -> sync.write(owner, key, cell));
     }
 
-    private void joinAtRandom(int keys, long seed) {
+    private void writeRandomly(int keys, long seed) {
         Random random = new Random(seed);
         for (int i = 0; i < keys * 2; i++) {
             NodeId owner = THREE.owners(partition).get(random.nextInt(3));
-            sync.write(owner, threefold(random.nextInt(keys)), young(any(random, 200)));
+            sync.write(owner, threeReplicaKey(random.nextInt(keys)), recent(any(random, 200)));
         }
-        sync.settle();
+        sync.awaitWrites();
     }
 
     private <M extends Message> long sent(Class<M> kind) {
         return sync.sent.stream().filter(one -> kind.isInstance(one.message())).count();
     }
 
-    // ---- what a round ends with
+    // ---- resulting data
 
     @ParameterizedTest
     @ValueSource(ints = {1, 20, 400})
-    void afterwardsAllOwnersHoldTheJoinOfWhatAnyHeld(int keys) {
-        joinAtRandom(keys, 3);
+    void allReplicasConvergeOnMergedData(int keys) {
+        writeRandomly(keys, 3);
         var merged = sync.mergeOf(partition, A, B, C);
 
         RepairOutcome outcome = repair(THREE.owners(partition).get(0));
 
         assertThat(outcome.completed()).containsExactly(partition);
         for (NodeId owner : THREE.owners(partition)) {
-            assertThat(sync.held(owner, partition)).isEqualTo(merged);
+            assertThat(sync.storedCells(owner, partition)).isEqualTo(merged);
         }
         assertThat(outcome.keysPulled() + outcome.keysPushed()).isPositive();
     }
 
     @Test
-    void whatAnEarlierOwnerLacksOfALaterOneItGetsToo() {
+    void secondPassUpdatesReplicasVisitedEarlier() {
         List<NodeId> owners = THREE.owners(partition).stream().sorted().toList();
-        sync.write(owners.get(2), threefold(1), young(live(5, 10)));
-        sync.settle();
+        sync.write(owners.get(2), threeReplicaKey(1), recent(live(5, 10)));
+        sync.awaitWrites();
 
-        // Led by the first, who asks the second before it has heard of the third's.
+        // The leader visits the second replica before it pulls the key from the third.
         assertThat(repair(owners.get(0)).completed()).containsExactly(partition);
 
-        assertThat(sync.held(owners.get(1), partition)).containsKey(threefold(1));
+        assertThat(sync.storedCells(owners.get(1), partition)).containsKey(threeReplicaKey(1));
     }
 
     @Test
-    void oneKeyAmongManyMovesFewOthers() {
+    void singleDifferenceTransfersFewDigests() {
         for (int i = 0; i < 2_000; i++) {
-            joinAtAll(threefold(i), live(100 + i, 20));
+            writeToAll(threeReplicaKey(i), live(100 + i, 20));
         }
         NodeId leader = THREE.owners(partition).get(0);
-        sync.write(THREE.owners(partition).get(1), threefold(7), live(100_000, 20));
-        sync.settle();
+        sync.write(THREE.owners(partition).get(1), threeReplicaKey(7), live(100_000, 20));
+        sync.awaitWrites();
 
         RepairOutcome outcome = repair(leader);
 
         assertThat(outcome.completed()).containsExactly(partition);
         assertThat(outcome.keysPulled()).isEqualTo(1);
         assertThat(outcome.keysPushed()).isEqualTo(1);
-        assertThat(sync.shard(leader).statistics().keysMendedByRounds()).isEqualTo(2);
+        assertThat(sync.shard(leader).statistics().keysRepairedByRounds()).isEqualTo(2);
         long keys = sync.sent.stream()
                 .map(one -> one.message())
-                .filter(SyncReply.SlotVersionsAre.class::isInstance)
-                .mapToLong(m -> ((SyncReply.SlotVersionsAre) m).keys().size())
+                .filter(SyncReply.SlotVersionsReply.class::isInstance)
+                .mapToLong(m -> ((SyncReply.SlotVersionsReply) m).keys().size())
                 .sum();
         assertThat(keys).isBetween(2L, 200L);
     }
 
     @Test
-    void whereNothingDiffersRootsAreAllThatIsAsked() {
+    void equalReplicasCompareOnlyRoots() {
         for (int i = 0; i < 100; i++) {
-            joinAtAll(threefold(i), live(100 + i, 20));
+            writeToAll(threeReplicaKey(i), live(100 + i, 20));
         }
-        sync.settle();
+        sync.awaitWrites();
         List<Integer> all = IntStream.range(0, THREE.partitions()).boxed().toList();
 
         RepairOutcome outcome = repair(A, all);
@@ -178,41 +178,41 @@ class RepairSessionTest {
     }
 
     @Test
-    void aCacheWithFewerReplicasStaysWithItsOwners() {
-        sync = new SyncWorld(1, THREE, settings(0, 1, Map.of("cache", 3, "other", 2)), Plant.NONE);
+    void respectsReplicationFactorOfEachCache() {
+        sync = new SyncWorld(1, THREE, settings(0, 1, Map.of("cache", 3, "other", 2)), SyncMutant.NONE);
         List<NodeId> owners = THREE.owners(partition);
-        Key twofold = key(partition, 5);
-        sync.write(owners.get(1), twofold, young(live(7, 10)));
-        sync.write(owners.get(2), threefold(1), young(live(8, 10)));
-        sync.settle();
+        Key twoReplicaKey = key(partition, 5);
+        sync.write(owners.get(1), twoReplicaKey, recent(live(7, 10)));
+        sync.write(owners.get(2), threeReplicaKey(1), recent(live(8, 10)));
+        sync.awaitWrites();
 
         assertThat(repair(owners.get(0)).completed()).containsExactly(partition);
 
-        assertThat(sync.held(owners.get(0), partition)).containsKeys(twofold, threefold(1));
-        assertThat(sync.held(owners.get(2), partition))
-                .doesNotContainKey(twofold)
-                .containsKey(threefold(1));
+        assertThat(sync.storedCells(owners.get(0), partition)).containsKeys(twoReplicaKey, threeReplicaKey(1));
+        assertThat(sync.storedCells(owners.get(2), partition))
+                .doesNotContainKey(twoReplicaKey)
+                .containsKey(threeReplicaKey(1));
     }
 
     @Test
-    void ownersWithOtherShardsAreAskedShardByShard() {
+    void repairsReplicasWithDifferentShardCount() {
         SyncSettings third = settings(2, 3, Map.of("cache", 3));
-        sync = new SyncWorld(1, THREE, id -> id.equals(A) ? ONE_SHARD : third, Plant.NONE);
-        sync.write(B, key(5, 1), young(live(7, 10)));
-        sync.settle();
+        sync = new SyncWorld(1, THREE, id -> id.equals(A) ? ONE_SHARD : third, SyncMutant.NONE);
+        sync.write(B, key(5, 1), recent(live(7, 10)));
+        sync.awaitWrites();
 
-        // Partitions 2 and 5 belong to that shard; 3, were its request sent on, to another.
+        // Partitions 2 and 5 both belong to shard 2 of 3 on the other nodes.
         RepairOutcome outcome = repair(A, List.of(2, 5));
 
         assertThat(outcome.completed()).containsExactly(2, 5);
-        assertThat(sync.held(A, 5)).containsKey(key(5, 1));
+        assertThat(sync.storedCells(A, 5)).containsKey(key(5, 1));
     }
 
-    // ---- when it is not completed
+    // ---- incomplete repairs
 
     @Test
-    void withoutOneOwnerTheOthersBecomeEqualAndNothingIsForgotten() {
-        joinAtRandom(50, 4);
+    void repairsWithoutPurgingWhenReplicaIsDown() {
+        writeRandomly(50, 4);
         List<NodeId> owners = THREE.owners(partition);
         sync.world.kill(owners.get(2));
         sync.world.run(Duration.ofSeconds(30));
@@ -220,28 +220,28 @@ class RepairSessionTest {
         RepairOutcome outcome = repair(owners.get(0));
 
         assertThat(outcome.incomplete()).containsExactly(partition);
-        assertThat(sync.held(owners.get(0), partition)).isEqualTo(sync.held(owners.get(1), partition));
+        assertThat(sync.storedCells(owners.get(0), partition)).isEqualTo(sync.storedCells(owners.get(1), partition));
         assertThat(sync.storage(owners.get(0)).of(THREE.firstSlot(partition))).isEqualTo(PurgeBoundaries.NONE);
     }
 
     @Test
     void aMovingPartitionIsNotCompleted() {
-        sync = new SyncWorld(1, D_JOINS, ONE_SHARD, Plant.NONE);
+        sync = new SyncWorld(1, D_JOINS, ONE_SHARD, SyncMutant.NONE);
 
         assertThat(repair(D_JOINS.owners(partition).get(0)).incomplete()).containsExactly(partition);
     }
 
     @Test
-    void whoIsNoOwnerLeadsNothing() {
+    void repairByNonOwnerIsIncomplete() {
         assertThat(repair(D).incomplete()).containsExactly(partition);
     }
 
     @Test
-    void aRingThatChangesMeanwhileLeavesItIncomplete() {
-        joinAtRandom(50, 4);
+    void ringChangeMakesRepairIncomplete() {
+        writeRandomly(50, 4);
         List<RepairOutcome> outcomes = new ArrayList<>();
         NodeId leader = THREE.owners(partition).get(0);
-        sync.gate = one -> {
+        sync.messageFilter = one -> {
             if (one.message() instanceof SyncRequest.SlotVersions) {
                 sync.adopt(leader, D_JOINS);
             }
@@ -253,23 +253,23 @@ class RepairSessionTest {
         assertThat(outcomes.get(0).incomplete()).containsExactly(partition);
     }
 
-    // ---- forgetting
+    // ---- purging
 
     @Test
-    void whatIsDeadSinceBeforeTheHintWindowIsForgottenByAll() {
-        Key old = threefold(1);
-        Key young = threefold(2);
-        Key alive = threefold(3);
+    void purgesTombstonesOlderThanHintWindow() {
+        Key old = threeReplicaKey(1);
+        Key recent = threeReplicaKey(2);
+        Key alive = threeReplicaKey(3);
         long now = nowMillis();
         sync.write(B, old, new Cell.Tombstone(writtenAt(now - 60_000)));
-        sync.write(C, young, new Cell.Tombstone(writtenAt(now - 1_000)));
+        sync.write(C, recent, new Cell.Tombstone(writtenAt(now - 1_000)));
         sync.write(A, alive, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, new byte[1]));
-        sync.settle();
+        sync.awaitWrites();
 
         assertThat(repair(A).completed()).containsExactly(partition);
 
         for (NodeId owner : List.of(A, B, C)) {
-            assertThat(sync.held(owner, partition)).containsOnlyKeys(young, alive);
+            assertThat(sync.storedCells(owner, partition)).containsOnlyKeys(recent, alive);
             assertThat(sync.storage(owner).of(old.slot()))
                     .isBetween(now - PURGE_AFTER.toMillis(), now - PURGE_AFTER.toMillis() + 5_000);
         }
@@ -277,22 +277,22 @@ class RepairSessionTest {
     }
 
     @Test
-    void anOldValueThatComesAfterItsDeletionWasForgottenIsNotTaken() {
-        Key key = threefold(1);
+    void lateWriteDoesNotResurrectPurgedKey() {
+        Key key = threeReplicaKey(1);
         long now = nowMillis();
-        joinAtAll(key, new Cell.Tombstone(writtenAt(now - 50_000)));
-        sync.settle();
+        writeToAll(key, new Cell.Tombstone(writtenAt(now - 50_000)));
+        sync.awaitWrites();
         assertThat(repair(A).completed()).containsExactly(partition);
 
         sync.write(B, key, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, new byte[1]));
-        sync.settle();
+        sync.awaitWrites();
 
         assertThat(repair(A).completed()).containsExactly(partition);
         assertThat(sync.mergeOf(partition, A, B, C)).isEmpty();
     }
 
     @Test
-    void aPurgeBoundaryThatNoClockAllowsIsRefused() {
+    void rejectsTooRecentPurgeBoundary() {
         long now = nowMillis();
         sync.shard(B).receive(A, new SyncRequest.Purge(5, THREE.epoch(), Long.MAX_VALUE, now, List.of(partition)));
         sync.world.run(Duration.ofSeconds(1));
@@ -302,7 +302,7 @@ class RepairSessionTest {
     }
 
     @Test
-    void aPurgeBoundaryByAnotherRingIsRefused() {
+    void rejectsPurgeBoundaryFromStaleRing() {
         Ring ring = D_JOINS;
         sync.adopt(B, ring);
         long purgeBoundary = nowMillis() - 60_000;
@@ -314,116 +314,117 @@ class RepairSessionTest {
         assertThat(sync.storage(B).of(THREE.firstSlot(partition))).isEqualTo(PurgeBoundaries.NONE);
     }
 
-    // ---- who held it before
+    // ---- previous owners
 
     @Test
-    void aFormerOwnerBuriesWhatTheOwnersHaveForgottenAndTakesTheirPurgeBoundary() {
-        Key gone = threefold(1);
-        Key kept = threefold(2);
+    void previousOwnerDeletesPurgedKeysAndAdoptsBoundary() {
+        Key gone = threeReplicaKey(1);
+        Key kept = threeReplicaKey(2);
         long now = nowMillis();
         sync.write(D, gone, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, new byte[1]));
         sync.write(D, kept, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, new byte[1]));
-        joinAtAll(gone, new Cell.Tombstone(writtenAt(now - 50_000)));
-        joinAtAll(kept, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, new byte[1]));
-        sync.settle();
+        writeToAll(gone, new Cell.Tombstone(writtenAt(now - 50_000)));
+        writeToAll(kept, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, new byte[1]));
+        sync.awaitWrites();
         assertThat(repair(A).completed()).containsExactly(partition);
-        assertThat(sync.held(A, partition)).containsOnlyKeys(kept);
+        assertThat(sync.storedCells(A, partition)).containsOnlyKeys(kept);
 
         sync.adoptAll(D_JOINS);
         sync.catchUp(D, partition);
 
-        assertThat(sync.held(D, partition)).containsOnlyKeys(kept);
+        assertThat(sync.storedCells(D, partition)).containsOnlyKeys(kept);
         assertThat(sync.storage(D).of(gone.slot())).isEqualTo(sync.storage(A).of(gone.slot()));
     }
 
-    /** Partitions that a node is to be the only owner of, for caches with one replica. */
-    private static int partitionToBeAloneIn(NodeId node) {
+    /** Returns a partition in which the node will be the only replica of single-replica caches. */
+    private static int partitionWithSoleNextOwner(NodeId node) {
         return IntStream.range(0, D_JOINS.partitions())
                 .filter(some -> D_JOINS.nextOwners(some, 1).equals(List.of(node)))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private void anotherCacheHasOneReplica() {
-        sync = new SyncWorld(1, THREE, settings(0, 1, Map.of("cache", 3, "other", 1)), Plant.NONE);
+    private void addSingleReplicaCache() {
+        sync = new SyncWorld(1, THREE, settings(0, 1, Map.of("cache", 3, "other", 1)), SyncMutant.NONE);
     }
 
-    private void joinAMinuteAgo(NodeId owner, Key key) {
+    private void writeMinuteOldCell(NodeId owner, Key key) {
         sync.write(owner, key, new Cell.Live(writtenAt(nowMillis() - 60_000), Cell.NEVER, new byte[1]));
     }
 
     @Test
-    void whatOnlyTheOwnerOfASmallCacheHoldsIsNotBuriedBecauseOtherOwnersDoNot() {
-        anotherCacheHasOneReplica();
-        int moving = partitionToBeAloneIn(D);
+    void keepsSingleReplicaKeysThatOtherOwnersLack() {
+        addSingleReplicaCache();
+        int moving = partitionWithSoleNextOwner(D);
         Key single = key(moving, 5);
         NodeId only = THREE.owners(moving).get(0);
-        joinAMinuteAgo(only, single);
-        sync.settle();
+        writeMinuteOldCell(only, single);
+        sync.awaitWrites();
         assertThat(repair(only, List.of(moving)).completed()).containsExactly(moving);
 
         sync.adoptAll(D_JOINS);
         sync.catchUp(D, moving);
 
-        assertThat(sync.held(D, moving)).containsOnlyKeys(single);
+        assertThat(sync.storedCells(D, moving)).containsOnlyKeys(single);
     }
 
     @Test
-    void anOwnerOfLargerCachesTakesOverASmallOneHoweverOldItsKeysAre() {
-        anotherCacheHasOneReplica();
-        int moving = partitionToBeAloneIn(D);
+    void catchUpAcceptsCellsOlderThanLocalPurgeBoundary() {
+        addSingleReplicaCache();
+        int moving = partitionWithSoleNextOwner(D);
         Key single = key(moving, 5);
-        joinAMinuteAgo(THREE.owners(moving).get(0), single);
+        writeMinuteOldCell(THREE.owners(moving).get(0), single);
         int first = THREE.firstSlot(moving);
         sync.storage(D).raise(first, first + THREE.slotsPerPartition() - 1, nowMillis() - 30_000, () -> {});
-        sync.settle();
+        sync.awaitWrites();
 
         sync.adoptAll(D_JOINS);
         sync.catchUp(D, moving);
 
-        assertThat(sync.held(D, moving)).containsOnlyKeys(single);
+        assertThat(sync.storedCells(D, moving)).containsOnlyKeys(single);
     }
 
     @Test
-    void whoCatchesUpTakesNothingOfACacheFromOneThatDoesNotOwnIt() {
-        anotherCacheHasOneReplica();
-        int moving = partitionToBeAloneIn(D);
+    void catchUpIgnoresLeftoverDataOnNonReplica() {
+        addSingleReplicaCache();
+        int moving = partitionWithSoleNextOwner(D);
         Key leftOver = key(moving, 5);
-        joinAMinuteAgo(THREE.owners(moving).get(2), leftOver);
-        sync.settle();
+        writeMinuteOldCell(THREE.owners(moving).get(2), leftOver);
+        sync.awaitWrites();
 
         sync.adoptAll(D_JOINS);
         sync.catchUp(D, moving);
 
-        assertThat(sync.held(D, moving)).isEmpty();
+        assertThat(sync.storedCells(D, moving)).isEmpty();
     }
 
     // ---- damage
 
     @Test
-    void whatIsDamagedWhileItCatchesUpIsNotDeclaredWhole() {
-        joinAtRandom(50, 6);
-        sync.gate = one -> {
-            if (one.message() instanceof SyncReply.SlotDigestsAre && one.to().equals(B)) {
+    void damageDuringCatchUpStillRequiresRebuild() {
+        writeRandomly(50, 6);
+        sync.messageFilter = one -> {
+            if (one.message() instanceof SyncReply.SlotDigestsReply && one.to().equals(B)) {
                 sync.storage(B).damage(THREE.firstSlot(partition), THREE.firstSlot(partition), true);
-                sync.gate = any -> true;
+                sync.messageFilter = any -> true;
             }
             return true;
         };
 
-        assertThat(sync.failureOf(sync.begin(B, partition))).contains("damaged meanwhile");
-        assertThat(sync.storage(B).rebuild().isDue(THREE.firstSlot(partition))).isTrue();
+        assertThat(sync.failureOf(sync.startCatchUp(B, partition))).contains("damaged during catch-up");
+        assertThat(sync.storage(B).rebuild().needsRebuild(THREE.firstSlot(partition)))
+                .isTrue();
     }
 
     @Test
-    void whatIsDamagedOnceMoreWhileItIsRebuiltIsRebuiltOnceMore() {
-        joinAtRandom(100, 6);
+    void damageDuringRebuildRestartsRebuild() {
+        writeRandomly(100, 6);
         assertThat(repair(A).completed()).containsExactly(partition);
-        var before = sync.held(A, partition);
+        var before = sync.storedCells(A, partition);
         int first = THREE.firstSlot(partition);
         sync.shard(B).start();
         boolean[] again = {false};
-        sync.gate = one -> {
+        sync.messageFilter = one -> {
             if (one.message() instanceof SyncReply.Entries && one.to().equals(B) && !again[0]) {
                 again[0] = true;
                 sync.storage(B).damage(first, first + 15, true);
@@ -435,58 +436,60 @@ class RepairSessionTest {
         sync.await(
                 () -> again[0]
                         && IntStream.range(first, first + 16)
-                                .noneMatch(sync.storage(B).rebuild()::isDue),
+                                .noneMatch(sync.storage(B).rebuild()::needsRebuild),
                 Duration.ofMinutes(5));
         sync.world.run(Duration.ofMinutes(1));
 
-        assertThat(sync.held(B, partition)).isEqualTo(before);
+        assertThat(sync.storedCells(B, partition)).isEqualTo(before);
     }
 
     @Test
-    void whatADamagedFileTookIsRebuiltFromTheOtherOwners() {
+    void rebuildsDamagedSlotsFromOtherReplicas() {
         long now = nowMillis();
-        Key gone = threefold(0);
-        joinAtRandom(300, 6);
-        joinAtAll(gone, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, new byte[1]));
-        sync.settle();
+        Key gone = threeReplicaKey(0);
+        writeRandomly(300, 6);
+        writeToAll(gone, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, new byte[1]));
+        sync.awaitWrites();
         assertThat(repair(A).completed()).containsExactly(partition);
-        var before = sync.held(A, partition);
+        var before = sync.storedCells(A, partition);
         sync.shard(B).start();
 
         int first = THREE.firstSlot(partition);
         sync.storage(B).damage(first + 3, first + 9, true);
-        assertThat(sync.storage(B).rebuild().isDue(first + 3)).isTrue();
-        sync.await(() -> !sync.storage(B).rebuild().isDue(first + 3), Duration.ofMinutes(1));
+        assertThat(sync.storage(B).rebuild().needsRebuild(first + 3)).isTrue();
+        sync.await(() -> !sync.storage(B).rebuild().needsRebuild(first + 3), Duration.ofMinutes(1));
         sync.await(() -> sync.storage(B).of(first + 3) > PurgeBoundaries.NONE, Duration.ofMinutes(1));
 
-        assertThat(sync.held(B, partition)).isEqualTo(before);
+        assertThat(sync.storedCells(B, partition)).isEqualTo(before);
     }
 
     @Test
-    void whileOneIsDamagedNoRoundIsCompleted() {
+    void repairIsIncompleteWhileReplicaIsDamaged() {
         sync.storage(B).damage(THREE.firstSlot(partition), THREE.firstSlot(partition), false);
 
         assertThat(repair(A).incomplete()).containsExactly(partition);
         assertThat(repair(B).incomplete()).containsExactly(partition);
     }
 
-    // ---- by itself
+    // ---- scheduling
 
     @Test
-    void everyPartitionIsCompletedByItselfWithinTheInterval() {
+    void repairsEveryPartitionWithinInterval() {
         List<NodeId> nodes = List.of(A, B, C);
         Random random = new Random(5);
         for (int i = 0; i < 100; i++) {
             int any = random.nextInt(THREE.partitions());
-            sync.write(nodes.get(random.nextInt(3)), key(any, 1), young(live(random.nextInt(100), 10)));
+            sync.write(nodes.get(random.nextInt(3)), key(any, 1), recent(live(random.nextInt(100), 10)));
         }
-        sync.settle();
+        sync.awaitWrites();
         nodes.forEach(node -> sync.shard(node).start());
 
         sync.world.run(Duration.ofHours(1));
 
         for (int any = 0; any < THREE.partitions(); any++) {
-            assertThat(sync.held(A, any)).isEqualTo(sync.held(B, any)).isEqualTo(sync.held(C, any));
+            assertThat(sync.storedCells(A, any))
+                    .isEqualTo(sync.storedCells(B, any))
+                    .isEqualTo(sync.storedCells(C, any));
             for (NodeId node : nodes) {
                 assertThat(sync.shard(node).millisSinceCompleted(any)).isPresent();
             }
@@ -495,34 +498,34 @@ class RepairSessionTest {
     }
 
     @Test
-    void anOwnerThatIsBackIsBroughtUpToDateSoon() {
+    void repairsRecoveredReplicaEarly() {
         List<NodeId> nodes = List.of(A, B, C);
         nodes.forEach(node -> sync.shard(node).start());
         sync.world.run(Duration.ofMinutes(10));
         sync.world.kill(C);
         sync.world.run(Duration.ofMinutes(1));
-        sync.write(A, threefold(1), young(live(50, 10)));
+        sync.write(A, threeReplicaKey(1), recent(live(50, 10)));
         sync.world.run(Duration.ofSeconds(1));
         sync.world.start(C);
         sync.shard(C).start();
 
         sync.world.run(Duration.ofMinutes(1));
 
-        assertThat(sync.held(C, partition)).containsKey(threefold(1));
-        assertThat(sync.held(B, partition)).containsKey(threefold(1));
+        assertThat(sync.storedCells(C, partition)).containsKey(threeReplicaKey(1));
+        assertThat(sync.storedCells(B, partition)).containsKey(threeReplicaKey(1));
     }
 
     @Test
-    void whatIsOwedIsSeenToByWhoeverKnowsOfIt() {
+    void nodeThatMarksPartitionLeadsItsRepair() {
         List<NodeId> owners = THREE.owners(partition);
         NodeId last = owners.get(2);
         sync.shard(last).start();
         sync.world.run(Duration.ofMinutes(2));
-        sync.write(last, threefold(1), young(live(50, 10)));
+        sync.write(last, threeReplicaKey(1), recent(live(50, 10)));
 
-        sync.shard(last).owed(partition);
+        sync.shard(last).markForRepair(partition);
         sync.world.run(Duration.ofMinutes(1));
 
-        assertThat(sync.held(owners.get(0), partition)).containsKey(threefold(1));
+        assertThat(sync.storedCells(owners.get(0), partition)).containsKey(threeReplicaKey(1));
     }
 }

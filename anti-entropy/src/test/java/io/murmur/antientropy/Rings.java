@@ -13,7 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Nodes a, b, c, each in a zone of its own, own every partition; d, in the zone of c, and e, in one of its own, come and go. */
+/**
+ * Test rings. Nodes a, b and c are in separate zones and own every partition. Node d (in c's zone) joins, and node e
+ * (in a fourth zone) leaves.
+ */
 final class Rings {
 
     static final NodeId A = new NodeId(0xA, 1);
@@ -31,11 +34,11 @@ final class Rings {
     static final Ring FOUR = RingPlanner.first(
             PARTITIONS, 3, List.of(member(A, "zone-1"), member(B, "zone-2"), member(C, "zone-3"), member(E, "zone-4")));
 
-    static final Ring D_JOINS = begin(THREE, new RingChange.Join(member(D, "zone-3")));
-    static final Ring D_REPLACES_C = begin(THREE, new RingChange.Replace(C, member(D, "zone-3")));
-    static final Ring C_LEAVES = begin(THREE, new RingChange.Leave(C));
-    static final Ring E_LEAVES = begin(FOUR, new RingChange.Leave(E));
-    static final Ring E_IS_REMOVED = begin(FOUR, new RingChange.Remove(E));
+    static final Ring D_JOINS = start(THREE, new RingChange.Join(member(D, "zone-3")));
+    static final Ring D_REPLACES_C = start(THREE, new RingChange.Replace(C, member(D, "zone-3")));
+    static final Ring C_LEAVES = start(THREE, new RingChange.Leave(C));
+    static final Ring E_LEAVES = start(FOUR, new RingChange.Leave(E));
+    static final Ring E_IS_REMOVED = start(FOUR, new RingChange.Remove(E));
 
     private static final Map<Integer, List<String>> TAGS = new LinkedHashMap<>();
 
@@ -49,21 +52,21 @@ final class Rings {
         return String.valueOf((char) ('a' + id.high() - 0xA));
     }
 
-    static Ring begin(Ring ring, RingChange change) {
+    static Ring start(Ring ring, RingChange change) {
         try {
-            return RingSteps.begin(ring, change);
+            return RingSteps.start(ring, change);
         } catch (RingSteps.Refused e) {
             throw new AssertionError(e);
         }
     }
 
-    /** Some partition a node has to catch up with. */
+    /** Returns one of the partitions that the node must fetch, selected by {@code choice}. */
     static int partition(Ring ring, NodeId node, int choice) {
-        List<Integer> all = RingSteps.toCatchUp(ring, node);
+        List<Integer> all = RingSteps.partitionsToCatchUp(ring, node);
         return all.get(Math.floorMod(choice, all.size()));
     }
 
-    /** The so many-th key of a partition. */
+    /** Returns the test key with the given number in a partition. */
     static Key key(int partition, int number) {
         List<String> tags = TAGS.computeIfAbsent(partition, Rings::tags);
         String tag = tags.get(number % tags.size());

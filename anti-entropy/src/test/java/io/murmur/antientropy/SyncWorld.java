@@ -38,7 +38,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes that do nothing but catch up and be caught up from, on simulated disks, network and time; each with a ring of its own. */
+/** A simulated cluster whose nodes run only anti-entropy. Each node has its own view of the ring. */
 final class SyncWorld {
 
     static final SyncSettings SETTINGS = new SyncSettings(
@@ -55,11 +55,11 @@ final class SyncWorld {
             Duration.ofSeconds(10),
             () -> Map.of("default", 3));
 
-    /** A message that leaves. */
+    /** A recorded outgoing message. */
     record Sent(NodeId from, NodeId to, Message message) {}
 
-    /** A mistake planted into every node. */
-    enum Plant {
+    /** A deliberate bug injected into every node. */
+    enum SyncMutant {
         NONE,
         DOES_NOT_WAIT_FOR_JOINS_UNDER_WAY,
         READS_ONE_SOURCE,
@@ -69,38 +69,38 @@ final class SyncWorld {
 
     final World world;
     final Function<NodeId, SyncSettings> settings;
-    final Plant plant;
+    final SyncMutant mutant;
     final Map<NodeId, SyncShard> shards = new LinkedHashMap<>();
     private final Map<NodeId, PeerCalls> calls = new HashMap<>();
-    final Map<NodeId, ForgetfulStorage> storages = new LinkedHashMap<>();
-    final Map<NodeId, Storage> planted = new LinkedHashMap<>();
+    final Map<NodeId, PurgingTestStorage> storages = new LinkedHashMap<>();
+    final Map<NodeId, Storage> mutatedStorages = new LinkedHashMap<>();
     final Map<NodeId, Ring> rings = new LinkedHashMap<>();
     final Map<NodeId, NodeEnvironment> environment = new LinkedHashMap<>();
-    private final Map<NodeId, HandPromises> promises = new LinkedHashMap<>();
+    private final Map<NodeId, FakePromises> promises = new LinkedHashMap<>();
     final List<NodeId> askedForNewerRing = new ArrayList<>();
     final List<Sent> sent = new ArrayList<>();
 
-    /** Whether a message may leave. */
-    Predicate<Sent> gate = any -> true;
+    /** Filters outgoing messages; returns false to drop one. */
+    Predicate<Sent> messageFilter = any -> true;
 
-    /** What a node's storage is seen as. */
-    BiFunction<NodeId, Storage, Storage> storageSeenAs = (id, storage) -> storage;
+    /** Wraps a node's storage at startup, to inject faults. */
+    BiFunction<NodeId, Storage, Storage> storageWrapper = (id, storage) -> storage;
 
-    HandPromises promises(NodeId node) {
+    FakePromises promises(NodeId node) {
         return Objects.requireNonNull(promises.get(node));
     }
 
     SyncWorld(long seed, Ring ring) {
-        this(seed, ring, SETTINGS, Plant.NONE);
+        this(seed, ring, SETTINGS, SyncMutant.NONE);
     }
 
-    SyncWorld(long seed, Ring ring, SyncSettings settings, Plant plant) {
-        this(seed, ring, id -> settings, plant);
+    SyncWorld(long seed, Ring ring, SyncSettings settings, SyncMutant mutant) {
+        this(seed, ring, id -> settings, mutant);
     }
 
-    SyncWorld(long seed, Ring ring, Function<NodeId, SyncSettings> settings, Plant plant) {
+    SyncWorld(long seed, Ring ring, Function<NodeId, SyncSettings> settings, SyncMutant mutant) {
         this.settings = settings;
-        this.plant = plant;
+        this.mutant = mutant;
         world = new World(seed, WorldSettings.DEFAULT, this::start, Transcript.NONE);
         for (NodeId id : Rings.ALL) {
             world.addNode(id, Rings.name(id));
@@ -110,69 +110,69 @@ final class SyncWorld {
         world.startAll();
     }
 
-    private SimulatedProcess start(NodeEnvironment own) throws IOException {
-        NodeId id = own.id();
-        ForgetfulStorage simulated = new ForgetfulStorage(new SimulatedStorage(own));
-        Storage storage = plantInto(storageSeenAs.apply(id, simulated));
-        OwnReplica replica = new OwnReplica(
-                plant == Plant.DIGESTS_IGNORE_TOMBSTONES ? Plants.withoutTombstones(storage) : storage,
+    private SimulatedProcess start(NodeEnvironment nodeEnvironment) throws IOException {
+        NodeId id = nodeEnvironment.id();
+        PurgingTestStorage simulated = new PurgingTestStorage(new SimulatedStorage(nodeEnvironment));
+        Storage storage = applyMutant(storageWrapper.apply(id, simulated));
+        RepairStorage replica = new RepairStorage(
+                mutant == SyncMutant.DIGESTS_IGNORE_TOMBSTONES ? SyncMutants.withoutTombstones(storage) : storage,
                 simulated,
                 simulated.rebuild(storage),
-                promises.computeIfAbsent(id, none -> new HandPromises()),
+                promises.computeIfAbsent(id, none -> new FakePromises()),
                 simulated::observe);
         RingSource ring = new RingSource() {
             @Override
             public Ring current() {
                 Ring now = Objects.requireNonNull(rings.get(id));
-                return plant == Plant.READS_ONE_SOURCE ? Plants.withOneOwner(now) : now;
+                return mutant == SyncMutant.READS_ONE_SOURCE ? SyncMutants.withOneOwner(now) : now;
             }
 
             @Override
-            public void newerAt(NodeId node) {
+            public void fetchNewerFrom(NodeId node) {
                 askedForNewerRing.add(id);
             }
         };
-        PeerCalls awaited = new PeerCalls(0, ring, own.random());
+        PeerCalls peerCalls = new PeerCalls(0, ring, nodeEnvironment.random());
         SyncEnvironment all = new SyncEnvironment(
                 id,
-                own.clock(),
-                own.timers(),
+                nodeEnvironment.clock(),
+                nodeEnvironment.timers(),
                 (to, message) -> {
                     Sent one = new Sent(id, to, message);
                     sent.add(one);
-                    if (gate.test(one)) {
-                        own.network().send(to, message);
+                    if (messageFilter.test(one)) {
+                        nodeEnvironment.network().send(to, message);
                     }
                 },
-                awaited,
+                peerCalls,
                 replica,
-                own.liveness(),
-                own.random(),
+                nodeEnvironment.liveness(),
+                nodeEnvironment.random(),
                 ring);
         SyncShard shard = new SyncShard(all, settings.apply(id), RepairListener.NONE);
-        environment.put(id, own);
+        environment.put(id, nodeEnvironment);
         storages.put(id, simulated);
-        planted.put(id, storage);
+        mutatedStorages.put(id, storage);
         shards.put(id, shard);
-        calls.put(id, awaited);
+        calls.put(id, peerCalls);
         return (from, message) -> {
             switch (message) {
                 case SyncRequest request -> shard.receive(from, request);
-                case SyncReply reply -> awaited.receive(from, reply);
-                default -> throw new AssertionError("not of a sync: " + message);
+                case SyncReply reply -> peerCalls.receive(from, reply);
+                default -> throw new AssertionError("unexpected message: " + message);
             }
         };
     }
 
-    private Storage plantInto(Storage storage) {
-        return switch (plant) {
-            case DOES_NOT_WAIT_FOR_JOINS_UNDER_WAY -> Plants.neverUnsettled(storage);
-            case LOSES_THE_KEY_BEHIND_A_PAGE -> Plants.withoutTheKeyBehindAPage(storage);
+    private Storage applyMutant(Storage storage) {
+        return switch (mutant) {
+            case DOES_NOT_WAIT_FOR_JOINS_UNDER_WAY -> SyncMutants.ignoringPendingWrites(storage);
+            case LOSES_THE_KEY_BEHIND_A_PAGE -> SyncMutants.skippingKeyAfterPage(storage);
             case NONE, READS_ONE_SOURCE, DIGESTS_IGNORE_TOMBSTONES -> storage;
         };
     }
 
-    /** The questions of a node that wait for answers. */
+    /** Returns the node's in-flight requests. */
     PeerCalls calls(NodeId id) {
         return Objects.requireNonNull(calls.get(id));
     }
@@ -181,7 +181,7 @@ final class SyncWorld {
         return Objects.requireNonNull(shards.get(id));
     }
 
-    ForgetfulStorage storage(NodeId id) {
+    PurgingTestStorage storage(NodeId id) {
         return Objects.requireNonNull(storages.get(id));
     }
 
@@ -201,7 +201,7 @@ final class SyncWorld {
         Rings.ALL.forEach(id -> adopt(id, ring));
     }
 
-    // ---- content
+    // ---- test data
 
     static Cell live(long timestamp, int bytes) {
         byte[] value = new byte[bytes];
@@ -217,12 +217,12 @@ final class SyncWorld {
         return new Cell.Live(new Version(timestamp, Rings.A), 1, new byte[bytes]);
     }
 
-    static Cell any(Random random, int mostBytes) {
+    static Cell any(Random random, int maxBytes) {
         long timestamp = 1L + random.nextInt(1000);
         return switch (random.nextInt(5)) {
             case 0 -> tombstone(timestamp);
-            case 1 -> expired(timestamp, random.nextInt(mostBytes));
-            default -> live(timestamp, random.nextInt(mostBytes));
+            case 1 -> expired(timestamp, random.nextInt(maxBytes));
+            default -> live(timestamp, random.nextInt(maxBytes));
         };
     }
 
@@ -231,29 +231,29 @@ final class SyncWorld {
         storage(at).write(key, cell, Durability.FSYNC, outcome -> {});
     }
 
-    /** Until all writes have been done. */
-    void settle() {
+    /** Runs the simulation until all pending writes are applied. */
+    void awaitWrites() {
         List<NodeId> settled = new ArrayList<>();
-        storages.forEach((id, storage) -> storage.settled(() -> settled.add(id)));
+        storages.forEach((id, storage) -> storage.afterPendingWrites(() -> settled.add(id)));
         await(() -> settled.size() == storages.size(), Duration.ofSeconds(60));
     }
 
-    /** What a node holds of a partition, for all to see. */
-    TreeMap<Key, Cell> held(NodeId id, int partition) {
-        TreeMap<Key, Cell> held = new TreeMap<>();
+    /** Returns the visible cells of a partition on the given node. */
+    TreeMap<Key, Cell> storedCells(NodeId id, int partition) {
+        TreeMap<Key, Cell> storedCells = new TreeMap<>();
         int first = Rings.THREE.firstSlot(partition);
         storage(id).scan(first, first + Rings.THREE.slotsPerPartition() - 1, null, Integer.MAX_VALUE, outcome -> {
             if (outcome instanceof ScanOutcome.Page page) {
-                page.entries().forEach(entry -> held.put(entry.key(), entry.cell()));
+                page.entries().forEach(entry -> storedCells.put(entry.key(), entry.cell()));
             }
         });
-        return held;
+        return storedCells;
     }
 
     TreeMap<Key, Cell> mergeOf(int partition, NodeId... nodes) {
         TreeMap<Key, Cell> merged = new TreeMap<>();
         for (NodeId node : nodes) {
-            held(node, partition).forEach((key, cell) -> merged.merge(key, cell, Cell::mergePresent));
+            storedCells(node, partition).forEach((key, cell) -> merged.merge(key, cell, Cell::mergePresent));
         }
         return merged;
     }
@@ -266,7 +266,7 @@ final class SyncWorld {
 
     // ---- catching up
 
-    /** One that has begun. */
+    /** A started catch-up and its outcome. */
     static final class Running {
         @Nullable
         BootstrapTask handle;
@@ -279,7 +279,7 @@ final class SyncWorld {
         }
     }
 
-    Running begin(NodeId node, int partition) {
+    Running startCatchUp(NodeId node, int partition) {
         Running running = new Running();
         running.handle = shard(node).catchUp(partition, outcome -> {
             running.outcome = outcome;
@@ -295,7 +295,7 @@ final class SyncWorld {
     }
 
     BootstrapTask.CaughtUp catchUp(NodeId node, int partition) {
-        return caughtUp(begin(node, partition), Duration.ofMinutes(5));
+        return caughtUp(startCatchUp(node, partition), Duration.ofMinutes(5));
     }
 
     String failureOf(Running running) {
@@ -306,7 +306,7 @@ final class SyncWorld {
 
     void await(BooleanSupplier condition, Duration atMost) {
         if (!world.runUntil(condition, atMost)) {
-            throw new AssertionError("not within " + atMost.toSeconds() + " simulated seconds");
+            throw new AssertionError("condition not met within " + atMost.toSeconds() + " simulated seconds");
         }
         assertThat(world.violations()).isEmpty();
     }
@@ -319,6 +319,6 @@ final class SyncWorld {
     }
 
     static WriteOutcome refused(Storage.StorageFault fault) {
-        return new WriteOutcome.Refused(fault, "told so");
+        return new WriteOutcome.Refused(fault, "injected");
     }
 }

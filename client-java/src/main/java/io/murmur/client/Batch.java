@@ -3,9 +3,9 @@ package io.murmur.client;
 import java.util.Map;
 
 /**
- * Outcome of a call of several keys, key by key: there is no all or nothing.
+ * The per-key results of a multi-key operation. The operation is not atomic: some keys may succeed while others fail.
  *
- * @param done keys that succeeded: of a getAll only those with a value, of a putAll all
- * @param failed keys that failed, and why
+ * @param done the keys that succeeded; {@code getAll} omits keys that have no value
+ * @param failed the keys that failed, each with its exception
  */
 public record Batch<K, T>(Map<K, T> done, Map<K, MurmurException> failed) {}

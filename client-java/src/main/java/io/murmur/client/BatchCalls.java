@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Calls for several keys of a cache, in few messages: keys that share an owner travel together. Safe from any thread. */
+/** Implements {@code getAll} and {@code putAll}. Keys with the same first replica share a request. Thread-safe. */
 final class BatchCalls<K, V> {
 
-    /** A request for several keys carries about so many bytes of keys and values at most. */
+    /** Approximate maximum size of the keys and values in one request. */
     private static final int MAX_BYTES = 1 << 20;
 
     private static final byte[] NO_VALUE = new byte[0];
@@ -24,22 +24,23 @@ final class BatchCalls<K, V> {
     private final String cache;
     private final CacheCodec<K, V> codec;
     private final Router router;
-    private final Calls calls;
+    private final CallFactory calls;
 
-    /** Maker of calls that are still to be submitted. */
-    interface Calls {
-        PendingCall call(Key key, PendingCall.Shape shape, boolean isWrite, boolean isBatch, CallOptions options);
+    /** Creates a {@link PendingCall} without submitting it. */
+    interface CallFactory {
+        PendingCall call(
+                Key key, PendingCall.RequestFactory shape, boolean isWrite, boolean isBatch, CallOptions options);
     }
 
-    BatchCalls(String cache, CacheCodec<K, V> codec, Router router, Calls calls) {
+    BatchCalls(String cache, CacheCodec<K, V> codec, Router router, CallFactory calls) {
         this.cache = cache;
         this.codec = codec;
         this.router = router;
         this.calls = calls;
     }
 
-    CompletableFuture<Batch<K, V>> getAll(Collection<? extends K> wanted, CallOptions options) {
-        return readAll(wanted, options, true).thenApply(read -> {
+    CompletableFuture<Batch<K, V>> getAll(Collection<? extends K> requestedKeys, CallOptions options) {
+        return readAll(requestedKeys, options, true).thenApply(read -> {
             Map<K, V> found = new LinkedHashMap<>();
             read.done().forEach((key, one) -> one.value().ifPresent(value -> found.put(key, value)));
             return new Batch<>(found, read.failed());
@@ -49,24 +50,25 @@ final class BatchCalls<K, V> {
     /**
      * Reads keys with their versions.
      *
-     * @param isUse see {@link ClientRequest.GetAll#isUse}. The change feed passes false, and also limits its memory that
-     *     way: keys whose values do not fit into the first reply then fail as overloaded.
+     * @param isUse see {@link ClientRequest.GetAll#countsAsAccess}. The change feed passes false, and also limits its
+     *     memory that way: keys whose values do not fit into the first reply then fail as overloaded.
      */
-    CompletableFuture<Batch<K, Read<V>>> readAll(Collection<? extends K> wanted, CallOptions options, boolean isUse) {
-        Map<K, MurmurException> wrong = new LinkedHashMap<>();
+    CompletableFuture<Batch<K, Read<V>>> readAll(
+            Collection<? extends K> requestedKeys, CallOptions options, boolean isUse) {
+        Map<K, MurmurException> invalid = new LinkedHashMap<>();
         List<Item<K>> items = new ArrayList<>();
-        for (K key : wanted) {
-            item(key, () -> NO_VALUE, items, wrong);
+        for (K key : requestedKeys) {
+            item(key, () -> NO_VALUE, items, invalid);
         }
         List<CompletableFuture<Batch<K, Read<V>>>> parts = new ArrayList<>();
         for (List<Item<K>> chunk : chunks(items)) {
             PendingCall call = calls.call(chunk.get(0).wireKey(), request(chunk, options, isUse), false, true, options);
             parts.add(isUse ? readCompletely(call, chunk, List.of(), options) : read(call, chunk));
         }
-        return together("getAll", wrong, parts);
+        return merge("getAll", invalid, parts);
     }
 
-    private PendingCall.Shape request(List<Item<K>> chunk, CallOptions options, boolean isUse) {
+    private PendingCall.RequestFactory request(List<Item<K>> chunk, CallOptions options, boolean isUse) {
         List<Key> keys = chunk.stream().map(Item::wireKey).toList();
         return (id, epoch, deadline, origin) ->
                 new ClientRequest.GetAll(id, epoch, deadline, keys, options.wireLevel(), isUse);
@@ -76,7 +78,10 @@ final class BatchCalls<K, V> {
         return submit(call, chunk, (result, key, found) -> found.put(key, codec.read(result, null)));
     }
 
-    /** Reads {@code chunk} with {@code call}, and then the keys that did not fit into its reply and those in {@code later}. */
+    /**
+     * Reads {@code chunk} with {@code call}, and then the keys that did not fit into its reply and those in
+     * {@code later}.
+     */
     private CompletableFuture<Batch<K, Read<V>>> readCompletely(
             PendingCall call, List<Item<K>> chunk, List<Item<K>> later, CallOptions options) {
         return read(call, chunk).thenCompose(part -> {
@@ -116,9 +121,9 @@ final class BatchCalls<K, V> {
     }
 
     CompletableFuture<Batch<K, Receipt>> putAll(Map<? extends K, ? extends V> entries, CallOptions options) {
-        Map<K, MurmurException> wrong = new LinkedHashMap<>();
+        Map<K, MurmurException> invalid = new LinkedHashMap<>();
         List<Item<K>> items = new ArrayList<>();
-        entries.forEach((key, value) -> item(key, () -> codec.value(value), items, wrong));
+        entries.forEach((key, value) -> item(key, () -> codec.value(value), items, invalid));
         List<CompletableFuture<Batch<K, Receipt>>> parts = new ArrayList<>();
         for (List<Item<K>> chunk : chunks(items)) {
             List<ClientRequest.Entry> chunkEntries = chunk.stream()
@@ -140,20 +145,20 @@ final class BatchCalls<K, V> {
                     options);
             parts.add(submit(call, chunk, (result, key, done) -> done.put(key, codec.receipt(result, null))));
         }
-        return together("putAll", wrong, parts);
+        return merge("putAll", invalid, parts);
     }
 
     private record Item<K>(K key, Key wireKey, byte[] value) {}
 
-    private void item(K key, Supplier<byte[]> value, List<Item<K>> items, Map<K, MurmurException> wrong) {
+    private void item(K key, Supplier<byte[]> value, List<Item<K>> items, Map<K, MurmurException> invalid) {
         try {
             items.add(new Item<>(key, codec.key(key), value.get()));
         } catch (MurmurException e) {
-            wrong.put(key, e);
+            invalid.put(key, e);
         }
     }
 
-    /** Puts one key's result where it belongs, or throws a {@link MurmurException}. */
+    /** Adds one key's result to {@code done}, or throws a {@link MurmurException}. */
     private interface Collector<K, T> {
         void collect(Result result, K key, Map<K, T> done);
     }
@@ -175,22 +180,25 @@ final class BatchCalls<K, V> {
         });
     }
 
-    /** The parts may be answered by different threads, so each gathers on its own, and one thread puts them together. */
-    private <T> CompletableFuture<Batch<K, T>> together(
-            String operation, Map<K, MurmurException> wrong, List<CompletableFuture<Batch<K, T>>> parts) {
+    /**
+     * Merges the results of all requests. They may complete on different threads, so each has its own maps until all
+     * are complete.
+     */
+    private <T> CompletableFuture<Batch<K, T>> merge(
+            String operation, Map<K, MurmurException> invalid, List<CompletableFuture<Batch<K, T>>> parts) {
         CompletableFuture<Batch<K, T>> all = CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]))
                 .thenApply(ignored -> {
-                    Batch<K, T> whole = new Batch<>(new LinkedHashMap<>(), new LinkedHashMap<>(wrong));
+                    Batch<K, T> merged = new Batch<>(new LinkedHashMap<>(), new LinkedHashMap<>(invalid));
                     for (CompletableFuture<Batch<K, T>> part : parts) {
-                        whole.done().putAll(part.join().done());
-                        whole.failed().putAll(part.join().failed());
+                        merged.done().putAll(part.join().done());
+                        merged.failed().putAll(part.join().failed());
                     }
-                    return whole;
+                    return merged;
                 });
         return router.observed(operation, cache, all);
     }
 
-    /** Keys that share an owner travel together. */
+    /** Groups keys by their first replica, in chunks that each fit into one request. */
     private List<List<Item<K>>> chunks(List<Item<K>> items) {
         Ring ring = router.ring();
         Map<Object, List<Item<K>>> open = new LinkedHashMap<>();

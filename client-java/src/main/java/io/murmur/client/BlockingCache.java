@@ -8,8 +8,11 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /**
- * A named cache whose calls wait for their answer, and throw {@link MurmurException}. Safe from any thread but the client's own, on which
- * they throw {@link IllegalStateException} at once: not to be used in what is chained to a future of {@link Cache}.
+ * A synchronous view of a {@link Cache}. Each operation blocks until it completes, and throws a {@link MurmurException}
+ * if it fails.
+ *
+ * <p>Thread-safe. Operations throw {@link IllegalStateException} on the client's event loop, so do not call them from a
+ * callback on a future returned by {@link Cache}.
  */
 public final class BlockingCache<K, V> {
 
@@ -31,7 +34,7 @@ public final class BlockingCache<K, V> {
         return await(() -> cache.read(key));
     }
 
-    /** As {@link #get}, with the version and the expiry. */
+    /** Returns the key's value together with its version and expiry time. */
     public Read<V> read(K key, CallOptions options) {
         return await(() -> cache.read(key, options));
     }
@@ -40,7 +43,7 @@ public final class BlockingCache<K, V> {
         return await(() -> cache.put(key, value));
     }
 
-    /** Durable at the level's number of owners on return. */
+    /** Stores a value. Returns once the write is durable on as many replicas as the consistency level requires. */
     public Receipt put(K key, V value, CallOptions options) {
         return await(() -> cache.put(key, value, options));
     }
@@ -57,7 +60,7 @@ public final class BlockingCache<K, V> {
         return await(cache::clear);
     }
 
-    /** As {@link Cache#clear(CallOptions)}. */
+    /** Deletes all entries. See {@link Cache#clear(CallOptions)}. */
     public Receipt clear(CallOptions options) {
         return await(() -> cache.clear(options));
     }
@@ -66,7 +69,10 @@ public final class BlockingCache<K, V> {
         return await(() -> cache.putIfAbsent(key, value));
     }
 
-    /** See {@link Cache#putIfAbsent(Object, Object, CallOptions)}, which says what holds for all atomic operations. */
+    /**
+     * Atomically stores a value if the key has none. See {@link Cache#putIfAbsent(Object, Object, CallOptions)} for the
+     * guarantees of all atomic operations.
+     */
     public Change<V> putIfAbsent(K key, V value, CallOptions options) {
         return await(() -> cache.putIfAbsent(key, value, options));
     }
@@ -75,7 +81,7 @@ public final class BlockingCache<K, V> {
         return await(() -> cache.replace(key, value));
     }
 
-    /** See {@link Cache#replace(Object, Object, CallOptions)}. */
+    /** Atomically stores a value if the key already has one. See {@link Cache#replace(Object, Object, CallOptions)}. */
     public Change<V> replace(K key, V value, CallOptions options) {
         return await(() -> cache.replace(key, value, options));
     }
@@ -84,7 +90,10 @@ public final class BlockingCache<K, V> {
         return await(() -> cache.compareAndSet(key, expected, value));
     }
 
-    /** See {@link Cache#compareAndSet(Object, Object, Object, CallOptions)}. */
+    /**
+     * Atomically stores a value if the key has the expected value. See
+     * {@link Cache#compareAndSet(Object, Object, Object, CallOptions)}.
+     */
     public Change<V> compareAndSet(K key, V expected, V value, CallOptions options) {
         return await(() -> cache.compareAndSet(key, expected, value, options));
     }
@@ -93,7 +102,7 @@ public final class BlockingCache<K, V> {
         return await(() -> cache.remove(key, expected));
     }
 
-    /** See {@link Cache#remove(Object, Object, CallOptions)}. */
+    /** Atomically deletes a key if it has the expected value. See {@link Cache#remove(Object, Object, CallOptions)}. */
     public Change<V> remove(K key, V expected, CallOptions options) {
         return await(() -> cache.remove(key, expected, options));
     }
@@ -102,7 +111,9 @@ public final class BlockingCache<K, V> {
         return await(() -> cache.getAndPut(key, value));
     }
 
-    /** See {@link Cache#getAndPut(Object, Object, CallOptions)}. */
+    /**
+     * Atomically stores a value and returns the previous one. See {@link Cache#getAndPut(Object, Object, CallOptions)}.
+     */
     public Optional<V> getAndPut(K key, V value, CallOptions options) {
         return await(() -> cache.getAndPut(key, value, options));
     }
@@ -111,7 +122,7 @@ public final class BlockingCache<K, V> {
         return await(() -> cache.getAndRemove(key));
     }
 
-    /** See {@link Cache#getAndRemove(Object, CallOptions)}. */
+    /** Atomically deletes a key and returns its previous value. See {@link Cache#getAndRemove(Object, CallOptions)}. */
     public Optional<V> getAndRemove(K key, CallOptions options) {
         return await(() -> cache.getAndRemove(key, options));
     }
@@ -120,7 +131,9 @@ public final class BlockingCache<K, V> {
         return await(() -> cache.increment(key, delta));
     }
 
-    /** See {@link Cache#increment(Object, long, CallOptions)}. */
+    /**
+     * Atomically adds to a counter and returns the new value. See {@link Cache#increment(Object, long, CallOptions)}.
+     */
     public long increment(K key, long delta, CallOptions options) {
         return await(() -> cache.increment(key, delta, options));
     }
@@ -129,7 +142,7 @@ public final class BlockingCache<K, V> {
         return await(() -> cache.getAll(keys));
     }
 
-    /** See {@link Cache#getAll}. */
+    /** Reads several keys, and reports failures per key. See {@link Cache#getAll}. */
     public Batch<K, V> getAll(Collection<? extends K> keys, CallOptions options) {
         return await(() -> cache.getAll(keys, options));
     }
@@ -138,7 +151,7 @@ public final class BlockingCache<K, V> {
         return await(() -> cache.putAll(entries));
     }
 
-    /** See {@link Cache#putAll}. */
+    /** Stores several entries, and reports failures per key. See {@link Cache#putAll}. */
     public Batch<K, Receipt> putAll(Map<? extends K, ? extends V> entries, CallOptions options) {
         return await(() -> cache.putAll(entries, options));
     }
@@ -148,8 +161,9 @@ public final class BlockingCache<K, V> {
     }
 
     /**
-     * All keys that hold a value, in no order. They are asked for as the iterator goes on, a thousand at a time: a key that is written or deleted meanwhile may
-     * be among them or not, all others are, once.
+     * Returns all keys that have a value, in no particular order. The iterator fetches them lazily, 1,000 at a time. A
+     * key that is written or deleted during the iteration may or may not be returned; every other key is returned
+     * exactly once.
      */
     public Iterable<K> keys(CallOptions options) {
         return () -> new KeyIterator<>(
@@ -157,16 +171,16 @@ public final class BlockingCache<K, V> {
     }
 
     private <T> T await(Supplier<CompletableFuture<T>> call) {
-        cache.mayBlock();
+        cache.checkBlockingAllowed();
         try {
             return call.get().join();
         } catch (CompletionException e) {
-            if (!(e.getCause() instanceof MurmurException named)) {
+            if (!(e.getCause() instanceof MurmurException failure)) {
                 throw e;
             }
-            // The failure arose on the client's thread; whoever reads the trace wants to know who called.
-            named.addSuppressed(new RuntimeException("called from here"));
-            throw named;
+            // The exception was created on the event loop, so add the caller's stack trace.
+            failure.addSuppressed(new RuntimeException("called from here"));
+            throw failure;
         }
     }
 }

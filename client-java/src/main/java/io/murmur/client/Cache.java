@@ -19,15 +19,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named cache, asynchronously. Safe from any thread. Futures complete on the client's own thread: what is chained to them must not
- * block. They fail with a {@link MurmurException}, and nothing is thrown but by a future.
+ * The asynchronous API of a named cache. Thread-safe.
+ *
+ * <p>Futures complete on the client's event loop, so their callbacks must not block. Methods that return a future do
+ * not throw: the future fails with a {@link MurmurException} instead.
  */
 public final class Cache<K, V> {
 
-    /** Two values of one call have at most so many bytes, both together. */
+    /** Maximum combined size, in bytes, of the expected and the new value in {@code compareAndSet}. */
     public static final int PAIR_BYTES = 15 << 20;
 
-    private static final int KEYS_AT_ONCE = 1000;
+    private static final int KEYS_PER_PAGE = 1000;
 
     private final String name;
     private final Codec<K> keys;
@@ -60,89 +62,111 @@ public final class Cache<K, V> {
         this.batches = new BatchCalls<>(name, codec, router, this::call);
     }
 
-    /** The same cache, with calls that wait. */
+    /** Returns a synchronous view of this cache. */
     public BlockingCache<K, V> blocking() {
         return new BlockingCache<>(this);
     }
 
-    /** As {@link #loading(CacheLoader, LoadingOptions)}, with {@link LoadingOptions#DEFAULT}. */
+    /** Calls {@link #loading(CacheLoader, LoadingOptions)} with {@link LoadingOptions#DEFAULT}. */
     public LoadingCache<K, V> loading(CacheLoader<? super K, V> loader) {
         return loading(loader, LoadingOptions.DEFAULT);
     }
 
-    /** A loading cache without a loader of its own: {@link LoadingCache#get(Object, CacheLoader)} brings one, and the other calls load nothing. */
+    /**
+     * Returns a loading view that has no default loader. Only {@link LoadingCache#get(Object, CacheLoader)} loads
+     * values.
+     */
     public LoadingCache<K, V> loading(LoadingOptions options) {
         return new LoadingCache<>(entries(Codec.bytes()), entries(keys), keys, values, null, options);
     }
 
-    /** The same cache, with calls that load what it does not hold: once in the whole cluster for each miss. Make one and share it. */
+    /**
+     * Returns a read-through view of this cache, which loads each missing value once across all clients. Create one
+     * instance and share it.
+     */
     public LoadingCache<K, V> loading(CacheLoader<? super K, V> loader, LoadingOptions options) {
         return new LoadingCache<>(entries(Codec.bytes()), entries(keys), keys, values, loader, options);
     }
 
     /**
-     * The same cache, with what was read lately held in this process as well. Make one and share it.
+     * Returns a near cache, which also stores recently read values in this process. Create one instance and share it.
      *
-     * @param maxBytes of all that is held here, about
-     * @param maxStaleness no answer is older: all writes that were done so long before are seen
+     * @param maxBytes the approximate size limit of the local copies, at least 1
+     * @param maxStaleness at least 1 ms; a read sees every write that completed at least this long ago
      */
     public NearCache<K, V> near(long maxBytes, Duration maxStaleness) {
-        return new NearCache<>(new PlainSource<>(entries(keys), values), maxBytes, maxStaleness);
+        return new NearCache<>(new PlainNearCacheSource<>(entries(keys), values), maxBytes, maxStaleness);
     }
 
-    /** Takes leases on those of some hundred keys that hold nothing. Waits, and throws a {@link MurmurException} when the cluster does not answer. */
+    /**
+     * Acquires a load lease for each absent key, and blocks until that is done. Pass at most a few hundred keys.
+     *
+     * @throws MurmurException if the cluster does not respond
+     */
     public Reservation<K, V> reserve(Collection<? extends K> wanted) {
         return new Reservation<>(entries(Codec.bytes()), codec, wanted);
     }
 
-    /** Follows all changes to this cache, from a second after the first call for them at the latest. */
+    /** Returns a feed of future changes to this cache. The feed starts at most one second after it is first polled. */
     public ChangeFeed<K, V> changes() {
         return new ChangeFeed<>(this, ChangePosition.NOW);
     }
 
     /**
-     * Follows the changes to this cache with the other members of a group, who share the keys. A new group is told of all entries first; one that was there before goes on where it was.
+     * Returns a change feed that joins a consumer group, whose members divide the keys among themselves. A new group
+     * starts with a snapshot of all entries. An existing group resumes from its last committed position.
      *
-     * @param group 1 to 64 of a-z A-Z 0-9 . _ -, or an {@link IllegalArgumentException}
+     * @param group the group's name: 1 to 64 characters from {@code a-z A-Z 0-9 . _ -}
+     * @throws IllegalArgumentException if the name is invalid
      */
     public ChangeFeed<K, V> changes(String group) {
-        return new ChangeFeed<>(this, new GroupMember(this, group));
+        return new ChangeFeed<>(this, new ConsumerGroupMember(this, group));
     }
 
-    /** Follows all changes after a {@link ChangeFeed#position}, or from {@link ChangeFeed#START}. Any other text is an {@link IllegalArgumentException}. */
+    /**
+     * Returns a feed of all changes after a position.
+     *
+     * @param position a result of {@link ChangeFeed#position}, or {@link ChangeFeed#START}
+     * @throws IllegalArgumentException if the position is malformed
+     */
     public ChangeFeed<K, V> changesAfter(String position) {
         return new ChangeFeed<>(this, ChangePosition.parse(position));
     }
 
-    /** As {@link #writeBehind(CacheWriter, WriteBehindOptions)}, with {@link WriteBehindOptions#of}. */
+    /** Calls {@link #writeBehind(CacheWriter, WriteBehindOptions)} with {@link WriteBehindOptions#of}. */
     public WriteBehind<K, V> writeBehind(CacheWriter<K, V> writer, Duration maxDelay, int batchSize) {
         return writeBehind(writer, WriteBehindOptions.of(maxDelay, batchSize));
     }
 
-    /** Begins to write this cache's values to a database. Throws a {@link MurmurException} when the cache may evict them before, or the cluster does not answer. */
+    /**
+     * Starts writing this cache's values to a database in the background.
+     *
+     * @throws MurmurException if the cache's settings allow it to evict unwritten values, or if the cluster does not
+     *     respond
+     */
     public WriteBehind<K, V> writeBehind(CacheWriter<K, V> writer, WriteBehindOptions options) {
         return new WriteBehind<>(this, writer, options);
     }
 
-    /** The same cache, with keys and values as the nodes hold them. */
+    /** Returns a view with raw keys and values, as the nodes store them. */
     Cache<Key, byte[]> stored() {
-        Codec<Key> asTheyAre = Codec.of(Key::bytes, bytes -> new Key(name, bytes));
-        return new Cache<>(name, asTheyAre, Codec.stored(), router, clock, callTimeout);
+        Codec<Key> rawKeys = Codec.of(Key::bytes, bytes -> new Key(name, bytes));
+        return new Cache<>(name, rawKeys, Codec.stored(), router, clock, callTimeout);
     }
 
-    /** What is stored, be it a value or a {@link Marker}. */
-    private <Q> Cache<Q, byte[]> entries(Codec<Q> ofKeys) {
-        return new Cache<>(name, ofKeys, Codec.bytes(), true, router, clock, callTimeout);
+    /** Returns a view with undecoded values, in which each {@link Marker} is visible. */
+    private <Q> Cache<Q, byte[]> entries(Codec<Q> keyCodec) {
+        return new Cache<>(name, keyCodec, Codec.bytes(), true, router, clock, callTimeout);
     }
 
-    /** As {@link #getAll}, with versions and expiries. */
-    CompletableFuture<Batch<K, Read<V>>> readAll(Collection<? extends K> wanted, CallOptions options) {
-        return batches.readAll(wanted, options, true);
+    /** Reads several keys like {@link #getAll}, and includes their versions and expiry times. */
+    CompletableFuture<Batch<K, Read<V>>> readAll(Collection<? extends K> requestedKeys, CallOptions options) {
+        return batches.readAll(requestedKeys, options, true);
     }
 
-    /** As {@link #readAll}, but the reads do not count as uses of the keys for eviction. */
-    CompletableFuture<Batch<K, Read<V>>> peekAll(Collection<? extends K> wanted, CallOptions options) {
-        return batches.readAll(wanted, options, false);
+    /** Reads several keys like {@link #readAll}, without counting as an access for eviction. */
+    CompletableFuture<Batch<K, Read<V>>> peekAll(Collection<? extends K> requestedKeys, CallOptions options) {
+        return batches.readAll(requestedKeys, options, false);
     }
 
     public CompletableFuture<Optional<V>> get(K key) {
@@ -157,12 +181,12 @@ public final class Cache<K, V> {
         return read(key, CallOptions.DEFAULT);
     }
 
-    /** As {@link #get}, with the version and the expiry. */
+    /** Reads the key's value together with its version and expiry time. */
     public CompletableFuture<Read<V>> read(K key, CallOptions options) {
         return read(key, options, read -> read);
     }
 
-    private <T> CompletableFuture<T> read(K key, CallOptions options, Function<Read<V>, T> wanted) {
+    private <T> CompletableFuture<T> read(K key, CallOptions options, Function<Read<V>, T> mapper) {
         return submit(
                 "get",
                 () -> {
@@ -175,14 +199,17 @@ public final class Cache<K, V> {
                             false,
                             options);
                 },
-                (result, trace) -> wanted.apply(codec.read(result, trace)));
+                (result, trace) -> mapper.apply(codec.read(result, trace)));
     }
 
     public CompletableFuture<Receipt> put(K key, V value) {
         return put(key, value, CallOptions.DEFAULT);
     }
 
-    /** Durable at the level's number of owners when the future completes. */
+    /**
+     * Stores a value. The future completes once the write is durable on as many replicas as the consistency level
+     * requires.
+     */
     public CompletableFuture<Receipt> put(K key, V value, CallOptions options) {
         return submit(
                 "put",
@@ -213,7 +240,7 @@ public final class Cache<K, V> {
         return delete(key, CallOptions.DEFAULT);
     }
 
-    /** Deletes, whether there is a value or not. */
+    /** Deletes a key. Succeeds even if the key has no value. */
     public CompletableFuture<Receipt> delete(K key, CallOptions options) {
         return submit(
                 "delete",
@@ -242,9 +269,11 @@ public final class Cache<K, V> {
     }
 
     /**
-     * Deletes all entries of the cache, as fast for millions as for ten: nothing that was written before is there any more when the future
-     * completes, and what is written afterwards stays. Asks a majority of the owners of each key, and takes no level. When it fails, a part may
-     * have been deleted.
+     * Deletes all entries, in a time that does not depend on their number. When the future completes, all earlier
+     * writes are gone; later writes are unaffected. If it fails, some entries may have been deleted.
+     *
+     * @param options must not set a consistency level or a sloppy quorum: a clear always uses a majority of each key's
+     *     replicas
      */
     public CompletableFuture<Receipt> clear(CallOptions options) {
         return submit(
@@ -252,7 +281,7 @@ public final class Cache<K, V> {
                 () -> {
                     if (options.wireLevel() != null || options.sloppy()) {
                         throw CacheCodec.badRequest(
-                                "a cache is cleared at a majority: without a level, and no sloppy quorum", null);
+                                "clear always uses a majority; do not set a level or a sloppy quorum", null);
                     }
                     return call(
                             Key.of(name, ""),
@@ -269,17 +298,18 @@ public final class Cache<K, V> {
     }
 
     /**
-     * Puts, when the key holds nothing; {@link Change#found} is what it holds otherwise. An atomic operation, as are those below.
+     * Atomically stores a value if the key has none. Otherwise {@link Change#found} is the current value.
      *
-     * <p>Atomic operations on one key, by whichever clients at whichever nodes, happen one after another, each at a moment between its call
-     * and its answer (they are linearizable), with a majority of the key's owners. So does a read at {@link Level#SERIAL}, which is the only
-     * level they take; any other, and a sloppy quorum, is a bad request. Each takes effect once, though it may be sent several times.
+     * <p>All atomic operations on a key are linearizable, across all clients and nodes, as are reads at
+     * {@link ConsistencyLevel#SERIAL}. They need a majority of the key's replicas. Any level other than {@code SERIAL},
+     * or a sloppy quorum, fails with {@link MurmurException.BadRequest}. An operation takes effect at most once, even
+     * if the client retries it.
      *
      * <p>An expected value matches if it has the stored bytes, or if it equals the stored value and both have the same
-     * {@linkplain Codec#canonical canonical} bytes. The second case takes a second request, with a timeout of its own.
+     * {@linkplain Codec#canonical canonical} bytes. The second case takes a second request, with its own timeout.
      */
     public CompletableFuture<Change<V>> putIfAbsent(K key, V value, CallOptions options) {
-        return new PutIfAbsentCall(key, value, options).begin();
+        return new PutIfAbsentCall(key, value, options).start();
     }
 
     /** One {@code putIfAbsent}. A {@link Marker} counts as absent, so the value replaces it by compare-and-set. */
@@ -288,9 +318,9 @@ public final class Cache<K, V> {
         private final K key;
         private final V value;
         private final CallOptions options;
-        private final CompletableFuture<Change<V>> answer = new CompletableFuture<>();
+        private final CompletableFuture<Change<V>> future = new CompletableFuture<>();
 
-        private record Told(Result result, @Nullable CallTrace trace) {}
+        private record TracedResult(Result result, @Nullable CallTrace trace) {}
 
         PutIfAbsentCall(K key, V value, CallOptions options) {
             this.key = key;
@@ -298,35 +328,35 @@ public final class Cache<K, V> {
             this.options = options;
         }
 
-        CompletableFuture<Change<V>> begin() {
+        CompletableFuture<Change<V>> start() {
             change(
                             "putIfAbsent",
                             key,
                             () -> new AtomicOperation.PutIfAbsent(codec.value(value), options.timeToLiveMillis()),
                             options,
-                            Told::new)
-                    .whenComplete(this::told);
-            return answer;
+                            TracedResult::new)
+                    .whenComplete(this::onResult);
+            return future;
         }
 
-        private void told(@Nullable Told told, @Nullable Throwable failure) {
-            if (told == null) {
-                answer.completeExceptionally(failure);
+        private void onResult(@Nullable TracedResult reply, @Nullable Throwable failure) {
+            if (reply == null) {
+                future.completeExceptionally(failure);
                 return;
             }
             try {
-                byte[] marker = codec.hidden(told.result());
+                byte[] marker = codec.blockingMarker(reply.result());
                 if (marker == null) {
-                    answer.complete(codec.change(told.result(), told.trace()));
+                    future.complete(codec.change(reply.result(), reply.trace()));
                 } else {
-                    putOver(marker);
+                    replaceMarker(marker);
                 }
             } catch (RuntimeException e) {
-                answer.completeExceptionally(e);
+                future.completeExceptionally(e);
             }
         }
 
-        private void putOver(byte[] marker) {
+        private void replaceMarker(byte[] marker) {
             change(
                             "putIfAbsent",
                             key,
@@ -336,12 +366,12 @@ public final class Cache<K, V> {
                             codec::change)
                     .whenComplete((change, failure) -> {
                         if (change == null) {
-                            answer.completeExceptionally(failure);
+                            future.completeExceptionally(failure);
                         } else if (change.applied()) {
-                            answer.complete(change);
+                            future.complete(change);
                         } else {
-                            // Something else is there by now, or nothing.
-                            begin();
+                            // The marker was replaced or removed in the meantime.
+                            start();
                         }
                     });
         }
@@ -351,7 +381,10 @@ public final class Cache<K, V> {
         return replace(key, value, CallOptions.DEFAULT);
     }
 
-    /** Puts, when the key holds anything. Atomic, as {@link #putIfAbsent(Object, Object, CallOptions)}. */
+    /**
+     * Atomically stores a value if the key already has one. See {@link #putIfAbsent(Object, Object, CallOptions)} for
+     * the guarantees.
+     */
     public CompletableFuture<Change<V>> replace(K key, V value, CallOptions options) {
         return change(
                 "replace",
@@ -366,8 +399,9 @@ public final class Cache<K, V> {
     }
 
     /**
-     * Puts, when the key holds what is expected; {@link Change#found} is what it holds otherwise. Atomic, as {@link #putIfAbsent(Object,
-     * Object, CallOptions)}. Both values together have at most {@link #PAIR_BYTES} bytes.
+     * Atomically stores a value if the key has the expected value. Otherwise {@link Change#found} is the current value.
+     * The two values together must not exceed {@link #PAIR_BYTES} bytes. See
+     * {@link #putIfAbsent(Object, Object, CallOptions)} for the guarantees.
      */
     public CompletableFuture<Change<V>> compareAndSet(K key, V expected, V value, CallOptions options) {
         return changeIfEqual(
@@ -379,7 +413,7 @@ public final class Cache<K, V> {
                     byte[] after = codec.value(value);
                     if (before.length + after.length > PAIR_BYTES) {
                         throw CacheCodec.badRequest(
-                                "two values of one call have at most " + PAIR_BYTES + " bytes, these have "
+                                "the two values of compareAndSet may total " + PAIR_BYTES + " bytes, but have "
                                         + (before.length + after.length),
                                 null);
                     }
@@ -393,8 +427,8 @@ public final class Cache<K, V> {
     }
 
     /**
-     * Deletes, when the key holds what is expected; {@link Change#found} is what it holds otherwise. Atomic, as {@link #putIfAbsent(Object,
-     * Object, CallOptions)}.
+     * Atomically deletes a key if it has the expected value. Otherwise {@link Change#found} is the current value. See
+     * {@link #putIfAbsent(Object, Object, CallOptions)} for the guarantees.
      */
     public CompletableFuture<Change<V>> remove(K key, V expected, CallOptions options) {
         return changeIfEqual("remove", key, expected, null, AtomicOperation.CompareAndRemove::new, options);
@@ -413,7 +447,7 @@ public final class Cache<K, V> {
             byte @Nullable [] stored,
             Function<byte[], AtomicOperation> expecting,
             CallOptions options) {
-        Wanted<CompletableFuture<Change<V>>> retryIfEquivalent = (result, trace) -> {
+        ResultMapper<CompletableFuture<Change<V>>> retryIfEquivalent = (result, trace) -> {
             Change<V> change = codec.change(result, trace);
             return !change.applied()
                             && change.found()
@@ -423,7 +457,7 @@ public final class Cache<K, V> {
                             operation, key, expected, CacheCodec.changed(result).value(), expecting, options)
                     : CompletableFuture.completedFuture(change);
         };
-        CompletableFuture<Change<V>> answer = new CompletableFuture<>();
+        CompletableFuture<Change<V>> future = new CompletableFuture<>();
         change(
                         operation,
                         key,
@@ -433,35 +467,41 @@ public final class Cache<K, V> {
                 .thenCompose(next -> next)
                 .whenComplete((change, wrappedFailure) -> {
                     if (wrappedFailure == null) {
-                        answer.complete(change);
+                        future.complete(change);
                     } else {
-                        answer.completeExceptionally(wrappedFailure.getCause());
+                        future.completeExceptionally(wrappedFailure.getCause());
                     }
                 });
-        return answer;
+        return future;
     }
 
     public CompletableFuture<Optional<V>> getAndPut(K key, V value) {
         return getAndPut(key, value, CallOptions.DEFAULT);
     }
 
-    /** Puts, and answers what the key held. Atomic, as {@link #putIfAbsent(Object, Object, CallOptions)}. */
+    /**
+     * Atomically stores a value and returns the previous one. See {@link #putIfAbsent(Object, Object, CallOptions)} for
+     * the guarantees.
+     */
     public CompletableFuture<Optional<V>> getAndPut(K key, V value, CallOptions options) {
         return change(
                 "getAndPut",
                 key,
                 () -> new AtomicOperation.GetAndPut(codec.value(value), options.timeToLiveMillis()),
                 options,
-                codec::held);
+                codec::previousValue);
     }
 
     public CompletableFuture<Optional<V>> getAndRemove(K key) {
         return getAndRemove(key, CallOptions.DEFAULT);
     }
 
-    /** Deletes, and answers what the key held. Atomic, as {@link #putIfAbsent(Object, Object, CallOptions)}. */
+    /**
+     * Atomically deletes a key and returns its previous value. See {@link #putIfAbsent(Object, Object, CallOptions)}
+     * for the guarantees.
+     */
     public CompletableFuture<Optional<V>> getAndRemove(K key, CallOptions options) {
-        return change("getAndRemove", key, AtomicOperation.GetAndRemove::new, options, codec::held);
+        return change("getAndRemove", key, AtomicOperation.GetAndRemove::new, options, codec::previousValue);
     }
 
     public CompletableFuture<Long> increment(K key, long delta) {
@@ -469,12 +509,13 @@ public final class Cache<K, V> {
     }
 
     /**
-     * Adds to a number, and answers the sum. Atomic, as {@link #putIfAbsent(Object, Object, CallOptions)}. Nothing counts as 0; a time to live
-     * is that of a number that was not there, and one that was keeps its expiry.
+     * Atomically adds {@code delta} to a counter and returns the new value. An absent key counts as 0. The TTL applies
+     * only to a new counter; an existing one keeps its expiry time. See
+     * {@link #putIfAbsent(Object, Object, CallOptions)} for the guarantees.
      *
-     * <p>Whatever the cache's codec, the number is decimal text, as Redis's INCR has it, so that Redis clients count on with it: {@link
-     * Codec#decimal} is the codec of a cache of such numbers. Fails as a bad request, and leaves the value as it is, when that is no such
-     * number or the sum is beyond the range of a long.
+     * <p>Regardless of the cache's codec, the counter is stored as decimal text, compatible with Redis' {@code INCR}.
+     * Read it with {@link Codec#decimal}. If the current value is not such a number, or the sum overflows a
+     * {@code long}, the operation fails with {@link MurmurException.BadRequest} and changes nothing.
      */
     public CompletableFuture<Long> increment(K key, long delta, CallOptions options) {
         return change(
@@ -486,7 +527,7 @@ public final class Cache<K, V> {
     }
 
     private <T> CompletableFuture<T> change(
-            String operation, K key, Supplier<AtomicOperation> change, CallOptions options, Wanted<T> wanted) {
+            String operation, K key, Supplier<AtomicOperation> change, CallOptions options, ResultMapper<T> mapper) {
         return submit(
                 operation,
                 () -> {
@@ -494,7 +535,7 @@ public final class Cache<K, V> {
                             options.wireLevel() == null || options.wireLevel().equals(Level.SERIAL);
                     if (!isSerial || options.sloppy()) {
                         throw CacheCodec.badRequest(
-                                "an atomic operation takes no level but SERIAL, and no sloppy quorum", null);
+                                "atomic operations support only level SERIAL, without a sloppy quorum", null);
                     }
                     Key wireKey = codec.key(key);
                     AtomicOperation wireChange = change.get();
@@ -508,7 +549,7 @@ public final class Cache<K, V> {
                     call.markAtomic();
                     return call;
                 },
-                wanted);
+                mapper);
     }
 
     public CompletableFuture<Batch<K, V>> getAll(Collection<? extends K> wanted) {
@@ -516,8 +557,9 @@ public final class Cache<K, V> {
     }
 
     /**
-     * Several gets in few messages; each key on its own, there is no snapshot over them. Never fails as a whole. Values that do not
-     * fit into one reply (8 MiB) are fetched with further requests, all within the one timeout.
+     * Reads several keys in batches. Each key is read independently, so the result is not a snapshot. The future never
+     * fails: see {@link Batch#failed}. Values that do not fit into one reply (8 MiB) are fetched with further requests,
+     * all within the same timeout.
      */
     public CompletableFuture<Batch<K, V>> getAll(Collection<? extends K> wanted, CallOptions options) {
         return batches.getAll(wanted, options);
@@ -527,68 +569,72 @@ public final class Cache<K, V> {
         return putAll(entries, CallOptions.DEFAULT);
     }
 
-    /** Several puts in few messages; each on its own, some may succeed while others fail. Never fails as a whole. */
+    /**
+     * Stores several entries in batches. Each entry succeeds or fails independently. The future never fails: see
+     * {@link Batch#failed}.
+     */
     public CompletableFuture<Batch<K, Receipt>> putAll(Map<? extends K, ? extends V> entries, CallOptions options) {
         return batches.putAll(entries, options);
     }
 
-    PendingCall call(Key key, PendingCall.Shape shape, boolean isWrite, boolean isBatch, CallOptions options) {
+    PendingCall call(
+            Key key, PendingCall.RequestFactory requestFactory, boolean isWrite, boolean isBatch, CallOptions options) {
         Duration timeout = options.timeout() == null ? callTimeout : options.timeout();
         long deadline = clock.monotonicNanos() + timeout.toNanos();
-        PendingCall call = new PendingCall(key, shape, isWrite, isBatch, deadline);
+        PendingCall call = new PendingCall(key, requestFactory, isWrite, isBatch, deadline);
         if (isWrite && options.level() != null && options.level().equals(ConsistencyLevel.SERIAL)) {
             call.markAtomic();
         }
         return call;
     }
 
-    /** What the caller makes of a result, or throws as a {@link MurmurException}. */
-    interface Wanted<T> {
+    /** Converts a wire result to the caller's result, or throws a {@link MurmurException}. */
+    interface ResultMapper<T> {
         T of(Result result, @Nullable CallTrace trace);
     }
 
-    <T> CompletableFuture<T> submit(String operation, Supplier<PendingCall> shaped, Wanted<T> wanted) {
-        CompletableFuture<T> answer = router.observed(operation, name, new CompletableFuture<>());
+    <T> CompletableFuture<T> submit(String operation, Supplier<PendingCall> callFactory, ResultMapper<T> mapper) {
+        CompletableFuture<T> future = router.observed(operation, name, new CompletableFuture<>());
         PendingCall call;
         try {
-            call = shaped.get();
+            call = callFactory.get();
         } catch (MurmurException e) {
-            answer.completeExceptionally(e);
-            return answer;
+            future.completeExceptionally(e);
+            return future;
         }
         call.reply().whenComplete((reply, failure) -> {
             if (failure == null) {
                 try {
                     ClientReply.One one = CacheCodec.one(reply);
                     CallTrace trace = CallTrace.of(one.trace(), router.ring());
-                    answer.complete(wanted.of(CacheCodec.succeeded(one.result(), trace, call), trace));
+                    future.complete(mapper.of(CacheCodec.succeeded(one.result(), trace, call), trace));
                 } catch (RuntimeException | Error e) {
-                    // A codec may throw what it likes: the caller must not wait for ever.
-                    answer.completeExceptionally(e);
+                    // A codec may throw anything, and the future must still complete.
+                    future.completeExceptionally(e);
                 }
             } else {
-                answer.completeExceptionally(failure);
+                future.completeExceptionally(failure);
             }
         });
         router.submit(call);
-        return answer;
+        return future;
     }
 
-    /** Some of the cache's keys. */
+    /** Fetches one page of the cache's keys. */
     CompletableFuture<ClientReply.Keys> keys(int slot, @Nullable Key after, CallOptions options) {
         return submit(
                 "keys",
                 () -> call(
                         Key.of(name, ""),
                         (id, epoch, deadline, origin) -> new ClientRequest.GetKeys(
-                                id, epoch, deadline, name, slot, after, KEYS_AT_ONCE, options.wireLevel()),
+                                id, epoch, deadline, name, slot, after, KEYS_PER_PAGE, options.wireLevel()),
                         false,
                         true,
                         options),
                 (result, trace) -> CacheCodec.keys(result));
     }
 
-    /** Whether its client has been closed. */
+    /** Returns whether the client has been closed. */
     boolean isClosed() {
         return router.isClosed();
     }
@@ -605,11 +651,11 @@ public final class Cache<K, V> {
         return clock;
     }
 
-    /** Throws on the client's own thread: it would wait for itself. */
-    void mayBlock() {
-        if (router.isOwnThread()) {
+    /** Throws {@link IllegalStateException} on the client's event loop, where blocking would deadlock. */
+    void checkBlockingAllowed() {
+        if (router.inEventLoop()) {
             throw new IllegalStateException(
-                    "a blocking call on the client's own thread would wait for itself; chain the asynchronous call instead");
+                    "a blocking call on the client's event loop would deadlock; use the asynchronous API instead");
         }
     }
 }

@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Codec of one cache's calls: keys and values as they travel, and results as callers get them. What does not fit is a {@link MurmurException}. */
+/**
+ * Encodes the keys and values of one cache, and converts replies to the API's result types. Reports invalid data as a
+ * {@link MurmurException}.
+ */
 final class CacheCodec<K, V> {
 
     private final String name;
@@ -27,8 +30,8 @@ final class CacheCodec<K, V> {
     private final LongSupplier leadMillis;
 
     /**
-     * @param name of the cache
-     * @param seesMarkers whether a {@link Marker} is read as bytes, and not as nothing
+     * @param name the cache's name
+     * @param seesMarkers whether a {@link Marker} is returned as bytes instead of being treated as absent
      * @param leadMillis supplies how far versions and expiry times are ahead of the real time
      */
     CacheCodec(String name, Codec<K> keys, Codec<V> values, boolean seesMarkers, LongSupplier leadMillis) {
@@ -43,7 +46,7 @@ final class CacheCodec<K, V> {
         try {
             return new Key(name, keys.encode(key));
         } catch (RuntimeException e) {
-            throw badRequest("not a key: " + e.getMessage(), e);
+            throw badRequest("invalid key: " + e.getMessage(), e);
         }
     }
 
@@ -51,15 +54,15 @@ final class CacheCodec<K, V> {
         try {
             return keys.decode(key.bytes());
         } catch (RuntimeException e) {
-            throw badRequest("a key there is not one of this cache's codec: " + e.getMessage(), e);
+            throw badRequest("cannot decode a stored key of cache '" + name + "': " + e.getMessage(), e);
         }
     }
 
-    /** As {@link #decodedKey}, of which the same key can be made again: some codecs leave out what they cannot express. */
+    /** Decodes a key and checks that it encodes to the same bytes again, because some codecs are lossy. */
     K exactKey(Key key) {
         K decoded = decodedKey(key);
         if (!key(decoded).equals(key)) {
-            throw badRequest("a key there is not one of this cache's codec", null);
+            throw badRequest("the key codec cannot represent a stored key of cache '" + name + "'", null);
         }
         return decoded;
     }
@@ -69,16 +72,18 @@ final class CacheCodec<K, V> {
         try {
             bytes = values.encode(value);
         } catch (RuntimeException e) {
-            throw badRequest("not a value: " + e.getMessage(), e);
+            throw badRequest("cannot encode the value: " + e.getMessage(), e);
         }
         if (bytes.length > Limits.VALUE_CEILING_BYTES) {
             throw badRequest(
-                    "a value has at most " + Limits.VALUE_CEILING_BYTES + " bytes, this one has " + bytes.length, null);
+                    "a value must not exceed " + Limits.VALUE_CEILING_BYTES + " bytes, but has " + bytes.length, null);
         }
         return bytes;
     }
 
-    /** Returns whether two values are equal, and their bytes can differ only in ways that the canonical codec removes. */
+    /**
+     * Returns whether two values are equal, and their bytes can differ only in ways that the canonical codec removes.
+     */
     boolean isEquivalent(V one, V other) {
         Codec<V> canonical = values.canonical();
         try {
@@ -96,15 +101,15 @@ final class CacheCodec<K, V> {
         return bad;
     }
 
-    /** Returns the result of one key of several. */
+    /** Returns one key's result from a multi-key reply, or throws its failure. */
     static Result resultAt(int index, @Nullable ClientReply reply, @Nullable Throwable failure, PendingCall call) {
-        if (failure instanceof MurmurException named) {
-            throw named;
+        if (failure instanceof MurmurException exception) {
+            throw exception;
         }
         if (reply instanceof ClientReply.Many many && index < many.results().size()) {
             return succeeded(many.results().get(index), null, call);
         }
-        // A node that answers several keys with one result has failed them all for one reason.
+        // A single result for a multi-key request is a failure that applies to all keys.
         return succeeded(one(reply).result(), null, call);
     }
 
@@ -124,7 +129,7 @@ final class CacheCodec<K, V> {
 
     static Result succeeded(Result result, @Nullable CallTrace trace, PendingCall call) {
         if (result instanceof ClientReply.Failed failed) {
-            throw MurmurException.of(failed.failure(), call.effect()).with(trace);
+            throw MurmurException.of(failed.failure(), call.effect()).withTrace(trace);
         }
         return result;
     }
@@ -152,31 +157,32 @@ final class CacheCodec<K, V> {
 
     Change<V> change(Result result, @Nullable CallTrace trace) {
         ClientReply.Changed changed = changed(result);
-        return new Change<>(changed.applied(), told(changed), version(changed.version()), Optional.ofNullable(trace));
+        return new Change<>(
+                changed.applied(), visibleValue(changed), version(changed.version()), Optional.ofNullable(trace));
     }
 
-    Optional<V> held(Result result, @Nullable CallTrace ignored) {
-        return told(changed(result));
+    Optional<V> previousValue(Result result, @Nullable CallTrace ignored) {
+        return visibleValue(changed(result));
     }
 
-    private Optional<V> told(ClientReply.Changed changed) {
+    private Optional<V> visibleValue(ClientReply.Changed changed) {
         byte[] value = changed.value();
         return value == null || isHidden(value) ? Optional.empty() : Optional.of(decoded(value));
     }
 
-    /** Returns the marker that a change has found in its way; null when it has found none. */
-    byte @Nullable [] hidden(Result result) {
+    /** Returns the marker that prevented an atomic operation from being applied, or null if there was none. */
+    byte @Nullable [] blockingMarker(Result result) {
         byte[] value = changed(result).value();
         return !changed(result).applied() && value != null && isHidden(value) ? value : null;
     }
 
     private boolean isHidden(byte[] value) {
-        return !seesMarkers && Marker.is(value);
+        return !seesMarkers && Marker.isMarker(value);
     }
 
     static ClientReply.Keys keys(Result result) {
-        if (result instanceof ClientReply.Keys some) {
-            return some;
+        if (result instanceof ClientReply.Keys page) {
+            return page;
         }
         throw unexpected(result);
     }
@@ -191,12 +197,12 @@ final class CacheCodec<K, V> {
 
     V decoded(byte[] bytes) {
         if (TaggedValue.isCollection(bytes) && !values.equals(StoredCodec.INSTANCE)) {
-            throw badRequest("this key holds a hash, a set or a list, which are for clients of Redis", null);
+            throw badRequest("this key holds a Redis collection, such as a hash; read it with a Redis client", null);
         }
         try {
-            return Objects.requireNonNull(values.decode(bytes), "null is no value");
+            return Objects.requireNonNull(values.decode(bytes), "the codec returned null");
         } catch (RuntimeException e) {
-            throw badRequest("the value there is not one of this cache's codec: " + e.getMessage(), e);
+            throw badRequest("cannot decode a stored value of cache '" + name + "': " + e.getMessage(), e);
         }
     }
 
@@ -208,7 +214,7 @@ final class CacheCodec<K, V> {
                 new EntryVersion(written.version(), leadMillis.getAsLong()),
                 written.acknowledged(),
                 written.required(),
-                written.standIns(),
+                written.hintedAcks(),
                 Optional.ofNullable(trace));
     }
 
@@ -216,7 +222,7 @@ final class CacheCodec<K, V> {
         return version == null ? Optional.empty() : Optional.of(new EntryVersion(version, leadMillis.getAsLong()));
     }
 
-    private static MurmurException unexpected(@Nullable Object answer) {
-        return new MurmurException.ConnectionLost("an unexpected answer: " + answer, Effect.UNKNOWN);
+    private static MurmurException unexpected(@Nullable Object reply) {
+        return new MurmurException.ConnectionLost("unexpected reply from a node: " + reply, Effect.UNKNOWN);
     }
 }

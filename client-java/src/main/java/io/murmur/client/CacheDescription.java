@@ -1,21 +1,21 @@
 package io.murmur.client;
 
-import io.murmur.model.CacheBudget;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.CacheSizeLimit;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Settings that a cache has, as one node knows them ({@link MurmurClient#listCaches}).
+ * The settings of a cache, as reported by one node. See {@link MurmurClient#listCaches}.
  *
- * @param replicas copies of each value in each region
- * @param readLevel of reads that say nothing else
- * @param writeLevel of writes that say nothing else
- * @param timeToLive of values whose write says nothing else; empty when they do not expire
- * @param maxBytes how many bytes of the cache each node may hold; empty when the cache has no such bound of its own
- * @param maxEntries how many values of the cache each node may hold; empty for no bound
- * @param eviction which values go past a bound; empty when none go, and writes are refused
+ * @param replicas the number of replicas of each key in each region
+ * @param readLevel the default consistency level of reads
+ * @param writeLevel the default consistency level of writes
+ * @param timeToLive the default TTL; empty if values do not expire by default
+ * @param maxBytes the cache's size limit per node, in bytes; empty if it has none
+ * @param maxEntries the maximum number of entries per node; empty if unlimited
+ * @param eviction the eviction policy; empty if a full cache rejects writes instead of evicting
  */
 public record CacheDescription(
         String name,
@@ -28,23 +28,23 @@ public record CacheDescription(
         Optional<CacheOptions.Eviction> eviction) {
 
     static CacheDescription of(CacheSettings cache) {
-        CacheBudget budget = cache.budget();
+        CacheSizeLimit budget = cache.sizeLimit();
         return new CacheDescription(
                 cache.name(),
                 cache.replicas(),
                 new ConsistencyLevel(cache.readLevel()),
                 new ConsistencyLevel(cache.writeLevel()),
                 Optional.ofNullable(cache.timeToLive()),
-                bound(budget.maxBytes()),
-                bound(budget.maxEntries()),
+                limit(budget.maxBytes()),
+                limit(budget.maxEntries()),
                 eviction(budget.eviction()));
     }
 
-    private static OptionalLong bound(long most) {
-        return most == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(most);
+    private static OptionalLong limit(long max) {
+        return max == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(max);
     }
 
-    private static Optional<CacheOptions.Eviction> eviction(CacheBudget.Eviction eviction) {
+    private static Optional<CacheOptions.Eviction> eviction(CacheSizeLimit.Eviction eviction) {
         return switch (eviction) {
             case LFU -> Optional.of(CacheOptions.Eviction.LFU);
             case LRU -> Optional.of(CacheOptions.Eviction.LRU);

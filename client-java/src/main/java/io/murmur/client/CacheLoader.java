@@ -3,17 +3,17 @@ package io.murmur.client;
 import java.util.Optional;
 
 /**
- * Source of what a {@link LoadingCache} does not hold, as a database. Called from any thread, also for several keys at once, and for one key by one caller in
- * the whole cluster at a time.
+ * Loads the values that are missing from a {@link LoadingCache}, typically from a database. Must be thread-safe:
+ * different keys are loaded concurrently. Each key is normally loaded by one caller at a time across all clients.
  */
 @FunctionalInterface
 public interface CacheLoader<K, V> {
 
     /**
-     * Returns the value; empty where there is none, never null.
+     * Returns the key's value, or empty if it has none. Must not return null.
      *
-     * @throws Exception when it cannot be found out. Whoever waits for the value gets it as well, a checked one as the cause of a {@link
-     *     java.util.concurrent.CompletionException}.
+     * @throws Exception if loading fails. Callers in this process that wait for the value receive the exception,
+     *     wrapped in a {@link java.util.concurrent.CompletionException} if it is checked.
      */
     Optional<V> load(K key) throws Exception;
 }

@@ -3,21 +3,24 @@ package io.murmur.client;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
-/** Names for caches that others have named: Spring and JCache know no bounds. Pure functions. */
+/** Converts arbitrary cache names, as Spring and JCache allow them, to valid Murmur cache names. */
 public final class CacheNames {
 
-    private static final String PLAIN = "[a-zA-Z0-9._-]{1,64}";
-    private static final int KEPT = 27;
+    private static final String VALID_NAME = "[a-zA-Z0-9._-]{1,64}";
+    private static final int PREFIX_LENGTH = 27;
 
     private CacheNames() {}
 
-    /** Returns the name as it is where Murmur has such names, and otherwise one that is made of it and of no other. */
+    /**
+     * Returns the name unchanged if it is valid. Otherwise returns a sanitized prefix followed by a hash of the whole
+     * name.
+     */
     public static String of(String name) {
-        if (name.matches(PLAIN)) {
+        if (name.matches(VALID_NAME)) {
             return name;
         }
-        String like = name.replaceAll("[^a-zA-Z0-9._-]", "_");
-        return like.substring(0, Math.min(like.length(), KEPT)) + "-"
+        String sanitized = name.replaceAll("[^a-zA-Z0-9._-]", "_");
+        return sanitized.substring(0, Math.min(sanitized.length(), PREFIX_LENGTH)) + "-"
                 + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -4,21 +4,32 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Place that a cache's values are written to, as a database. A {@link LoadingCache} calls it on the thread of who writes, before it keeps a value itself. {@link WriteBehind} calls it later, on
- * one thread of its own, and may repeat a call.
+ * Writes a cache's values to a backing store, typically a database. A {@link LoadingCache} calls it on the writing
+ * thread, before it caches the value. {@link WriteBehind} calls it later, on a single background thread, and may repeat
+ * a call.
  */
 public interface CacheWriter<K, V> {
 
-    /** @throws Exception when it is not certain that the value was written. A {@link LoadingCache} forgets the key then, and its caller gets the exception; {@link WriteBehind} tries again. */
+    /**
+     * Writes a value to the store.
+     *
+     * @throws Exception if the value may not have been written. A {@link LoadingCache} then invalidates the key and
+     *     rethrows the exception; {@link WriteBehind} retries.
+     */
     void write(K key, V value) throws Exception;
 
-    /** @throws Exception as {@link #write} */
+    /**
+     * Deletes a key from the store.
+     *
+     * @throws Exception if the key may not have been deleted; handled as for {@link #write}
+     */
     void delete(K key) throws Exception;
 
     /**
-     * Writes a batch of {@link WriteBehind}, in which each key is once; one after the other unless this is overridden.
+     * Writes one {@link WriteBehind} batch, which contains each key at most once. The default implementation handles
+     * the keys one by one.
      *
-     * @throws Exception when it is not certain that all of it was done
+     * @throws Exception if any part of the batch may not have been written
      */
     default void writeAll(Map<K, V> values, Set<K> deleted) throws Exception {
         for (K key : deleted) {

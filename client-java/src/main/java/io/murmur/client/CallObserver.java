@@ -2,29 +2,29 @@ package io.murmur.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** Observer of a client's calls, for metrics and traces. It must not block, and throws nothing. */
+/** Observes a client's operations, for metrics and tracing. Implementations must not block or throw. */
 @FunctionalInterface
 public interface CallObserver {
 
-    /** A call that goes on. */
+    /** The observation of one in-flight operation. */
     interface Observation {
 
         /**
-         * The call has ended. On the client's thread, or on the caller's.
+         * Called when the operation completes, on the client's event loop or on the calling thread.
          *
-         * @param failure null when it has succeeded
+         * @param failure the exception, or null if the operation succeeded
          */
         void end(@Nullable Throwable failure);
     }
 
     /**
-     * A call begins. On the caller's thread, so that what belongs to that can be found.
+     * Called when an operation starts. Runs on the calling thread, so thread-local context is available.
      *
-     * @param operation the method's name, as {@code putIfAbsent}
+     * @param operation the method's name, such as {@code putIfAbsent}
      */
     Observation begin(String operation, String cache);
 
-    /** Returns an observer that tells this one and another. */
+    /** Returns an observer that notifies this observer and then {@code other}. */
     default CallObserver and(CallObserver other) {
         return (operation, cache) -> {
             Observation first = begin(operation, cache);

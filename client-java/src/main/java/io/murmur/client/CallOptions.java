@@ -6,14 +6,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options of one call, in place of the defaults.
+ * Options that override the defaults for one operation. Immutable.
  *
  * @param level the consistency level; null for the cache's default
- * @param timeToLiveMillis milliseconds from now until the value expires; {@link ClientRequest#TTL_OF_CACHE} for the cache's own,
- *     {@link ClientRequest#TTL_NONE} for never. For whatever stores a value.
- * @param timeout the whole call's, retries included, 1 ms to {@link #MAX_TIMEOUT}; null for the client's default
- * @param sloppy whether stand-ins count in the place of owners that are away; see {@link #withSloppyQuorum}. For puts and deletes only.
- * @param traced whether the answer is to come with a trace; see {@link #withTrace}
+ * @param timeToLiveMillis the TTL of the stored value, in milliseconds; {@link ClientRequest#TTL_CACHE_DEFAULT} for the
+ *     cache's default, {@link ClientRequest#TTL_NONE} for no expiry
+ * @param timeout the total timeout including retries, from 1 ms to {@link #MAX_TIMEOUT}; null for the client's default
+ * @param sloppy whether fallback nodes may acknowledge a put or delete for unreachable replicas; see
+ *     {@link #withSloppyQuorum}
+ * @param traced whether the result includes a trace; see {@link #withTrace}
  */
 public record CallOptions(
         @Nullable ConsistencyLevel level,
@@ -22,35 +23,38 @@ public record CallOptions(
         boolean sloppy,
         boolean traced) {
 
-    /** The longest timeout there may be. */
+    /** The maximum timeout. */
     public static final Duration MAX_TIMEOUT = Duration.ofMinutes(30);
 
-    public static final CallOptions DEFAULT = new CallOptions(null, ClientRequest.TTL_OF_CACHE, null, false, false);
+    public static final CallOptions DEFAULT =
+            new CallOptions(null, ClientRequest.TTL_CACHE_DEFAULT, null, false, false);
 
     public CallOptions {
         if (timeToLiveMillis < ClientRequest.TTL_NONE) {
-            throw new IllegalArgumentException("a time to live is not negative: " + timeToLiveMillis + " ms");
+            throw new IllegalArgumentException("a time to live must not be negative: " + timeToLiveMillis + " ms");
         }
         if (timeout != null) {
-            checked(timeout);
+            checkTimeout(timeout);
         }
     }
 
-    /** A timeout of 1 ms to {@link #MAX_TIMEOUT}, or an {@link IllegalArgumentException}. */
-    static Duration checked(Duration timeout) {
+    /**
+     * Returns the timeout, or throws {@link IllegalArgumentException} unless it is from 1 ms to {@link #MAX_TIMEOUT}.
+     */
+    static Duration checkTimeout(Duration timeout) {
         if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
-            throw new IllegalArgumentException("a timeout is 1 ms to 30 minutes, not " + timeout);
+            throw new IllegalArgumentException("a timeout must be from 1 ms to 30 minutes, not " + timeout);
         }
         return timeout;
     }
 
-    /** The level as the wire has it. */
+    /** Returns the level as the protocol's type, or null for the cache's default. */
     @Nullable
     Level wireLevel() {
         return level == null ? null : level.wireLevel();
     }
 
-    /** The defaults, at this level. */
+    /** Returns the default options with the given consistency level. */
     public static CallOptions at(ConsistencyLevel level) {
         return DEFAULT.withLevel(level);
     }
@@ -59,15 +63,15 @@ public record CallOptions(
         return new CallOptions(newLevel, timeToLiveMillis, timeout, sloppy, traced);
     }
 
-    /** A positive time to live. */
+    /** Returns a copy with the given TTL, which must be at least 1 ms. */
     public CallOptions withTimeToLive(Duration timeToLive) {
         if (timeToLive.toMillis() < 1) {
-            throw new IllegalArgumentException("a time to live is at least 1 ms: " + timeToLive);
+            throw new IllegalArgumentException("a time to live must be at least 1 ms: " + timeToLive);
         }
         return new CallOptions(level, timeToLive.toMillis(), timeout, sloppy, traced);
     }
 
-    /** No expiry, whatever the cache's default. */
+    /** Returns a copy that stores values without expiry, regardless of the cache's default TTL. */
     public CallOptions withoutExpiry() {
         return new CallOptions(level, ClientRequest.TTL_NONE, timeout, sloppy, traced);
     }
@@ -77,19 +81,22 @@ public record CallOptions(
     }
 
     /**
-     * Lets a write be done while too few owners are there for its level: for an owner that is away another node keeps the write durably,
-     * hands it over when the owner is back, and counts in its place (Dynamo's sloppy quorum); {@link Receipt#standIns} says how many did. At
-     * levels that count regions only nodes of the absent owner's region do.
+     * Returns a copy that lets a write succeed when too few replicas are reachable for its level (Dynamo's sloppy
+     * quorum). For each unreachable replica, a fallback node stores the write durably as a hint, acknowledges it, and
+     * delivers it when the replica returns. {@link Receipt#standIns} counts these acknowledgements. At region-aware
+     * levels, the fallback node must be in the replica's region.
      *
-     * <p>The price: a read does not ask stand-ins, so until they have handed over it may miss the write, be it at QUORUM or ALL.
+     * <p>Reads do not query fallback nodes. Until the hints are delivered, even a read at QUORUM or ALL may miss the
+     * write.
      */
     public CallOptions withSloppyQuorum() {
         return new CallOptions(level, timeToLiveMillis, timeout, true, traced);
     }
 
     /**
-     * Asks for a trace: who was asked what, when, and when and what each answered. It comes with the {@link Receipt}, the {@link Read} or the
-     * {@link MurmurException}, and is of the attempt that was answered last. For calls of one key; a call of several keys has none.
+     * Returns a copy that enables or disables tracing. A trace lists the requests to the replicas, with their replies
+     * and timings. It is attached to the {@link Receipt}, {@link Read} or {@link MurmurException}, and describes the
+     * last attempt that got a reply. Multi-key operations are not traced.
      */
     public CallOptions withTrace(boolean trace) {
         return new CallOptions(level, timeToLiveMillis, timeout, sloppy, trace);

@@ -8,17 +8,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Trace of one call at the node that was asked: which owners were asked what, when and why, and when and what each answered. Durations count
- * from the call's start.
+ * The coordinator's trace of one operation: its requests to the replicas, and their replies. Durations are measured
+ * from the start of the operation.
  *
- * @param kind {@code get}, {@code put}, {@code delete} or {@code change}, which is any atomic operation
- * @param level the level that counted: the call's or the cache's
- * @param coordinator the name of the node that was asked
- * @param partition the key's part of the ring
- * @param outcome {@code done with 2 owners}, or the failure's name
- * @param took the whole call
- * @param steps in the order in which owners were asked
- * @param omitted further steps, of which nothing is known
+ * @param kind {@code get}, {@code put}, {@code delete}, or {@code change} for any atomic operation
+ * @param level the effective consistency level
+ * @param coordinator the name of the node that coordinated the operation
+ * @param partition the key's partition
+ * @param outcome a summary such as {@code done with 2 owners}, or the name of the failure
+ * @param took the total duration
+ * @param steps the requests, in the order in which they were sent
+ * @param omitted the number of further steps that were not recorded
  */
 public record CallTrace(
         String kind,
@@ -31,15 +31,15 @@ public record CallTrace(
         int omitted) {
 
     /**
-     * An owner, or a node that stands in for one, was asked something.
+     * One request to a replica or a fallback node.
      *
-     * @param node its name
-     * @param asked what it was asked, and for a hint, for whom
-     * @param reason why
-     * @param attempt the first, or which further one
-     * @param askedAfter when it was asked
-     * @param answeredAfter when it answered; empty when it has not
-     * @param answer what it answered; "none" when nothing
+     * @param node the name of the node that the request was sent to
+     * @param asked the request type; for a hint, also the replica that it is for
+     * @param reason why the request was sent
+     * @param attempt the attempt number
+     * @param askedAfter when the request was sent
+     * @param answeredAfter when the reply arrived; empty if there was none
+     * @param answer a summary of the reply, or {@code none}
      */
     public record Step(
             String node,
@@ -50,12 +50,12 @@ public record CallTrace(
             Optional<Duration> answeredAfter,
             String answer) {}
 
-    /** @param ring has the nodes' names; a node that it does not know is given by its id */
+    /** Converts a wire trace. Nodes are shown by name, or by id if they are not in {@code ring}. */
     static @Nullable CallTrace of(@Nullable Trace trace, @Nullable Ring ring) {
         return trace == null
                 ? null
                 : new CallTrace(
-                        Trace.word(trace.kind()),
+                        Trace.displayName(trace.kind()),
                         trace.level().toString(),
                         Ring.nameOf(ring, trace.coordinator()),
                         trace.partition(),
@@ -68,7 +68,7 @@ public record CallTrace(
     }
 
     private static String outcome(Trace.Outcome outcome) {
-        if (outcome instanceof Trace.Outcome.Underway) {
+        if (outcome instanceof Trace.Outcome.InFlight) {
             return "underway";
         }
         if (outcome instanceof Trace.Outcome.Done done) {
@@ -81,18 +81,19 @@ public record CallTrace(
     }
 
     private static Step step(Trace.Step step, Trace trace, @Nullable Ring ring) {
-        String answer = step.answer() instanceof Trace.Answer.Refused refused
+        String answer = step.response() instanceof Trace.StepResponse.Refused refused
                 ? "refused: " + refused.failure().message()
-                : Trace.word(step.answer());
+                : Trace.displayName(step.response());
         return new Step(
                 Ring.nameOf(ring, step.node()),
-                Trace.word(step.ask()) + (step.target() == null ? "" : " for " + Ring.nameOf(ring, step.target())),
-                Trace.word(step.reason()),
+                Trace.displayName(step.action())
+                        + (step.target() == null ? "" : " for " + Ring.nameOf(ring, step.target())),
+                Trace.displayName(step.reason()),
                 step.attempt(),
-                micros(step.askedMicros()),
-                step.answeredMicros() == Trace.Step.NEVER
+                micros(step.sentMicros()),
+                step.respondedMicros() == Trace.Step.NEVER
                         ? Optional.empty()
-                        : Optional.of(micros(step.answeredMicros())),
+                        : Optional.of(micros(step.respondedMicros())),
                 answer + (trace.isLate(step) ? ", late" : ""));
     }
 

@@ -3,12 +3,14 @@ package io.murmur.client;
 import java.util.Optional;
 
 /**
- * Outcome of a change under a condition: both are outcomes of a call that is done. One that failed is a {@link MurmurException}.
+ * The result of a conditional atomic operation. An unmet condition is a normal result; a failure is reported as a
+ * {@link MurmurException}.
  *
- * @param applied whether the condition held, and so the change was made
- * @param found what the key holds, when that is why the change was not made; empty when it holds nothing, or the change was made
- * @param version of the value that the call has left or found, or of the deletion; empty when the key was never written
- * @param trace how it came about, when it was {@linkplain CallOptions#withTrace asked for} and any owner was turned to
+ * @param applied whether the condition was met and the change was made
+ * @param found the current value if the condition was not met; empty if the key is absent or the change was made
+ * @param version the version of the value or deletion that the operation wrote or found; empty if the key was never
+ *     written
+ * @param trace the trace, if one was {@linkplain CallOptions#withTrace requested} and any replica was contacted
  */
 public record Change<V>(
         boolean applied, Optional<V> found, Optional<EntryVersion> version, Optional<CallTrace> trace) {}

@@ -3,7 +3,7 @@ package io.murmur.client;
 import io.murmur.model.Key;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply;
-import io.murmur.protocol.feed.FollowerGroup;
+import io.murmur.protocol.feed.ConsumerGroupState;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,13 +25,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follower of all changes to a cache: it is told the last state of each entry that was put, was deleted or has expired, and misses none, whichever nodes die meanwhile.
+ * Consumes the changes to a cache. Delivers the latest state of every entry that was written, was deleted or has
+ * expired, and misses none when nodes fail.
  *
- * <p>Of one key it is never told an older state after a newer one. An entry that changes often is told less often than it changes. After a failure some changes are told again. What a cache
- * with a budget evicts is not told by itself.
+ * <p>A key's older state is never delivered after a newer one. Rapid changes to a key are coalesced. Delivery is at
+ * least once: changes may be repeated after a failure. An eviction alone is not reported.
  *
- * <p>Each call that asks for more says that what came before has been dealt with. Members of a group share the keys, and the others go on where one was when it is closed or has died. Safe from any
- * thread; one is told at a time.
+ * <p>Each poll acknowledges the changes returned before it. The members of a consumer group divide the keys among
+ * themselves; when one closes or dies, the others resume from its position. Thread-safe; changes are delivered to one
+ * thread at a time.
  *
  * <pre>{@code
  * try (ChangeFeed<String, String> changes = cache.changes("audit")) {
@@ -44,73 +46,75 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeFeed<K, V>
         implements Flow.Publisher<EntryChange<K, V>>, Iterable<EntryChange<K, V>>, AutoCloseable {
 
-    /** The position before everything: all entries that there are come first. */
+    /** The initial position. A feed that starts here first delivers a snapshot of all entries. */
     public static final String START = ChangePosition.START.toString();
 
     private static final Duration PAUSE = Duration.ofMillis(20);
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /** So many keys are known not to have changed since they were told. */
-    private static final int MOST_KNOWN = 100_000;
+    /** Maximum number of keys whose last delivered state is remembered, to suppress duplicates. */
+    private static final int MAX_REMEMBERED_KEYS = 100_000;
 
     private final Cache<K, V> cache;
     private final FeedCalls calls;
-    private final @Nullable GroupMember member;
+    private final @Nullable ConsumerGroupMember member;
     private final FeedCursors cursors = new FeedCursors();
-    private final Map<Key, Told> told = new LinkedHashMap<>() {
+    private final Map<Key, DeliveredState> delivered = new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Key, Told> eldest) {
-            return size() > MOST_KNOWN;
+        protected boolean removeEldestEntry(Map.Entry<Key, DeliveredState> eldest) {
+            return size() > MAX_REMEMBERED_KEYS;
         }
     };
 
-    /** Held by the subscriber that is told: others wait until it has gone. */
-    private final Lock telling = new ReentrantLock();
+    /** Held by the active subscriber. Other subscribers wait until its subscription ends. */
+    private final Lock deliveryLock = new ReentrantLock();
 
     private volatile boolean isClosed;
 
-    private record Told(@Nullable EntryVersion version, boolean isThere) {}
+    private record DeliveredState(@Nullable EntryVersion version, boolean isPresent) {}
 
-    /** Follows all keys alone. */
+    /** Creates a standalone feed, which consumes all keys. */
     ChangeFeed(Cache<K, V> cache, ChangePosition position) {
         this.cache = cache;
         this.calls = new FeedCalls(cache);
         this.member = null;
-        cursors.adopt(IntStream.range(0, FollowerGroup.SHARES)
+        cursors.assign(IntStream.range(0, ConsumerGroupState.SHARES)
                 .boxed()
                 .collect(Collectors.toMap(share -> share, share -> position)));
     }
 
-    ChangeFeed(Cache<K, V> cache, GroupMember member) {
+    ChangeFeed(Cache<K, V> cache, ConsumerGroupMember member) {
         this.cache = cache;
         this.calls = new FeedCalls(cache);
         this.member = member;
     }
 
     /**
-     * Returns the next changes, as soon as there are any. What was returned before counts as dealt with.
+     * Blocks until changes are available and returns them. Acknowledges all changes returned earlier.
      *
-     * @param atMost how long to wait
-     * @return none when none of this follower's keys has changed in that time
-     * @throws MurmurException when the cluster did not answer in time; nothing is lost, and the next call goes on
+     * @param atMost the maximum time to wait
+     * @return an empty list if none of this consumer's keys changed in that time
+     * @throws MurmurException if the cluster did not respond in time; no change is lost, and the next call resumes
      */
     public List<EntryChange<K, V>> next(Duration atMost) {
         if (isClosed) {
-            throw new IllegalStateException("this feed of changes is closed");
+            throw new IllegalStateException("this change feed is closed");
         }
-        return gather(atMost, count -> count > 0);
+        return poll(atMost, count -> count > 0);
     }
 
-    /** As {@link #next}, until there are enough. */
-    synchronized List<EntryChange<K, V>> gather(Duration atMost, IntPredicate isEnough) {
-        cache.mayBlock();
+    /**
+     * Polls like {@link #next}, and accumulates changes until {@code isEnough} accepts their number or the time is up.
+     */
+    synchronized List<EntryChange<K, V>> poll(Duration atMost, IntPredicate isEnough) {
+        cache.checkBlockingAllowed();
         long endNanos = System.nanoTime() + atMost.toNanos();
         List<EntryChange<K, V>> changes = new ArrayList<>();
-        boolean isOver = isClosed;
-        while (!isOver) {
+        boolean isDone = isClosed;
+        while (!isDone) {
             if (changes.isEmpty()) {
-                cursors.settle();
+                cursors.markProcessed();
             }
             try {
                 saveIfDue(changes.isEmpty());
@@ -124,112 +128,123 @@ public final class ChangeFeed<K, V>
                 }
                 break;
             }
-            isOver = isClosed || isEnough.test(changes.size()) || System.nanoTime() - endNanos >= 0;
+            isDone = isClosed || isEnough.test(changes.size()) || System.nanoTime() - endNanos >= 0;
         }
         return changes;
     }
 
-    /** As {@link #next} for a moment; while the cluster cannot be asked there is nothing new. */
+    /** Polls briefly for changes. Returns an empty list after a transient failure. */
     List<EntryChange<K, V>> nextIfReachable() {
         try {
-            return gather(LOOK_AGAIN, count -> count > 0);
+            return poll(POLL_INTERVAL, count -> count > 0);
         } catch (MurmurException e) {
             if (!e.isTransient()) {
                 throw e;
             }
-            pause(LOOK_AGAIN, System.nanoTime() + LOOK_AGAIN.toNanos());
+            pause(POLL_INTERVAL, System.nanoTime() + POLL_INTERVAL.toNanos());
             return List.of();
         }
     }
 
-    /** Saves for the group that all that was returned has been dealt with, at once; else that is done once a second. */
+    /**
+     * Acknowledges all returned changes and commits the group's position immediately. Otherwise the position is
+     * committed once a second.
+     */
     public synchronized void acknowledge() {
-        cursors.settle();
+        cursors.markProcessed();
         save(false);
     }
 
-    /** Tells the group that this member is still dealing with what was returned. A member that says nothing for 30 s loses its keys to the others. */
+    /**
+     * Signals to the group that this member is still processing changes. After 30 s without a poll or a heartbeat, a
+     * member's keys are reassigned to the other members.
+     */
     public synchronized void heartbeat() {
         saveIfDue(false);
     }
 
     /**
-     * Returns the place behind all that was returned, for {@link Cache#changesAfter}.
+     * Returns the position after all returned changes, for use with {@link Cache#changesAfter}.
      *
-     * @throws IllegalStateException for a member of a group, whose place the cluster keeps
+     * @throws IllegalStateException if this feed belongs to a consumer group, whose position is stored in the cluster
      */
     public synchronized String position() {
         if (member != null) {
-            throw new IllegalStateException("the cluster keeps the position of a group");
+            throw new IllegalStateException("position() is unavailable in a consumer group; use acknowledge()");
         }
         return cursors.positions().get(0).toString();
     }
 
-    /** As {@link #heartbeat}, however short a time ago the last one was. */
+    /** Sends a {@link #heartbeat} now, even if none is due. */
     synchronized void save() {
         save(false);
     }
 
-    /** Takes note that all that was returned has been dealt with. */
-    synchronized void settle() {
-        cursors.settle();
+    /** Marks all returned changes as processed. */
+    synchronized void markProcessed() {
+        cursors.markProcessed();
     }
 
-    /** What was returned last has not been dealt with, and is to be told again. */
-    synchronized void giveBack() {
+    /** Rewinds the feed, so that unacknowledged changes are delivered again. */
+    synchronized void rewind() {
         cursors.rewind();
-        told.clear();
+        delivered.clear();
     }
 
-    /** Returns whether a key was this follower's at its last {@link #heartbeat}. */
-    synchronized boolean holds(Key key) {
-        return cursors.holds(key);
+    /** Returns whether the key was assigned to this consumer at its last {@link #heartbeat}. */
+    synchronized boolean isAssigned(Key key) {
+        return cursors.isAssigned(key);
     }
 
-    /** As {@link #holds(Key)}; true of a change that has no key. */
-    boolean holds(EntryChange<K, V> change) {
+    /** Returns whether the change's key is assigned to this consumer; true if the change has no decoded key. */
+    boolean isAssigned(EntryChange<K, V> change) {
         if (change instanceof EntryChange.Put<K, V> put) {
-            return holds(cache.codec().key(put.key()));
+            return isAssigned(cache.codec().key(put.key()));
         }
         return !(change instanceof EntryChange.Removed<K, V> removed)
-                || holds(cache.codec().key(removed.key()));
+                || isAssigned(cache.codec().key(removed.key()));
     }
 
-    private void saveIfDue(boolean balances) {
-        if (member != null && member.isDue(balances)) {
-            save(balances);
+    private void saveIfDue(boolean mayRebalance) {
+        if (member != null && member.isDue(mayRebalance)) {
+            save(mayRebalance);
         }
     }
 
-    private void save(boolean balances) {
-        if (member != null && !isClosed && cursors.adopt(member.save(cursors.settled(), balances))) {
-            told.clear();
+    private void save(boolean mayRebalance) {
+        if (member != null && !isClosed && cursors.assign(member.save(cursors.processed(), mayRebalance))) {
+            delivered.clear();
         }
     }
 
-    /** Adds a cursor's next changes, and returns whether more may follow at once. */
+    /** Adds a cursor's next changes to the list, and returns whether more may be available immediately. */
     private boolean step(FeedCursors.Cursor cursor, List<EntryChange<K, V>> changes) {
         if (cursor.hasUnread()) {
-            return cursor.readUnread(keys -> tell(keys, Map.of(), changes));
+            return cursor.readUnread(keys -> collectChanges(keys, Map.of(), changes));
         }
-        ChangePosition.Step step = calls.follow(cursor.position(), cursor.shares());
-        cursor.expect(step.keysOfEntries(), step.next());
+        ChangePosition.Step step = calls.fetchChanges(cursor.position(), cursor.shares());
+        cursor.expect(step.entryKeys(), step.next());
         ChangePosition.Restart restart = step.restart();
         if (restart != null) {
-            told.clear();
+            delivered.clear();
             Set<Integer> shares = cursor.shares();
             changes.add(new EntryChange.StartedOver<>(
                     EntryChange.Reason.valueOf(restart.name()),
-                    key -> shares.contains(FollowerGroup.shareOf(cache.codec().key(key)))));
+                    key -> shares.contains(
+                            ConsumerGroupState.shareOf(cache.codec().key(key)))));
         }
-        return cursor.readUnread(keys -> tell(keys, step.values(), changes));
+        return cursor.readUnread(keys -> collectChanges(keys, step.values(), changes));
     }
 
-    /** Tells of keys, of which those are read that have come without a value. Returns those for whose values there was no room in the answers. */
-    private List<Key> tell(List<Key> wanted, Map<Key, ClientReply.Value> values, List<EntryChange<K, V>> changes) {
+    /**
+     * Adds the keys' changes to the list, reading any value that is not in {@code values}. Returns the keys whose
+     * values did not fit into the replies.
+     */
+    private List<Key> collectChanges(
+            List<Key> changedKeys, Map<Key, ClientReply.Value> values, List<EntryChange<K, V>> changes) {
         Map<Key, K> keys = new LinkedHashMap<>();
         List<K> unread = new ArrayList<>();
-        for (Key key : wanted) {
+        for (Key key : changedKeys) {
             try {
                 K decoded = cache.codec().exactKey(key);
                 keys.put(key, decoded);
@@ -241,39 +256,39 @@ public final class ChangeFeed<K, V>
             }
         }
         Batch<K, Read<V>> read = read(unread);
-        List<Key> left = new ArrayList<>();
+        List<Key> remaining = new ArrayList<>();
         keys.forEach((key, decoded) -> {
             ClientReply.Value value = values.get(key);
-            MurmurException why = read.failed().get(decoded);
+            MurmurException failure = read.failed().get(decoded);
             Read<V> found = null;
             try {
                 found = value == null ? read.done().get(decoded) : cache.codec().read(value, null);
             } catch (MurmurException.BadRequest e) {
-                why = e;
+                failure = e;
             }
             if (found != null) {
-                if (isNews(key, found)) {
+                if (recordIfChanged(key, found)) {
                     changes.add(change(decoded, found));
                 }
-            } else if (why instanceof MurmurException.BadRequest) {
-                changes.add(new EntryChange.Unreadable<>(text(key), why));
+            } else if (failure instanceof MurmurException.BadRequest) {
+                changes.add(new EntryChange.Unreadable<>(text(key), failure));
             } else {
-                left.add(key);
+                remaining.add(key);
             }
         });
-        return left;
+        return remaining;
     }
 
-    /** Throws unless all that has failed is unreadable, or has found no room beside other values. */
+    /** Reads keys at QUORUM. Throws on any failure other than an unreadable value or a full reply. */
     private Batch<K, Read<V>> read(List<K> keys) {
         if (keys.isEmpty()) {
             return new Batch<>(Map.of(), Map.of());
         }
         Batch<K, Read<V>> read = FeedCalls.await(cache.peekAll(keys, FeedCalls.QUORUM));
         for (MurmurException failure : read.failed().values()) {
-            boolean isForWantOfRoom = failure instanceof MurmurException.Overloaded
+            boolean isReplyFull = failure instanceof MurmurException.Overloaded
                     && !read.done().isEmpty();
-            if (!isForWantOfRoom && !(failure instanceof MurmurException.BadRequest)) {
+            if (!isReplyFull && !(failure instanceof MurmurException.BadRequest)) {
                 throw failure;
             }
         }
@@ -284,11 +299,12 @@ public final class ChangeFeed<K, V>
         return new String(key.bytes(), StandardCharsets.UTF_8);
     }
 
-    private boolean isNews(Key key, Read<V> found) {
-        Told now = new Told(found.version().orElse(null), found.value().isPresent());
-        // Of two keys that are put in, the one that was told longer ago is to go first.
-        Told before = told.remove(key);
-        told.put(key, now);
+    private boolean recordIfChanged(Key key, Read<V> found) {
+        DeliveredState now =
+                new DeliveredState(found.version().orElse(null), found.value().isPresent());
+        // Reinsert the key, so that the least recently seen key is evicted first.
+        DeliveredState before = delivered.remove(key);
+        delivered.put(key, now);
         return !now.equals(before);
     }
 
@@ -309,29 +325,33 @@ public final class ChangeFeed<K, V>
     }
 
     /**
-     * Has a subscriber told of each change, on a thread of its own, as many as it asks for; a change counts as dealt with once {@code onNext} has returned. In the place of {@link #next}; ends when the subscription is cancelled or the feed is
-     * closed. Of several subscribers one is told at a time.
+     * Delivers changes to a subscriber on a dedicated thread, respecting its demand. Use this instead of {@link #next}.
+     * A change counts as processed once {@code onNext} returns. Delivery ends when the subscription is cancelled or the
+     * feed is closed. Only one subscriber is active at a time.
      */
     @Override
     public void subscribe(Flow.Subscriber<? super EntryChange<K, V>> subscriber) {
-        new FeedSubscription<>(this, telling, subscriber).start();
+        new FeedSubscription<>(this, deliveryLock, subscriber).start();
     }
 
-    /** Returns an iterator that waits for each change, also while the cluster is away, and ends when the feed is closed or its thread is interrupted. In the place of {@link #next}. */
+    /**
+     * Returns an iterator that blocks for each change, even while the cluster is unreachable. Use this instead of
+     * {@link #next}. The iteration ends when the feed is closed or the thread is interrupted.
+     */
     @Override
     public Iterator<EntryChange<K, V>> iterator() {
-        // A former one may have been left in the midst of what it was told.
-        giveBack();
+        // A previous iterator may have been abandoned in the middle of a batch.
+        rewind();
         return Stream.generate(this::nextIfReachable)
-                .takeWhile(some -> !isClosed() && !Thread.currentThread().isInterrupted())
+                .takeWhile(batch -> !isClosed() && !Thread.currentThread().isInterrupted())
                 .flatMap(List::stream)
                 .iterator();
     }
 
     /**
-     * Closes this feed, and has the cluster forget its group: a later member begins with all entries.
+     * Closes this feed and deletes its consumer group. A member that joins later starts with a snapshot of all entries.
      *
-     * @throws IllegalStateException while the group has other members
+     * @throws IllegalStateException if the group has other members
      */
     public void forgetGroup() {
         close();
@@ -340,18 +360,21 @@ public final class ChangeFeed<K, V>
         }
     }
 
-    /** Whether it, or its client, has been closed. */
+    /** Returns whether this feed or its client has been closed. */
     boolean isClosed() {
         return isClosed || cache.isClosed();
     }
 
-    /** Leaves its keys to the other members of the group. What was returned last counts as dealt with only if {@link #acknowledge} says so. */
+    /**
+     * Closes this feed and releases its keys to the other group members. The last returned changes are delivered again
+     * unless {@link #acknowledge} was called.
+     */
     @Override
     public void close() {
         isClosed = true;
         synchronized (this) {
             if (member != null && !cache.isClosed()) {
-                member.leave(cursors.settled());
+                member.leave(cursors.processed());
             }
         }
     }

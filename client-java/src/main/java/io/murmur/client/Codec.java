@@ -5,15 +5,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 
 /**
- * Keys or values to bytes and back. Implementations must be thread-safe.
+ * Converts keys or values to and from bytes. Implementations must be thread-safe.
  *
- * @param <T> what the application sees
+ * @param <T> the application's type
  */
 public interface Codec<T> {
 
     byte[] encode(T value);
 
-    /** Throws an unchecked exception when the bytes are not what {@link #encode} gives. */
+    /** Decodes bytes produced by {@link #encode}. Throws an unchecked exception if they are malformed. */
     T decode(byte[] bytes);
 
     /**
@@ -29,40 +29,44 @@ public interface Codec<T> {
         return this;
     }
 
-    /** Bytes as they are; the array is not copied and must not be changed afterwards. */
+    /** Returns a codec that passes byte arrays through. Arrays are not copied, so do not modify them afterwards. */
     static Codec<byte[]> bytes() {
         return of(bytes -> bytes, bytes -> bytes);
     }
 
-    /** Values as the nodes hold them, also the hashes, sets and lists of Redis clients: for copies from one cache to another. */
+    /**
+     * Returns a codec for raw stored values, including Redis hashes, sets and lists. Use it to copy values between
+     * caches.
+     */
     static Codec<byte[]> stored() {
         return StoredCodec.INSTANCE;
     }
 
-    /** Text in UTF-8. */
+    /** Returns a codec for UTF-8 strings. */
     static Codec<String> string() {
         return of(text -> text.getBytes(StandardCharsets.UTF_8), bytes -> new String(bytes, StandardCharsets.UTF_8));
     }
 
-    /** A whole number as decimal text, as {@link Cache#increment} keeps it, and Redis's INCR. */
+    /** Returns a codec for integers as decimal text, the format of {@link Cache#increment} and Redis' {@code INCR}. */
     static Codec<Long> decimal() {
         return of(number -> string().encode(Long.toString(number)), bytes -> Long.parseLong(string().decode(bytes)));
     }
 
-    /** JSON of a type, by Jackson with its default settings. */
+    /** Returns a JSON codec that uses Jackson's default settings. */
     static <T> Codec<T> json(Class<T> type) {
         return json(type, new ObjectMapper());
     }
 
-    /** JSON of a type, by your own mapper. */
+    /** Returns a JSON codec that uses the given mapper. */
     static <T> Codec<T> json(Class<T> type, ObjectMapper mapper) {
         return new JsonCodec<>(type, mapper);
     }
 
     /**
-     * Java's serialization. What a value was written with must be able to read it: give classes a {@code serialVersionUID}. The process' filter of serialized classes (JEP 290) holds here as well.
+     * Returns a codec that uses Java serialization. Declare a {@code serialVersionUID}, so that other versions of a
+     * class can read the stored values. The JVM's deserialization filter (JEP 290) applies.
      *
-     * @param classes where the classes of values are found
+     * @param classes the class loader for the values' classes
      */
     static <T> Codec<T> serialized(ClassLoader classes) {
         return new ObjectCodec<>(classes);

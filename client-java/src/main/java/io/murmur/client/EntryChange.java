@@ -4,41 +4,48 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Change to a cache, as a {@link ChangeFeed} tells it: the state of an entry after its last change, not each step to it. */
+/** An event from a {@link ChangeFeed}. It carries an entry's latest state; intermediate states may be skipped. */
 public sealed interface EntryChange<K, V> {
 
     /**
-     * An entry has this value.
+     * An entry was created or updated.
      *
-     * @param version tells apart what is told twice
-     * @param expiresAt when it expires; empty when it does not
+     * @param version the value's version, which identifies duplicate deliveries
+     * @param expiresAt the expiry time; empty if the value does not expire
      */
     record Put<K, V>(K key, V value, EntryVersion version, Optional<Instant> expiresAt) implements EntryChange<K, V> {}
 
-    /** There is no entry for this key any more: it was deleted, has expired, or was evicted after a change. */
+    /** An entry no longer exists: it was deleted, has expired, or was evicted after a change. */
     record Removed<K, V>(K key) implements EntryChange<K, V> {}
 
     /**
-     * An entry has a value that cannot be read, as when its bytes are not of the cache's codec, or a Redis client has made it a hash.
+     * An entry cannot be decoded, for example because it was written with another codec or is a Redis hash.
      *
-     * @param key as text
+     * @param key the key's bytes as UTF-8 text
      */
     record Unreadable<K, V>(String key, MurmurException why) implements EntryChange<K, V> {}
 
     /**
-     * All entries that there are now follow, as changes: whatever is not among them is gone, and no {@link Removed} comes for it.
+     * A snapshot of all current entries follows. An entry that is not in the snapshot no longer exists, and no
+     * {@link Removed} event is sent for it.
      *
-     * @param keys for which this holds: all, unless the follower shares them with other members of its group
+     * @param keys matches the keys that the snapshot covers: all keys, or a subset in a consumer group
      */
     record StartedOver<K, V>(Reason reason, Predicate<K> keys) implements EntryChange<K, V> {}
 
-    /** Reason of a {@link StartedOver}. */
+    /** The reason for a {@link StartedOver} event. */
     enum Reason {
-        /** The follower has no position. A group has none at its first start, after it was forgotten, and when the cache was cleared while it had no member. */
+        /**
+         * The consumer has no position. A group has none when it first starts, after it was deleted, and if the cache
+         * was cleared while it had no members.
+         */
         NEW,
         /** The cache was cleared. */
         CLEARED,
-        /** The follower was further behind than the cluster remembers deletions ({@code hint-window}), so it may have missed some. */
+        /**
+         * The consumer lagged by more than the cluster retains deletions ({@code hint-window}), so it may have missed
+         * some.
+         */
         FELL_BEHIND
     }
 }

@@ -3,7 +3,7 @@ package io.murmur.client;
 import io.murmur.model.Version;
 import java.time.Instant;
 
-/** Version of what a key holds: of two writes to one key, the one with the greater version wins, on all nodes alike. */
+/** The version of a value or a deletion. Of two writes to a key, the one with the higher version wins on every node. */
 public final class EntryVersion implements Comparable<EntryVersion> {
 
     private final Version version;
@@ -18,7 +18,7 @@ public final class EntryVersion implements Comparable<EntryVersion> {
         return version;
     }
 
-    /** When it was written, by the clock of the node that was asked to. */
+    /** Returns the time of the write, according to the cluster's clock. */
     public Instant writtenAt() {
         return Instant.ofEpochMilli(version.wallMillis() - leadMillis);
     }

@@ -2,7 +2,7 @@ package io.murmur.client;
 
 import io.murmur.model.Key;
 import io.murmur.protocol.ChangePosition;
-import io.murmur.protocol.feed.FollowerGroup;
+import io.murmur.protocol.feed.ConsumerGroupState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -14,35 +14,36 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Places of one follower in the changes to a cache. Mostly one cursor has all its shares of the keys. Shares that come from another member have a cursor of their own, until both read the same
- * journal. Not for use by several threads.
+ * Tracks one consumer's positions in a change feed. Usually one cursor covers all the consumer's shares of the key
+ * space. Shares taken over from another member have a separate cursor until both cursors read the same journal. Not
+ * thread-safe.
  */
 final class FeedCursors {
 
     private final List<Cursor> all = new ArrayList<>();
 
-    /** Place in the changes of some shares. */
+    /** The feed position of a set of shares. */
     static final class Cursor {
 
         private final Set<Integer> shares = new HashSet<>();
-        /** So far all has been dealt with. */
-        private ChangePosition settled;
-        /** So far all has been told. */
+        /** All changes up to this position have been processed. */
+        private ChangePosition processed;
+        /** All changes up to this position have been delivered. */
         private ChangePosition position;
-        /** Keys that have changed since, and are still to be read. */
+        /** Changed keys whose values have yet to be read. */
         private List<Key> unread = List.of();
-        /** Position once they have been. */
-        private ChangePosition behindUnread;
+        /** The position that the cursor reaches once the unread keys have been read. */
+        private ChangePosition afterUnread;
 
         private Cursor(int share, ChangePosition at) {
             shares.add(share);
-            settled = at;
+            processed = at;
             position = at;
-            behindUnread = at;
+            afterUnread = at;
         }
 
-        boolean holds(Key key) {
-            return shares.contains(FollowerGroup.shareOf(key));
+        boolean isAssigned(Key key) {
+            return shares.contains(ConsumerGroupState.shareOf(key));
         }
 
         Set<Integer> shares() {
@@ -60,7 +61,7 @@ final class FeedCursors {
         /** Records the next changed keys, and the position that this cursor reaches once they have been read. */
         void expect(List<Key> keys, ChangePosition next) {
             unread = keys;
-            behindUnread = next;
+            afterUnread = next;
         }
 
         /**
@@ -70,25 +71,25 @@ final class FeedCursors {
          * @return whether more changes may follow immediately
          */
         boolean readUnread(UnaryOperator<List<Key>> reader) {
-            boolean wereAny = hasUnread();
-            if (wereAny) {
-                unread = reader.apply(unread.stream().filter(this::holds).toList());
+            boolean hadUnread = hasUnread();
+            if (hadUnread) {
+                unread = reader.apply(unread.stream().filter(this::isAssigned).toList());
             }
             if (unread.isEmpty()) {
-                position = behindUnread;
+                position = afterUnread;
             }
-            return wereAny || position.isLookingThrough();
+            return hadUnread || position.isScanning();
         }
 
-        private boolean isAtRest() {
-            return unread.isEmpty() && settled.equals(position);
+        private boolean isIdle() {
+            return unread.isEmpty() && processed.equals(position);
         }
 
-        /** Takes over another cursor's shares, if one position will do for both. */
-        private boolean absorbs(Cursor other) {
-            ChangePosition both = isAtRest() && other.isAtRest() ? position.earlier(other.position) : null;
+        /** Merges another cursor into this one if they can share a position, and returns whether it did. */
+        private boolean tryMerge(Cursor other) {
+            ChangePosition both = isIdle() && other.isIdle() ? position.earlier(other.position) : null;
             if (both != null) {
-                settled = both;
+                processed = both;
                 position = both;
                 shares.addAll(other.shares);
             }
@@ -96,9 +97,11 @@ final class FeedCursors {
         }
     }
 
-    /** Follows these shares from now on, new ones from the positions given. Returns whether they are others than before. */
-    boolean adopt(Map<Integer, ChangePosition> shares) {
-        Set<Integer> before = settled().keySet();
+    /**
+     * Replaces the assigned shares, starting new ones at the given positions. Returns whether the assignment changed.
+     */
+    boolean assign(Map<Integer, ChangePosition> shares) {
+        Set<Integer> before = processed().keySet();
         all.forEach(cursor -> cursor.shares.retainAll(shares.keySet()));
         List<Cursor> cursors = new ArrayList<>(all);
         shares.forEach((share, position) -> {
@@ -108,45 +111,45 @@ final class FeedCursors {
         });
         all.clear();
         for (Cursor cursor : cursors) {
-            if (!cursor.shares.isEmpty() && all.stream().noneMatch(former -> former.absorbs(cursor))) {
+            if (!cursor.shares.isEmpty() && all.stream().noneMatch(existing -> existing.tryMerge(cursor))) {
                 all.add(cursor);
             }
         }
         return !before.equals(shares.keySet());
     }
 
-    /** Returns the cursor whose turn it is; null without any share. */
+    /** Returns the next cursor in round-robin order, or null if no share is assigned. */
     @Nullable
     Cursor next() {
         Collections.rotate(all, 1);
         return all.isEmpty() ? null : all.get(0);
     }
 
-    /** Returns how far the changes of each share have been dealt with. */
-    Map<Integer, ChangePosition> settled() {
+    /** Returns the position up to which each share has been processed. */
+    Map<Integer, ChangePosition> processed() {
         Map<Integer, ChangePosition> positions = new HashMap<>();
-        all.forEach(cursor -> cursor.shares.forEach(share -> positions.put(share, cursor.settled)));
+        all.forEach(cursor -> cursor.shares.forEach(share -> positions.put(share, cursor.processed)));
         return positions;
     }
 
-    /** Returns how far each cursor has told. */
+    /** Returns the position up to which each cursor has delivered changes. */
     List<ChangePosition> positions() {
         return all.stream().map(cursor -> cursor.position).toList();
     }
 
-    boolean holds(Key key) {
-        return all.stream().anyMatch(cursor -> cursor.holds(key));
+    boolean isAssigned(Key key) {
+        return all.stream().anyMatch(cursor -> cursor.isAssigned(key));
     }
 
-    /** Takes note that all that was told has been dealt with. */
-    void settle() {
-        all.forEach(cursor -> cursor.settled = cursor.position);
+    /** Marks all delivered changes as processed. */
+    void markProcessed() {
+        all.forEach(cursor -> cursor.processed = cursor.position);
     }
 
-    /** Goes back to what has been dealt with. */
+    /** Moves each cursor back to its last processed position. */
     void rewind() {
         for (Cursor cursor : all) {
-            cursor.position = cursor.settled;
+            cursor.position = cursor.processed;
             cursor.unread = List.of();
         }
     }

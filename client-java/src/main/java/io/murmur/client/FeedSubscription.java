@@ -8,24 +8,27 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Subscription to a {@link ChangeFeed}, with a thread that waits for changes and tells of as many as were asked for. Safe from any thread. */
+/**
+ * A subscription to a {@link ChangeFeed}. A dedicated thread polls the feed and delivers as many changes as the
+ * subscriber has requested. Thread-safe.
+ */
 final class FeedSubscription<K, V> implements Flow.Subscription {
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final ChangeFeed<K, V> feed;
 
     /** Shared by the subscriptions of one feed, so that only one of them delivers changes at a time. */
-    private final Lock telling;
+    private final Lock deliveryLock;
 
     private final Flow.Subscriber<? super EntryChange<K, V>> subscriber;
     private final Thread thread = new Thread(this::run, "murmur-changes");
-    private long wanted;
+    private long demand;
     private boolean isCancelled;
-    private boolean isWrong;
+    private boolean hasInvalidDemand;
 
-    FeedSubscription(ChangeFeed<K, V> feed, Lock telling, Flow.Subscriber<? super EntryChange<K, V>> subscriber) {
-        this.telling = telling;
+    FeedSubscription(ChangeFeed<K, V> feed, Lock deliveryLock, Flow.Subscriber<? super EntryChange<K, V>> subscriber) {
+        this.deliveryLock = deliveryLock;
         this.feed = feed;
         this.subscriber = subscriber;
     }
@@ -37,7 +40,7 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
 
     private void run() {
         subscriber.onSubscribe(this);
-        RuntimeException failure = tell();
+        RuntimeException failure = deliver();
         if (failure != null && !feed.isClosed()) {
             subscriber.onError(failure);
         } else {
@@ -45,19 +48,22 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
         }
     }
 
-    /** Tells until this is over; then another subscriber may go on with what is left. Returns why it could not, if so. */
-    private @Nullable RuntimeException tell() {
-        telling.lock();
+    /**
+     * Delivers changes until the subscription ends, leaving undelivered ones for the next subscriber. Returns the
+     * failure that stopped it, or null.
+     */
+    private @Nullable RuntimeException deliver() {
+        deliveryLock.lock();
         Queue<EntryChange<K, V>> changes = new ArrayDeque<>();
         try {
-            while (!isOver()) {
-                if (changes.isEmpty() && wantsMore()) {
+            while (!isTerminated()) {
+                if (changes.isEmpty() && hasDemand()) {
                     changes.addAll(feed.nextIfReachable());
-                } else if (!changes.isEmpty() && isHeard() && wantsMore()) {
-                    // Another member may have told a newer state of a key that was lost meanwhile.
-                    if (feed.holds(changes.element())) {
+                } else if (!changes.isEmpty() && tryHeartbeat() && hasDemand()) {
+                    // Skip reassigned keys: another member may already have delivered a newer state.
+                    if (feed.isAssigned(changes.element())) {
                         subscriber.onNext(changes.element());
-                        told();
+                        decrementDemand();
                     }
                     changes.remove();
                 } else {
@@ -69,29 +75,32 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
             return e;
         } finally {
             if (!changes.isEmpty()) {
-                feed.giveBack();
+                feed.rewind();
             }
-            telling.unlock();
+            deliveryLock.unlock();
         }
     }
 
     private void pause() {
-        LockSupport.parkNanos(this, LOOK_AGAIN.toNanos());
+        LockSupport.parkNanos(this, POLL_INTERVAL.toNanos());
         if (Thread.interrupted()) {
             cancel();
         }
     }
 
     private void end() {
-        if (isWrong()) {
-            subscriber.onError(new IllegalArgumentException("a subscriber asks for one change at least"));
+        if (hasInvalidDemand()) {
+            subscriber.onError(new IllegalArgumentException("Subscription.request(n) requires a positive n"));
         } else if (feed.isClosed()) {
             subscriber.onComplete();
         }
     }
 
-    /** Keeps this member's keys while changes wait for the subscriber. Returns false when the cluster does not answer. */
-    private boolean isHeard() {
+    /**
+     * Sends a heartbeat, so that this member keeps its keys while the subscriber is slow. Returns false after a
+     * transient failure.
+     */
+    private boolean tryHeartbeat() {
         try {
             feed.heartbeat();
             return true;
@@ -103,28 +112,28 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
         }
     }
 
-    private synchronized boolean isOver() {
-        return isCancelled || isWrong || feed.isClosed();
+    private synchronized boolean isTerminated() {
+        return isCancelled || hasInvalidDemand || feed.isClosed();
     }
 
-    private synchronized boolean wantsMore() {
-        return wanted > 0;
+    private synchronized boolean hasDemand() {
+        return demand > 0;
     }
 
-    private synchronized void told() {
-        if (wanted != Long.MAX_VALUE) {
-            wanted--;
+    private synchronized void decrementDemand() {
+        if (demand != Long.MAX_VALUE) {
+            demand--;
         }
     }
 
-    private synchronized boolean isWrong() {
-        return isWrong;
+    private synchronized boolean hasInvalidDemand() {
+        return hasInvalidDemand;
     }
 
     @Override
     public synchronized void request(long more) {
-        isWrong |= more <= 0;
-        wanted = more > Long.MAX_VALUE - wanted ? Long.MAX_VALUE : wanted + Math.max(0, more);
+        hasInvalidDemand |= more <= 0;
+        demand = more > Long.MAX_VALUE - demand ? Long.MAX_VALUE : demand + Math.max(0, more);
         LockSupport.unpark(thread);
     }
 

@@ -34,7 +34,7 @@ final class JsonCodec<T> implements Codec<T> {
         try {
             return mapper.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("not expressible in JSON: " + e.getOriginalMessage(), e);
+            throw new IllegalArgumentException("cannot serialize to JSON: " + e.getOriginalMessage(), e);
         }
     }
 
@@ -43,7 +43,7 @@ final class JsonCodec<T> implements Codec<T> {
         try {
             return mapper.readValue(bytes, type);
         } catch (IOException e) {
-            throw new UncheckedIOException("not the JSON of a " + type.getSimpleName(), e);
+            throw new UncheckedIOException("cannot parse the JSON as " + type.getSimpleName(), e);
         }
     }
 
@@ -72,11 +72,13 @@ final class JsonCodec<T> implements Codec<T> {
                 return sorted(parser, sets).getBytes(StandardCharsets.UTF_8);
             }
         } catch (IOException e) {
-            throw new IllegalArgumentException("not expressible in JSON: " + e.getMessage(), e);
+            throw new IllegalArgumentException("cannot serialize to JSON: " + e.getMessage(), e);
         }
     }
 
-    /** Consumes the current value or property, and returns its text. Sorts all objects, and the arrays in {@code sets}. */
+    /**
+     * Consumes the current value or property, and returns its text. Sorts all objects, and the arrays in {@code sets}.
+     */
     private static String sorted(JsonParser parser, Set<JsonPointer> sets) throws IOException {
         JsonToken token = parser.currentToken();
         if (token == JsonToken.FIELD_NAME) {

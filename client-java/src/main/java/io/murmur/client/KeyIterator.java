@@ -9,12 +9,12 @@ import java.util.NoSuchElementException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Iterator over a cache's keys, which asks for the next ones when it has given out the last. Not for use by several threads. */
+/** Iterates over a cache's keys, fetching one page at a time. Not thread-safe. */
 final class KeyIterator<K> implements Iterator<K> {
 
-    /** Lists some keys, and waits for them. */
+    /** Fetches pages of keys synchronously. */
     interface Pages {
-        /** @param after null for the slot's first */
+        /** Returns the page that follows the key {@code after}, or the slot's first page if that is null. */
         ClientReply.Keys page(int slot, @Nullable Key after);
     }
 
@@ -34,7 +34,7 @@ final class KeyIterator<K> implements Iterator<K> {
         while (!page.hasNext() && slot != ClientReply.Keys.NO_SLOT) {
             ClientReply.Keys next = pages.page(slot, after);
             page = next.live().stream()
-                    .filter(key -> !Marker.isBeside(key.bytes()))
+                    .filter(key -> !Marker.isRefreshLeaseKey(key.bytes()))
                     .iterator();
             slot = next.nextSlot();
             after = next.after();
@@ -45,7 +45,7 @@ final class KeyIterator<K> implements Iterator<K> {
     @Override
     public K next() {
         if (!hasNext()) {
-            throw new NoSuchElementException("these were all keys");
+            throw new NoSuchElementException("no more keys");
         }
         return decode.apply(page.next());
     }

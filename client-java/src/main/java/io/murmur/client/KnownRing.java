@@ -5,15 +5,18 @@ import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Handshake;
 import org.jspecify.annotations.Nullable;
 
-/** Ring that a client routes by, and the cluster that it is of. On the client's loop, where nothing else is said. */
+/**
+ * Holds the ring that the client routes by, and the identity of its cluster. Confined to the client's event loop unless
+ * noted otherwise.
+ */
 final class KnownRing {
 
     private volatile @Nullable Ring ring;
 
-    /** The name of the cluster whose ring it is. */
+    /** The cluster's name. */
     private String cluster = "";
 
-    /** Returns the newest ring; null while none is known. From any thread. */
+    /** Returns the newest known ring, or null if there is none yet. Thread-safe. */
     @Nullable
     Ring ring() {
         return ring;
@@ -25,36 +28,36 @@ final class KnownRing {
         return known == null ? 0 : known.epoch();
     }
 
-    /** Returns why a node that welcomes like this is none of the cluster whose ring is known; null when it may be. */
+    /** Returns an error message if the handshake shows that the node belongs to another cluster; otherwise null. */
     @Nullable
-    String objection(Handshake.Welcome welcome) {
+    String rejectionReason(Handshake.Welcome welcome) {
         Ring known = ring;
-        ClusterId its = welcome.clusterId();
-        if (known == null || its == null) {
+        ClusterId nodeCluster = welcome.clusterId();
+        if (known == null || nodeCluster == null) {
             return null;
         }
-        return known.isOfCluster(its) && cluster.equals(welcome.cluster())
+        return known.belongsTo(nodeCluster) && cluster.equals(welcome.cluster())
                 ? null
-                : "'" + welcome.name() + "' is of cluster '" + welcome.cluster() + "' " + its
-                        + ", and this client uses '" + cluster + "' " + known.cluster()
+                : "'" + welcome.name() + "' belongs to cluster '" + welcome.cluster() + "' " + nodeCluster
+                        + ", but this client uses '" + cluster + "' " + known.cluster()
                         + "; this address belongs to another cluster now";
     }
 
-    /** Goes by a ring from now on, unless it is older, or of another cluster; returns whether it does. */
-    boolean adopt(Ring fresh, Link from, Links links) {
+    /** Switches to a ring unless it is older or belongs to another cluster, and returns whether it did. */
+    boolean adopt(Ring newRing, Link from, Links links) {
         Ring known = ring;
-        if (fresh.epoch() < epoch() || (known != null && !known.isOfCluster(fresh.cluster()))) {
+        if (newRing.epoch() < epoch() || (known != null && !known.belongsTo(newRing.cluster()))) {
             return false;
         }
-        ring = fresh;
+        ring = newRing;
         Handshake.Welcome welcome = from.welcome();
         if (known == null && welcome != null) {
             cluster = welcome.cluster();
-            // Whoever has welcomed this client before it knew of any cluster may be of another.
+            // Nodes that were connected before the first ring arrived may belong to another cluster.
             for (Link link : links.all()) {
-                Handshake.Welcome said = link.welcome();
-                if (said != null && objection(said) != null) {
-                    link.hangUp();
+                Handshake.Welcome linkWelcome = link.welcome();
+                if (linkWelcome != null && rejectionReason(linkWelcome) != null) {
+                    link.disconnect();
                 }
             }
         }

@@ -5,7 +5,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.transport.Connection;
-import io.murmur.transport.Opening;
+import io.murmur.transport.ConnectionSettings;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,30 +16,35 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The connection to one node, and the calls that wait for its answers. On the client's loop alone. */
+/** The connection to one node, with its in-flight requests. Confined to the client's event loop. */
 final class Link implements Connection.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(Link.class);
     private static final long MAX_WAITING_BYTES = 16L << 20;
 
-    /** A node hears of a deadline this share of the time earlier, and at most so much, so that its own answer to it is not late. */
-    private static final int ANSWER_SHARE = 10;
+    /**
+     * The node's deadline is earlier than the client's by a tenth of the remaining time, up to a maximum, so that the
+     * node's timeout reply still arrives in time.
+     */
+    private static final int REPLY_MARGIN_DIVISOR = 10;
 
-    private static final long MAX_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+    private static final long MAX_REPLY_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    /** What a link tells the router. */
+    /** Receives a link's connection events and replies. */
     interface Listener {
         void linkReady();
 
         /**
-         * @param sent calls that the node may have seen
-         * @param unsent calls that the node cannot have seen
+         * Called when the connection is lost.
+         *
+         * @param sent requests that the node may have received
+         * @param unsent requests that the node cannot have received
          */
         void linkLost(Link link, List<PendingCall> sent, List<PendingCall> unsent, String reason);
 
         void replied(Link link, PendingCall call, ClientReply reply);
 
-        /** The answer to a call that has been sent to another node since. */
+        /** Called for a reply to a request that has since been retried on another node. */
         void repliedLate(Link link, PendingCall call, ClientReply reply);
     }
 
@@ -47,32 +52,32 @@ final class Link implements Connection.Listener {
     private final Listener listener;
     private final Map<Long, PendingCall> inFlight = new HashMap<>();
 
-    /** Calls that were late and have been sent to others as well: their answers are welcome all the same. */
+    /** Slow requests that were retried on other nodes. Their replies are still accepted. */
     private final Map<Long, PendingCall> overdue = new HashMap<>();
 
-    /** The latest call that has been answered. */
-    private long answeredId;
+    /** The highest request id that has received a reply. */
+    private long highestRepliedId;
 
     private long lastId;
 
-    /** What the node has said of itself and its cluster, null before its first welcome. */
+    /** The node's latest handshake reply; null before the first handshake. */
     private Handshake.@Nullable Welcome welcome;
 
-    /** Whether this node is used only when no other is there: it has let a call wait too long, and has not shown since that it answers. */
+    /** Whether the node was too slow and has not passed a probe since. A suspect node is used only as a last resort. */
     private boolean suspect;
 
-    /** A suspect node is not asked before whether it answers again. */
-    private long askAgainNanos;
+    /** When to probe a suspect node next. */
+    private long nextProbeNanos;
 
-    /** The node is not of the ring any more: gets no further calls. */
+    /** Whether the node has left the ring, and so gets no new requests. */
     private boolean retired;
 
-    /** The node is stopping: it gets no further calls on this connection, and the last answer ends it. */
+    /** Whether the node is shutting down. The connection takes no new requests, and closes after the last reply. */
     private boolean leaving;
 
-    Link(String address, Opening opening, EventLoop loop, Listener listener) {
+    Link(String address, ConnectionSettings settings, EventLoop loop, Listener listener) {
         this.listener = listener;
-        this.connection = new Connection(address, opening, loop, MAX_WAITING_BYTES, this);
+        this.connection = new Connection(address, settings, loop, MAX_WAITING_BYTES, this);
     }
 
     void connect() {
@@ -91,34 +96,34 @@ final class Link implements Connection.Listener {
         return connection.lastReason();
     }
 
-    Connection.Obstacle obstacle() {
-        return connection.obstacle();
+    Connection.FailureKind obstacle() {
+        return connection.failureKind();
     }
 
     Handshake.@Nullable Welcome welcome() {
         return welcome;
     }
 
-    /** Ends the connection; it is opened anew, and the node has to say again whose it is. */
-    void hangUp() {
-        connection.hangUp();
+    /** Drops the connection, which forces a reconnect and a new handshake. */
+    void disconnect() {
+        connection.disconnect();
     }
 
     boolean isSuspect() {
         return suspect;
     }
 
-    /** @param untilNanos at least; then it is to be asked */
+    /** Marks the node as suspect, to be probed at {@code untilNanos}. */
     void suspect(long untilNanos) {
         suspect = true;
-        askAgainNanos = untilNanos;
+        nextProbeNanos = untilNanos;
     }
 
-    boolean isToBeAskedAgain(long nowNanos) {
-        return suspect && isReady() && askAgainNanos - nowNanos <= 0;
+    boolean isProbeDue(long nowNanos) {
+        return suspect && isReady() && nextProbeNanos - nowNanos <= 0;
     }
 
-    void trust() {
+    void clearSuspicion() {
         suspect = false;
     }
 
@@ -126,8 +131,8 @@ final class Link implements Connection.Listener {
         return retired;
     }
 
-    void retire(boolean fromNowOn) {
-        retired = fromNowOn;
+    void retire(boolean isRetired) {
+        retired = isRetired;
     }
 
     Map<Long, PendingCall> inFlight() {
@@ -135,46 +140,46 @@ final class Link implements Connection.Listener {
     }
 
     /**
-     * Sends a call's next attempt; false when the connection cannot take it, and then nothing was sent.
+     * Sends the next attempt of a request. Returns false, having sent nothing, if the connection cannot accept it.
      *
-     * @param patienceNanos after which the answer is late
+     * @param attemptTimeoutNanos the time after which the reply is late
      */
-    boolean send(PendingCall call, long epoch, long nowNanos, long patienceNanos) {
+    boolean send(PendingCall call, long epoch, long nowNanos, long attemptTimeoutNanos) {
         long leftNanos = call.nanosLeft(nowNanos);
-        long answerNanos = Math.min(leftNanos / ANSWER_SHARE, MAX_ANSWER_NANOS);
-        ClientRequest request = call.request(++lastId, epoch, nowNanos + leftNanos - answerNanos);
+        long marginNanos = Math.min(leftNanos / REPLY_MARGIN_DIVISOR, MAX_REPLY_MARGIN_NANOS);
+        ClientRequest request = call.request(++lastId, epoch, nowNanos + leftNanos - marginNanos);
         if (!connection.send(request)) {
             return false;
         }
-        call.sent(this, request, connection.lastWrite(), nowNanos, patienceNanos);
+        call.sent(this, request, connection.lastWrite(), nowNanos, attemptTimeoutNanos);
         inFlight.put(call.id(), call);
         return true;
     }
 
-    /** Waits no longer for a call's answer, but takes it if it comes before that of others. */
-    void giveUp(PendingCall call) {
+    /** Stops waiting for a reply, but still accepts it if it arrives before another node's. */
+    void markOverdue(PendingCall call) {
         inFlight.remove(call.id());
-        if (!call.isOver()) {
+        if (!call.isDone()) {
             overdue.put(call.id(), call);
         }
-        hangUpIfDone();
+        disconnectIfDrained();
     }
 
-    /** Forgets the late calls that others have answered. */
+    /** Removes the overdue requests that have completed. */
     void sweep() {
         if (!overdue.isEmpty()) {
-            overdue.values().removeIf(PendingCall::isOver);
+            overdue.values().removeIf(PendingCall::isDone);
         }
     }
 
-    /** Whether the node has answered nothing that was sent as late as this call. */
+    /** Returns whether the node has replied neither to this request nor to any later one. */
     boolean isSilentSince(PendingCall call) {
-        return answeredId < call.id();
+        return highestRepliedId < call.id();
     }
 
-    private void hangUpIfDone() {
+    private void disconnectIfDrained() {
         if (leaving && inFlight.isEmpty()) {
-            connection.hangUp();
+            connection.disconnect();
         }
     }
 
@@ -183,40 +188,40 @@ final class Link implements Connection.Listener {
     }
 
     @Override
-    public void ready(Handshake.Welcome said) {
-        welcome = said;
-        trust();
+    public void onReady(Handshake.Welcome reply) {
+        welcome = reply;
+        clearSuspicion();
         listener.linkReady();
     }
 
     @Override
-    public void farewell() {
+    public void onGoAway() {
         leaving = true;
-        hangUpIfDone();
+        disconnectIfDrained();
     }
 
     @Override
-    public void lost(String reason, boolean wasReady) {
+    public void onDisconnected(String reason, boolean wasReady) {
         leaving = false;
         if (wasReady) {
             LOG.info("lost the connection to {}: {}", address(), reason);
         }
         List<PendingCall> sent = new ArrayList<>();
         List<PendingCall> unsent = new ArrayList<>();
-        inFlight.values().forEach(call -> (call.mayHaveLeft(connection) ? sent : unsent).add(call));
+        inFlight.values().forEach(call -> (call.mayHaveBeenSent(connection) ? sent : unsent).add(call));
         inFlight.clear();
         overdue.clear();
         listener.linkLost(this, sent, unsent, reason);
     }
 
     @Override
-    public void received(Message message) {
+    public void onMessage(Message message) {
         if (message instanceof ClientReply reply) {
-            answeredId = Math.max(answeredId, reply.id());
+            highestRepliedId = Math.max(highestRepliedId, reply.id());
             PendingCall call = inFlight.remove(reply.id());
             if (call != null) {
                 listener.replied(this, call, reply);
-                hangUpIfDone();
+                disconnectIfDrained();
             } else if (!overdue.isEmpty()) {
                 PendingCall late = overdue.remove(reply.id());
                 if (late != null) {

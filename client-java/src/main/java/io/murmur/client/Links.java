@@ -5,8 +5,8 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Failure.Effect;
-import io.murmur.transport.Connection.Obstacle;
-import io.murmur.transport.Opening;
+import io.murmur.transport.Connection.FailureKind;
+import io.murmur.transport.ConnectionSettings;
 import io.netty.channel.EventLoop;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -16,59 +16,68 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** Connections of a client to the nodes, and the choice among them. On the client's loop, where nothing else is said. */
+/**
+ * Manages the client's connections, and selects the node for each request. Confined to the client's event loop unless
+ * noted otherwise.
+ */
 final class Links {
 
-    /** For so long calls follow one another to the same owner. Then they share the system calls of this client, of that node and of its peers. */
-    private static final long RUN_NANOS = 2_000_000;
+    /**
+     * How long consecutive requests stick to the same replica, so that the client, the node and its peers can batch
+     * system calls.
+     */
+    private static final long STICKY_NANOS = 2_000_000;
 
-    private final Opening opening;
+    private final ConnectionSettings settings;
     private final EventLoop loop;
     private final @Nullable String zone;
     private final Link.Listener listener;
     private final Map<String, Link> byAddress = new LinkedHashMap<>();
     private final List<Link> all = new CopyOnWriteArrayList<>();
-    private int turn;
+    private int roundRobin;
 
-    /** Where the latest run of calls goes, and since when. */
-    private @Nullable Link running;
+    /** The link that requests currently stick to. */
+    private @Nullable Link stickyLink;
 
-    private long runNanos;
+    private long stickySinceNanos;
 
-    /** @param zone whose nodes are preferred; null for none */
-    Links(Opening opening, EventLoop loop, @Nullable String zone, Link.Listener listener) {
-        this.opening = opening;
+    /** @param zone the zone whose nodes are preferred; null for no preference */
+    Links(ConnectionSettings settings, EventLoop loop, @Nullable String zone, Link.Listener listener) {
+        this.settings = settings;
         this.loop = loop;
         this.zone = zone;
         this.listener = listener;
     }
 
-    /** Returns all connections, those that do not stand among them. From any thread. */
+    /** Returns all links, including disconnected ones. Thread-safe. */
     List<Link> all() {
         return all;
     }
 
-    /** Returns how many nodes are connected. From any thread. */
+    /** Returns the number of connected nodes. Thread-safe. */
     int connected() {
         return (int) all.stream().filter(Link::isReady).count();
     }
 
-    /** Connects to an address, unless that is done. */
+    /** Connects to an address, unless it already has a link. */
     void add(String address) {
         if (!byAddress.containsKey(address)) {
-            Link link = new Link(address, opening, loop, listener);
+            Link link = new Link(address, settings, loop, listener);
             byAddress.put(address, link);
             all.add(link);
             link.connect();
         }
     }
 
-    /** Returns an owner of the key, those in the own zone first; else any node. Nodes that are suspect or failed this call come last. Of equals it is the one that the calls just
-     * before are on their way to, else each in turn. */
+    /**
+     * Selects the link for a request, or returns null if none is usable. Prefers the key's replicas, especially in the
+     * local zone. Suspect nodes and the node of the previous attempt come last. Ties go to the sticky link, or else
+     * round-robin.
+     */
     @Nullable
-    Link choose(PendingCall call, @Nullable Ring known, long nowNanos) {
-        if (known == null && call.isWrite()) {
-            // A write has no version until the first ring has brought the cluster's time.
+    Link choose(PendingCall call, @Nullable Ring ring, long nowNanos) {
+        if (ring == null && call.isWrite()) {
+            // A write needs a version, which needs the cluster time that arrives with the first ring.
             return null;
         }
         Link preferred = call.preferredLink();
@@ -77,20 +86,20 @@ final class Links {
         }
         Link best = null;
         int bestRank = Integer.MAX_VALUE;
-        Link joined = call.prefersFirstOwner() ? null : run(nowNanos);
-        if (joined == null) {
-            turn++;
+        Link sticky = call.prefersFirstReplica() ? null : currentStickyLink(nowNanos);
+        if (sticky == null) {
+            roundRobin++;
         }
         Key key = call.key();
-        if (known != null && key != null) {
-            List<NodeId> owners = known.owners(known.partitionOf(key.slot()));
-            int start = call.prefersFirstOwner() ? 0 : turn;
+        if (ring != null && key != null) {
+            List<NodeId> owners = ring.owners(ring.partitionOf(key.slot()));
+            int start = call.prefersFirstReplica() ? 0 : roundRobin;
             for (int i = 0; i < owners.size(); i++) {
-                Member owner = known.member(owners.get(Math.floorMod(start + i, owners.size())));
+                Member owner = ring.member(owners.get(Math.floorMod(start + i, owners.size())));
                 Link link = owner == null ? null : byAddress.get(owner.address());
                 if (owner != null && link != null && link.isReady() && !link.isRetired()) {
                     int rank = rank(link, call) + (zone == null || zone.equals(owner.zone()) ? 0 : 1);
-                    if (rank < bestRank || (rank == bestRank && link.equals(joined))) {
+                    if (rank < bestRank || (rank == bestRank && link.equals(sticky))) {
                         best = link;
                         bestRank = rank;
                     }
@@ -98,14 +107,14 @@ final class Links {
             }
         }
         if (best != null && bestRank < 4) {
-            if (joined == null) {
-                running = best;
-                runNanos = nowNanos;
+            if (sticky == null) {
+                stickyLink = best;
+                stickySinceNanos = nowNanos;
             }
             return best;
         }
         for (int i = 0; i < all.size(); i++) {
-            Link link = all.get(Math.floorMod(turn + i, all.size()));
+            Link link = all.get(Math.floorMod(roundRobin + i, all.size()));
             int rank = rank(link, call) + 2;
             if (link.isReady() && !link.isRetired() && rank < bestRank) {
                 best = link;
@@ -115,22 +124,22 @@ final class Links {
         return best;
     }
 
-    /** Returns where the calls just before are still on their way to; null when there are none, or it is another node's turn. */
-    private @Nullable Link run(long nowNanos) {
-        return running != null
-                        && nowNanos - runNanos < RUN_NANOS
-                        && !running.inFlight().isEmpty()
-                ? running
+    /** Returns the sticky link, or null if its time is up or it has no requests in flight. */
+    private @Nullable Link currentStickyLink(long nowNanos) {
+        return stickyLink != null
+                        && nowNanos - stickySinceNanos < STICKY_NANOS
+                        && !stickyLink.inFlight().isEmpty()
+                ? stickyLink
                 : null;
     }
 
-    @SuppressWarnings("ReferenceEquality") // There is one for each node.
+    @SuppressWarnings("ReferenceEquality") // There is one link per node.
     private static int rank(Link link, PendingCall call) {
-        return (link.isSuspect() ? 8 : 0) + (link == call.triedLast() ? 4 : 0);
+        return (link.isSuspect() ? 8 : 0) + (link == call.lastLink() ? 4 : 0);
     }
 
-    /** Connects to the members of a ring; those of others are to go, but for the seeds. */
-    void leadTo(Ring ring, List<String> seeds) {
+    /** Connects to the ring's members, and retires all other links except those to seeds. */
+    void connectToRing(Ring ring, List<String> seeds) {
         Set<String> addresses = new HashSet<>(seeds);
         for (Member member : ring.members()) {
             addresses.add(member.address());
@@ -139,35 +148,36 @@ final class Links {
         all.forEach(link -> link.retire(!addresses.contains(link.address())));
     }
 
-    /** Lets connections go whose nodes are not of the ring any more and have answered all they were asked. */
+    /** Closes the retired links that have no requests in flight. */
     void removeRetired() {
-        all.removeIf(this::leaves);
+        all.removeIf(this::closeIfRetired);
     }
 
-    private boolean leaves(Link link) {
-        boolean leaves = link.isRetired() && link.inFlight().isEmpty();
-        if (leaves) {
+    private boolean closeIfRetired(Link link) {
+        boolean isDrained = link.isRetired() && link.inFlight().isEmpty();
+        if (isDrained) {
             byAddress.remove(link.address());
             link.close();
         }
-        return leaves;
+        return isDrained;
     }
 
-    /** The failure of a call, or of a start, for which there was no node. From any thread. */
-    MurmurException unreachable(String what, Effect effect) {
-        // A node that may come back may take these credentials.
-        boolean isRefused = isHopeless() && all.stream().anyMatch(link -> link.obstacle() == Obstacle.CREDENTIALS);
-        return isRefused
+    /** Creates the exception for a request or a startup that reached no node. Thread-safe. */
+    MurmurException unreachable(String summary, Effect effect) {
+        // A node that is only temporarily down might still accept these credentials.
+        boolean isRejected =
+                haveAllFailedPermanently() && all.stream().anyMatch(link -> link.obstacle() == FailureKind.CREDENTIALS);
+        return isRejected
                 ? new MurmurException.NotAuthenticated("not authenticated: " + reasons(), effect)
-                : new MurmurException.ConnectionLost(what + ": " + reasons(), effect);
+                : new MurmurException.ConnectionLost(summary + ": " + reasons(), effect);
     }
 
-    /** Whether no node can be spoken to until somebody changes something. */
-    boolean isHopeless() {
-        return all.stream().allMatch(link -> !link.isReady() && link.obstacle() != Obstacle.PASSING);
+    /** Returns whether every connection has failed for a reason that retrying will not fix. */
+    boolean haveAllFailedPermanently() {
+        return all.stream().allMatch(link -> !link.isReady() && link.obstacle() != FailureKind.TRANSIENT);
     }
 
-    /** Why no node can be reached, for people. */
+    /** Describes the state of each connection, for error messages. */
     private String reasons() {
         StringBuilder reasons = new StringBuilder();
         for (Link link : all) {

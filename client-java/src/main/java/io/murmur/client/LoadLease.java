@@ -5,18 +5,20 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Right to load a value that no other caller has, for as long as that takes. It is an entry of the cache, and ends by itself when nobody renews it. Safe from any thread. */
+/**
+ * An exclusive lease on loading one key. It is stored as a cache entry, and expires unless it is renewed. Thread-safe.
+ */
 final class LoadLease {
 
-    /** It is renewed so many times before it would expire. */
+    /** Number of renewals per lease duration. */
     private static final int RENEWALS = 3;
 
     private final Cache<byte[], byte[]> entries;
     private final byte[] name;
-    private final byte[] mark = Marker.lease(UUID.randomUUID());
+    private final byte[] token = Marker.lease(UUID.randomUUID());
     private final LoadingOptions options;
     private volatile long endNanos;
-    private volatile boolean isOver;
+    private volatile boolean isStopped;
 
     /** @param name the entry's key */
     LoadLease(Cache<byte[], byte[]> entries, byte[] name, LoadingOptions options) {
@@ -25,26 +27,26 @@ final class LoadLease {
         this.options = options;
     }
 
-    /** A lease beside a value that is still there while it is loaded anew. */
-    static LoadLease beside(Cache<byte[], byte[]> entries, byte[] key, LoadingOptions options) {
-        return new LoadLease(entries, Marker.beside(key), options);
+    /** Creates a lease under a separate key, so that the current value stays readable during a refresh. */
+    static LoadLease forRefresh(Cache<byte[], byte[]> entries, byte[] key, LoadingOptions options) {
+        return new LoadLease(entries, Marker.refreshLeaseKey(key), options);
     }
 
     byte[] name() {
         return name;
     }
 
-    /** What the entry holds; no other lease holds the same. */
-    byte[] mark() {
-        return mark;
+    /** Returns the value of the lease's entry, which is unique to this lease. */
+    byte[] token() {
+        return token;
     }
 
     CallOptions options() {
         return CallOptions.DEFAULT.withTimeToLive(options.lease());
     }
 
-    /** It is taken: from now on it lasts for as long as the loader may take. */
-    void taken() {
+    /** Starts renewing the acquired lease, until the load timeout at most. */
+    void startRenewing() {
         endNanos = entries.clock().monotonicNanos() + options.loadTimeout().toNanos();
         renewLater();
     }
@@ -55,8 +57,8 @@ final class LoadLease {
     }
 
     private void renew() {
-        if (!isOver && entries.clock().monotonicNanos() - endNanos < 0) {
-            entries.compareAndSet(name, mark, mark, options()).whenComplete((change, failure) -> {
+        if (!isStopped && entries.clock().monotonicNanos() - endNanos < 0) {
+            entries.compareAndSet(name, token, token, options()).whenComplete((change, failure) -> {
                 if (failure != null || change.applied()) {
                     renewLater();
                 }
@@ -64,14 +66,13 @@ final class LoadLease {
         }
     }
 
-    /** Renews it no more. */
-    void end() {
-        isOver = true;
+    void stopRenewing() {
+        isStopped = true;
     }
 
-    /** Ends it, and lets others load at once. */
-    void giveUp() {
-        end();
-        entries.remove(name, mark);
+    /** Deletes the lease, so that other callers can load immediately. */
+    void release() {
+        stopRenewing();
+        entries.remove(name, token);
     }
 }

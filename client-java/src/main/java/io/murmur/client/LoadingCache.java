@@ -1,6 +1,6 @@
 package io.murmur.client;
 
-import io.murmur.client.NearSource.Found;
+import io.murmur.client.NearCacheSource.Found;
 import io.murmur.model.Clock;
 import io.murmur.model.Marker;
 import java.time.Duration;
@@ -25,14 +25,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A cache that loads what it does not hold. Its calls wait for their answer. Safe from any thread but the client's own.
+ * A read-through cache, which loads missing values. Thread-safe. Operations block, so they must not run on the client's
+ * event loop.
  *
- * <p><b>One load for each miss in the whole cluster.</b> Who finds nothing puts a lease in the value's place, by an atomic operation, and loads. Others who find the lease wait. The
- * value replaces the lease, and nothing else: when somebody has written, deleted or cleared meanwhile, what was loaded is answered and not kept, so a loader that comes late cannot bury
- * what is newer. A lease is renewed while its loader runs, and expires soon after the loader's process has died; then another loads. (Nishtala and others, "Scaling Memcache at
- * Facebook", 2013, section 3.2.1.)
+ * <p><b>Each miss is loaded once across all clients.</b> A caller that misses atomically stores a lease under the key
+ * and runs the loader. Other callers see the lease and wait. The loaded value is stored only if the lease is still
+ * there. If the key was written, deleted or cleared in the meantime, the value is returned but not cached, so a slow
+ * loader cannot overwrite newer data. The lease is renewed while the loader runs. If the loader's process dies, the
+ * lease expires and another caller loads. See Nishtala et al., "Scaling Memcache at Facebook", 2013, section 3.2.1.
  *
- * <p>While the cluster does not answer, values are loaded, once at a time in each process, and not kept. It is not asked for a second then, so that callers do not wait for it each time.
+ * <p>While the cluster is unreachable, values are loaded but not cached, with one load per key at a time in each
+ * process. A circuit breaker then skips the cluster for a second at a time, so that callers do not all wait for a
+ * timeout.
  */
 public final class LoadingCache<K, V> {
 
@@ -43,7 +47,7 @@ public final class LoadingCache<K, V> {
 
     private final Cache<byte[], byte[]> entries;
 
-    /** The same, for many keys at once. */
+    /** A view of the entries with typed keys, for batch reads. */
     private final Cache<K, byte[]> entriesByKey;
 
     private final BlockingCache<byte[], byte[]> stored;
@@ -84,17 +88,17 @@ public final class LoadingCache<K, V> {
         this.shared = shared;
     }
 
-    /** Returns the same cache, which has each value written there before it keeps it, and each key deleted there before it forgets it. */
+    /** Returns a write-through view, which passes each put and delete to the writer before it updates the cache. */
     public LoadingCache<K, V> writeThrough(CacheWriter<? super K, ? super V> to) {
         return new LoadingCache<>(entries, entriesByKey, keys, values, loader, options, to, shared);
     }
 
-    /** Returns the same cache, with what was read lately held in this process as well: see {@link Cache#near}. Make one and share it. */
+    /** Returns a near cache in front of this cache; see {@link Cache#near}. Create one instance and share it. */
     public NearCache<K, V> near(long maxBytes, Duration maxStaleness) {
         return new NearCache<>(new LoadingSource(), maxBytes, maxStaleness);
     }
 
-    private final class LoadingSource implements NearSource<K, V> {
+    private final class LoadingSource implements NearCacheSource<K, V> {
         @Override
         public Found<V> find(K key) {
             return LoadingCache.this.find(key, loader);
@@ -106,7 +110,7 @@ public final class LoadingCache<K, V> {
         }
 
         @Override
-        public Map<K, Found<V>> renew(Map<K, Found<V>> before) {
+        public Map<K, Found<V>> revalidate(Map<K, Found<V>> before) {
             return LoadingCache.this.renew(before);
         }
 
@@ -126,17 +130,24 @@ public final class LoadingCache<K, V> {
         }
     }
 
-    /** Returns the value, loaded if need be; empty where there is none. Throws what the {@linkplain CacheLoader#load loader} throws. */
+    /**
+     * Returns the key's value, loading it on a miss; empty if there is none. Propagates exceptions from the
+     * {@linkplain CacheLoader#load loader}.
+     */
     public Optional<V> get(K key) {
         return find(key, loader).value();
     }
 
-    /** As {@link #get(Object)}, with a loader of this call's own. */
+    /** Returns the key's value like {@link #get(Object)}, but uses the given loader on a miss. */
     public Optional<V> get(K key, CacheLoader<? super K, V> by) {
         return find(key, by).value();
     }
 
-    /** Returns the value if the cache holds one that is not stale, without loading it. Fails when the cluster does not answer, or did not a moment ago. */
+    /**
+     * Returns the cached value unless it is stale, and never loads.
+     *
+     * @throws MurmurException if the cluster does not respond or the circuit breaker is open
+     */
     public Optional<V> getIfPresent(K key) {
         return find(key, null).value();
     }
@@ -145,57 +156,61 @@ public final class LoadingCache<K, V> {
         return shared.statistics();
     }
 
-    /** @param by null when nothing is to be loaded */
+    /** Looks up a key, and loads it on a miss unless the given loader is null. */
     private Found<V> find(K key, @Nullable CacheLoader<? super K, V> by) {
         return find(key, by, false);
     }
 
-    /** @param hasWaited whether this caller has waited for a load already: each later load began after its call, and is new enough */
+    /**
+     * @param hasWaited whether this caller has already waited for a load; any later load started after this call, so
+     *     its result is fresh enough
+     */
     private Found<V> find(K key, @Nullable CacheLoader<? super K, V> by, boolean hasWaited) {
-        byte[] name = keys.encode(key);
+        byte[] keyBytes = keys.encode(key);
         Read<byte[]> read;
         try {
-            shared.outage.throwIfOn(clock().monotonicNanos());
-            read = stored.read(name);
-            shared.outage.over();
+            shared.circuitBreaker.throwIfOpen(clock().monotonicNanos());
+            read = stored.read(keyBytes);
+            shared.circuitBreaker.recordSuccess();
         } catch (MurmurException e) {
-            throwUnlessAway(e, name);
+            throwUnlessOutage(e, keyBytes);
             if (by == null) {
                 throw e;
             }
-            return once(key, by, hasWaited, () -> new Outcome<>(loaded(key, by).found(), false));
+            return loadOnce(
+                    key, by, hasWaited, () -> new Outcome<>(loaded(key, by).found(), false));
         }
         byte[] entry = by == null && isStale(read) ? null : read.value().orElse(null);
-        Found<V> found = entry == null ? null : found(name, entry);
+        Found<V> found = entry == null ? null : found(keyBytes, entry);
         (found == null ? shared.misses : shared.hits).increment();
         if (by == null) {
             return found == null ? Found.nothing() : found;
         }
         if (entry == null || found == null) {
-            return once(key, by, hasWaited, () -> load(key, name, by));
+            return loadOnce(key, by, hasWaited, () -> load(key, keyBytes, by));
         }
-        if (isDue(read)) {
-            refresh(key, name, entry, by);
+        if (needsRefresh(read)) {
+            refresh(key, keyBytes, entry, by);
         }
         return found;
     }
 
-    /** Loads nothing that is missing, since nobody waits for it. */
+    /** Revalidates near-cache entries. Does not load missing values, because no caller is waiting for them. */
     private Map<K, Found<V>> renew(Map<K, Found<V>> before) {
         Map<K, Read<byte[]>> reads = entriesByKey
                 .readAll(before.keySet(), CallOptions.DEFAULT)
                 .join()
                 .done();
         Map<K, Found<V>> now = new HashMap<>();
-        before.forEach((key, former) -> {
+        before.forEach((key, previous) -> {
             Read<byte[]> read = reads.get(key);
             if (read == null || (loader == null && isStale(read))) {
                 return;
             }
-            Found<V> found = former.renewed(read, entry -> found(keys.encode(key), entry));
+            Found<V> found = previous.revalidated(read, entry -> found(keys.encode(key), entry));
             if (found != null) {
                 now.put(key, found);
-                if (loader != null && isDue(read)) {
+                if (loader != null && needsRefresh(read)) {
                     refresh(key, keys.encode(key), read.value().orElseThrow(), loader);
                 }
             }
@@ -203,39 +218,42 @@ public final class LoadingCache<K, V> {
         return now;
     }
 
-    /** A wrong call is wrong as well when the cluster answers. */
-    private void throwUnlessAway(MurmurException e, byte[] name) {
-        shared.outage.note(e, name, clock().monotonicNanos());
+    /** Records a failure, and rethrows it unless it is transient and loading without the cluster is enabled. */
+    private void throwUnlessOutage(MurmurException e, byte[] keyBytes) {
+        shared.circuitBreaker.recordFailure(e, keyBytes, clock().monotonicNanos());
         if (!e.isTransient() || !options.loadsWhenAway()) {
             throw e;
         }
-        LOG.debug("the cluster is away, and a value is loaded without it", e);
+        LOG.debug("the cluster is unreachable; loading the value without caching it", e);
     }
 
-    /** Returns what an entry says; null when it is a lease, or one that cannot be read any more and has been deleted. */
-    private @Nullable Found<V> found(byte[] name, byte[] entry) {
-        if (Marker.is(entry)) {
+    /** Decodes an entry. Returns null for a lease, and for an undecodable value, which it deletes. */
+    private @Nullable Found<V> found(byte[] keyBytes, byte[] entry) {
+        if (Marker.isMarker(entry)) {
             return Marker.isLease(entry) ? null : Found.nothing();
         }
         try {
             return new Found<>(Optional.of(values.decode(entry)), entry.length);
         } catch (RuntimeException e) {
-            LOG.warn("a value cannot be read any more, and is loaded anew: {}", e.toString());
-            stored.remove(name, entry);
+            LOG.warn("cannot decode a cached value; removing it so that it is reloaded: {}", e.toString());
+            stored.remove(keyBytes, entry);
             return null;
         }
     }
 
-    /** One caller of this process does it, and the others wait for what comes of it: as long as a loader may take, and not when the key may have been written meanwhile. */
-    private Found<V> once(K key, CacheLoader<? super K, V> by, boolean hasWaited, Supplier<Outcome<V>> load) {
-        Load<V> own = new Load<>(Thread.currentThread(), new CompletableFuture<>());
-        Load<V> first = shared.loads.putIfAbsent(key, own);
+    /**
+     * Coalesces concurrent loads of a key in this process. A waiting caller starts over if the load times out, or if
+     * the key may have been written during it.
+     */
+    private Found<V> loadOnce(K key, CacheLoader<? super K, V> by, boolean hasWaited, Supplier<Outcome<V>> load) {
+        Load<V> newLoad = new Load<>(Thread.currentThread(), new CompletableFuture<>());
+        Load<V> first = shared.loads.putIfAbsent(key, newLoad);
         if (first != null) {
-            if (first.thread().equals(own.thread())) {
+            if (first.thread().equals(newLoad.thread())) {
                 throw new IllegalStateException(
-                        "the loader of '" + key + "' asks the cache for its own key, and would wait for itself");
+                        "the loader of '" + key + "' requested its own key from the cache, which would deadlock");
             }
-            Outcome<V> outcome = joined(first.outcome());
+            Outcome<V> outcome = awaitLoad(first.outcome());
             if (outcome != null && (outcome.isCurrent() || hasWaited)) {
                 return outcome.found();
             }
@@ -244,18 +262,18 @@ public final class LoadingCache<K, V> {
         }
         try {
             Outcome<V> outcome = load.get();
-            own.outcome().complete(outcome);
+            newLoad.outcome().complete(outcome);
             return outcome.found();
         } catch (Throwable e) {
-            own.outcome().completeExceptionally(e);
+            newLoad.outcome().completeExceptionally(e);
             throw e;
         } finally {
-            shared.loads.remove(key, own);
+            shared.loads.remove(key, newLoad);
         }
     }
 
-    /** Returns what another caller has loaded; null when that takes too long, or was interrupted. */
-    private @Nullable Outcome<V> joined(CompletableFuture<Outcome<V>> load) {
+    /** Waits for another caller's load. Returns null if that load times out or was interrupted. */
+    private @Nullable Outcome<V> awaitLoad(CompletableFuture<Outcome<V>> load) {
         try {
             return load.get(options.loadTimeout().toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
@@ -275,40 +293,43 @@ public final class LoadingCache<K, V> {
         }
     }
 
-    private Outcome<V> load(K key, byte[] name, CacheLoader<? super K, V> by) {
-        LoadLease lease = new LoadLease(entries, name, options);
+    private Outcome<V> load(K key, byte[] keyBytes, CacheLoader<? super K, V> by) {
+        LoadLease lease = new LoadLease(entries, keyBytes, options);
         try {
-            Found<V> byOther = awaitOrTake(lease);
-            if (byOther != null) {
-                return new Outcome<>(byOther, true);
+            Found<V> loadedElsewhere = awaitValueOrLease(lease);
+            if (loadedElsewhere != null) {
+                return new Outcome<>(loadedElsewhere, true);
             }
         } catch (MurmurException e) {
-            throwUnlessAway(e, name);
+            throwUnlessOutage(e, keyBytes);
             return new Outcome<>(loaded(key, by).found(), false);
         }
-        lease.taken();
+        lease.startRenewing();
         Loaded<V> loaded;
         try {
             loaded = loaded(key, by);
         } catch (RuntimeException | Error e) {
-            lease.giveUp();
+            lease.release();
             throw e;
         }
-        lease.end();
+        lease.stopRenewing();
         try {
-            return new Outcome<>(loaded.found(), replace(name, lease.mark(), loaded));
+            return new Outcome<>(loaded.found(), replace(keyBytes, lease.token(), loaded));
         } catch (MurmurException e) {
-            LOG.warn("a value was loaded, and could not be kept: {}", e.getMessage());
-            lease.giveUp();
+            LOG.warn("cannot cache a loaded value: {}", e.getMessage());
+            lease.release();
             return new Outcome<>(loaded.found(), false);
         }
     }
 
-    /** Returns the value when another has loaded it; null when the lease is taken. */
-    private @Nullable Found<V> awaitOrTake(LoadLease lease) {
+    /**
+     * Waits until it acquires the lease and returns null, or until another caller has loaded the value and returns
+     * that.
+     */
+    private @Nullable Found<V> awaitValueOrLease(LoadLease lease) {
         long pauseNanos = FIRST_PAUSE_NANOS;
         while (true) {
-            Change<byte[]> taken = stored.putIfAbsent(lease.name(), lease.mark(), lease.options());
+            Change<byte[]> taken = stored.putIfAbsent(lease.name(), lease.token(), lease.options());
             if (taken.applied()) {
                 return null;
             }
@@ -328,11 +349,15 @@ public final class LoadingCache<K, V> {
     private static void pause(long nanos) {
         LockSupport.parkNanos(nanos);
         if (Thread.currentThread().isInterrupted()) {
-            throw new CompletionException(new InterruptedException("while another process loads the value"));
+            throw new CompletionException(new InterruptedException("interrupted while waiting for a load lease"));
         }
     }
 
-    /** @param entry as it is stored; null where there is no value */
+    /**
+     * A loader's result.
+     *
+     * @param entry the encoded value; null if there is no value
+     */
     private record Loaded<V>(Optional<V> value, byte @Nullable [] entry) {
         Found<V> found() {
             return new Found<>(value, entry == null ? 0 : entry.length);
@@ -351,15 +376,14 @@ public final class LoadingCache<K, V> {
             throw new CompletionException(e);
         }
         if (value == null) {
-            throw new NullPointerException(
-                    "the loader has returned null; where there is no value, return Optional.empty()");
+            throw new NullPointerException("the loader returned null; if there is no value, return Optional.empty()");
         }
         shared.loaded.increment();
         return new Loaded<>(value, value.map(values::encode).orElse(null));
     }
 
-    private boolean isDue(Read<byte[]> read) {
-        if (read.value().filter(Marker::is).isPresent()) {
+    private boolean needsRefresh(Read<byte[]> read) {
+        if (read.value().filter(Marker::isMarker).isPresent()) {
             return false;
         }
         Duration refresh = options.refreshAfterWrite();
@@ -371,7 +395,7 @@ public final class LoadingCache<K, V> {
                                 .isPresent());
     }
 
-    /** Whether its time to live is over, and it is there only to be answered while it is loaded anew. */
+    /** Returns whether the value is past its TTL and within the stale-while-revalidate period. */
     private boolean isStale(Read<byte[]> read) {
         long staleMillis = options.staleWhileRevalidate().toMillis();
         return staleMillis > 0
@@ -384,100 +408,107 @@ public final class LoadingCache<K, V> {
         return entries.clock();
     }
 
-    /** Has one caller in the whole cluster load the value anew, while all are answered with the former one. */
-    private void refresh(K key, byte[] name, byte[] former, CacheLoader<? super K, V> by) {
-        if (!shared.refreshed.add(key)) {
+    /** Reloads a value in the background, once across all clients. Readers get the previous value in the meantime. */
+    private void refresh(K key, byte[] keyBytes, byte[] previous, CacheLoader<? super K, V> by) {
+        if (!shared.refreshing.add(key)) {
             return;
         }
         try {
             options.background().execute(() -> {
                 try {
-                    refreshNow(key, name, former, by);
+                    refreshNow(key, keyBytes, previous, by);
                 } catch (RuntimeException e) {
-                    LOG.warn("a value was not loaded anew, and is answered until it expires: {}", e.toString());
+                    LOG.warn("refresh failed; serving the previous value until it expires: {}", e.toString());
                 } finally {
-                    shared.refreshed.remove(key);
+                    shared.refreshing.remove(key);
                 }
             });
         } catch (RejectedExecutionException e) {
-            shared.refreshed.remove(key);
+            shared.refreshing.remove(key);
             LOG.debug("the background executor has rejected a refresh; the next reader tries again", e);
         }
     }
 
-    private void refreshNow(K key, byte[] name, byte[] former, CacheLoader<? super K, V> by) {
-        LoadLease lease = LoadLease.beside(entries, name, options);
-        if (!stored.putIfAbsent(lease.name(), lease.mark(), lease.options()).applied()) {
+    private void refreshNow(K key, byte[] keyBytes, byte[] previous, CacheLoader<? super K, V> by) {
+        LoadLease lease = LoadLease.forRefresh(entries, keyBytes, options);
+        if (!stored.putIfAbsent(lease.name(), lease.token(), lease.options()).applied()) {
             return;
         }
-        lease.taken();
+        lease.startRenewing();
         try {
-            // Another may have loaded it just before.
-            if (isStillDue(name, former)) {
+            // Another client may have just refreshed the value.
+            if (stillNeedsRefresh(keyBytes, previous)) {
                 Loaded<V> loaded = loaded(key, by);
-                // The same bytes may have been written again meanwhile, which comparing them would not show.
-                if (isStillDue(name, former)) {
-                    replace(name, former, loaded);
+                // Compare-and-set alone would miss a concurrent write of identical bytes.
+                if (stillNeedsRefresh(keyBytes, previous)) {
+                    replace(keyBytes, previous, loaded);
                 }
             }
         } catch (RuntimeException | Error e) {
-            // The lease is left to expire, so that not each reader tries at once.
-            lease.end();
+            // Let the lease expire, so that readers do not retry the failed load immediately.
+            lease.stopRenewing();
             throw e;
         }
-        lease.giveUp();
+        lease.release();
     }
 
-    private boolean isStillDue(byte[] name, byte[] former) {
-        Read<byte[]> now = stored.read(name, CallOptions.at(ConsistencyLevel.SERIAL));
-        return now.value().filter(entry -> Arrays.equals(entry, former)).isPresent() && isDue(now);
+    private boolean stillNeedsRefresh(byte[] keyBytes, byte[] previous) {
+        Read<byte[]> now = stored.read(keyBytes, CallOptions.at(ConsistencyLevel.SERIAL));
+        return now.value().filter(entry -> Arrays.equals(entry, previous)).isPresent() && needsRefresh(now);
     }
 
-    /** Puts what was loaded in the place of what was there. Returns whether that was still there. */
-    private boolean replace(byte[] name, byte[] former, Loaded<V> loaded) {
-        boolean isKept;
+    /** Stores a loader's result if the key still has the previous entry, and returns whether it did. */
+    private boolean replace(byte[] keyBytes, byte[] previous, Loaded<V> loaded) {
+        boolean isStored;
         if (loaded.entry() != null) {
-            isKept = stored.compareAndSet(name, former, loaded.entry(), options.ofValues())
+            isStored = stored.compareAndSet(keyBytes, previous, loaded.entry(), options.ofValues())
                     .applied();
         } else if (options.absences().isZero()) {
-            isKept = stored.remove(name, former).applied();
+            isStored = stored.remove(keyBytes, previous).applied();
         } else {
-            isKept = stored.compareAndSet(
-                            name, former, Marker.absence(), CallOptions.DEFAULT.withTimeToLive(options.absences()))
+            isStored = stored.compareAndSet(
+                            keyBytes,
+                            previous,
+                            Marker.cachedMiss(),
+                            CallOptions.DEFAULT.withTimeToLive(options.absences()))
                     .applied();
         }
-        if (!isKept) {
-            LOG.debug("a value was written or deleted while it was loaded, and what was loaded is not kept");
+        if (!isStored) {
+            LOG.debug("not caching a loaded value, because its key was written or deleted during the load");
         }
-        return isKept;
+        return isStored;
     }
 
-    /** Has the value written by the {@linkplain #writeThrough writer}, if there is one, and keeps it then. A {@link MurmurException} says that it may not be kept: the writer has it all the same. */
+    /**
+     * Passes the value to the {@linkplain #writeThrough writer}, if there is one, and then caches it.
+     *
+     * @throws MurmurException if the value may not have been cached; the writer has still written it
+     */
     public void put(K key, V value) {
         store(key, value);
     }
 
-    private interface Writing {
+    private interface WriteAction {
         void run() throws Exception;
     }
 
-    /** Returns how many bytes the value has in the cluster. */
+    /** Writes a value and returns its encoded size in bytes. */
     private int store(K key, V value) {
-        byte[] name = keys.encode(key);
+        byte[] keyBytes = keys.encode(key);
         byte[] entry = values.encode(value);
         CacheWriter<? super K, ? super V> to = writer;
         if (to != null) {
-            write(name, () -> to.write(key, value));
+            write(keyBytes, () -> to.write(key, value));
         }
         try {
-            ask(name, () -> stored.put(name, entry, options.ofValues()));
+            runGuarded(keyBytes, () -> stored.put(keyBytes, entry, options.ofValues()));
         } catch (MurmurException e) {
             if (to != null) {
-                forget(name, e);
+                invalidate(keyBytes, e);
             }
             throw e;
         } finally {
-            // Who comes from now on is not to get what was loaded before.
+            // Later readers must not join a load that started before this write.
             shared.loads.remove(key);
         }
         shared.puts.increment();
@@ -486,13 +517,13 @@ public final class LoadingCache<K, V> {
 
     /** Deletes the key through the {@linkplain #writeThrough writer}, if there is one, and then from the cache. */
     public void delete(K key) {
-        byte[] name = keys.encode(key);
+        byte[] keyBytes = keys.encode(key);
         CacheWriter<? super K, ? super V> to = writer;
         if (to != null) {
-            write(name, () -> to.delete(key));
+            write(keyBytes, () -> to.delete(key));
         }
         try {
-            ask(name, () -> stored.delete(name));
+            runGuarded(keyBytes, () -> stored.delete(keyBytes));
         } finally {
             shared.loads.remove(key);
         }
@@ -501,48 +532,49 @@ public final class LoadingCache<K, V> {
 
     /** Clears the cache as {@link Cache#clear} does, without calling the writer. */
     public void clear() {
-        ask(new byte[0], stored::clear);
+        runGuarded(new byte[0], stored::clear);
         shared.loads.clear();
     }
 
-    /** Fails at once while the cluster does not answer. */
-    private void ask(byte[] name, Runnable call) {
-        shared.outage.throwIfOn(clock().monotonicNanos());
+    /** Runs an operation through the circuit breaker, which fails fast during an outage. */
+    private void runGuarded(byte[] keyBytes, Runnable call) {
+        shared.circuitBreaker.throwIfOpen(clock().monotonicNanos());
         try {
             call.run();
-            shared.outage.over();
+            shared.circuitBreaker.recordSuccess();
         } catch (MurmurException e) {
-            shared.outage.note(e, name, clock().monotonicNanos());
+            shared.circuitBreaker.recordFailure(e, keyBytes, clock().monotonicNanos());
             throw e;
         }
     }
 
-    /** When the writer fails, nobody knows what it has written: the next reader is to load that. */
-    private void write(byte[] name, Writing writing) {
+    /** Runs the writer. If it fails, the database's state is unknown, so the key is invalidated to force a reload. */
+    private void write(byte[] keyBytes, WriteAction action) {
         try {
-            writing.run();
+            action.run();
         } catch (Exception e) {
-            forget(name, e);
+            invalidate(keyBytes, e);
             throw e instanceof RuntimeException unchecked ? unchecked : new CompletionException(e);
         }
     }
 
-    private void forget(byte[] name, Exception because) {
+    private void invalidate(byte[] keyBytes, Exception cause) {
         try {
-            stored.delete(name);
-        } catch (MurmurException notForgotten) {
-            because.addSuppressed(notForgotten);
+            stored.delete(keyBytes);
+        } catch (MurmurException deleteFailure) {
+            cause.addSuppressed(deleteFailure);
         }
     }
 
     /**
-     * What has come of a load.
+     * The result of a load.
      *
-     * @param isCurrent whether callers who came meanwhile may take it: the cluster has confirmed that the key was not written while it was loaded
+     * @param isCurrent whether callers that arrived during the load may use it: the cluster has confirmed that the key
+     *     was not written in the meantime
      */
     private record Outcome<V>(Found<V> found, boolean isCurrent) {}
 
-    /** A load that is under way, and the thread that runs it. */
+    /** An in-flight load, and the thread that runs it. */
     private record Load<V>(Thread thread, CompletableFuture<Outcome<V>> outcome) {}
 
     /** State that a cache shares with its {@linkplain #writeThrough write-through views}. Thread-safe. */
@@ -551,10 +583,10 @@ public final class LoadingCache<K, V> {
         /** Loads that callers of this process wait for. */
         final ConcurrentMap<K, Load<V>> loads = new ConcurrentHashMap<>();
 
-        /** Keys whose values are loaded anew in the background. */
-        final Set<K> refreshed = ConcurrentHashMap.newKeySet();
+        /** Keys that are being refreshed in the background. */
+        final Set<K> refreshing = ConcurrentHashMap.newKeySet();
 
-        final OutageMemory outage = new OutageMemory();
+        final CircuitBreaker circuitBreaker = new CircuitBreaker();
         final LongAdder hits = new LongAdder();
         final LongAdder misses = new LongAdder();
         final LongAdder loaded = new LongAdder();

@@ -10,17 +10,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options of a {@link LoadingCache}: how it loads, and for how long it keeps what it has loaded. Immutable.
+ * Controls how a {@link LoadingCache} loads values and how long it caches them. Immutable.
  *
- * @param timeToLive of values; null for the cache's own
- * @param staleWhileRevalidate for so long after its time to live a value is still answered, while one caller loads it anew in the background; zero for not at all
- * @param refreshAfterWrite a value of this age is answered, and loaded anew in the background; null for none
- * @param absences for so long it is kept that there is no value; zero for not at all
- * @param jitter by up to so much of it each time to live is shorter, at random, 0 to 0.9: what was loaded together does not expire together
- * @param lease when the process that loads a value has died, another loads it after so long
- * @param loadTimeout when a loader has taken so long, another caller may load the value
- * @param background where values are loaded that callers do not wait for
- * @param loadsWhenAway whether values are loaded while the cluster does not answer; otherwise its failure is the caller's
+ * @param timeToLive the TTL of values; null for the cache's default
+ * @param staleWhileRevalidate how long after its TTL a value is still returned while it is reloaded in the background;
+ *     zero to disable
+ * @param refreshAfterWrite the age after which a read triggers a background reload; null to disable
+ * @param absences how long an empty result of the loader is cached (negative caching); zero to disable
+ * @param jitter the maximum fraction, 0 to 0.9, by which each TTL is randomly shortened, so that values loaded together
+ *     do not expire together
+ * @param lease how long other callers wait to take over a load after the loading process has died
+ * @param loadTimeout how long a loader may run before another caller may load the same key
+ * @param background the executor for background reloads
+ * @param loadsWhenAway whether to call the loader while the cluster is unreachable, instead of throwing
  */
 public record LoadingOptions(
         @Nullable Duration timeToLive,
@@ -35,28 +37,31 @@ public record LoadingOptions(
 
     private static final int THREADS = 16;
 
-    /** Values live as long as the cache says, absences are not kept, a lease is 3 s, and a loader may take a minute. */
+    /** The defaults: the cache's TTL, no negative caching, a lease of 3 s and a load timeout of one minute. */
     public static final LoadingOptions DEFAULT = new LoadingOptions(
             null, Duration.ZERO, null, Duration.ZERO, 0, Duration.ofSeconds(3), Duration.ofMinutes(1), threads(), true);
 
     public LoadingOptions {
         if (staleWhileRevalidate.isNegative() || absences.isNegative()) {
-            throw new IllegalArgumentException("a time is not negative: " + staleWhileRevalidate + ", " + absences);
+            throw new IllegalArgumentException("staleWhileRevalidate and absences must not be negative: "
+                    + staleWhileRevalidate + ", " + absences);
         }
         if (isTooShort(timeToLive) || isTooShort(refreshAfterWrite) || isTooShort(lease) || isTooShort(loadTimeout)) {
             throw new IllegalArgumentException(
-                    "a time to live, a lease and what else is to take time is at least 1 ms");
+                    "timeToLive, refreshAfterWrite, lease and loadTimeout must be at least 1 ms");
         }
         if (!(jitter >= 0 && jitter <= 0.9)) {
-            throw new IllegalArgumentException("jitter is a share of the time to live from 0 to 0.9, not " + jitter);
+            throw new IllegalArgumentException("jitter must be a fraction from 0 to 0.9, not " + jitter);
         }
         if (timeToLive == null && (jitter > 0 || !staleWhileRevalidate.isZero())) {
             throw new IllegalArgumentException(
-                    "jitter and staleWhileRevalidate rest on a time to live: say withTimeToLive first");
+                    "jitter and staleWhileRevalidate require a time to live; call withTimeToLive first");
         }
     }
 
-    /** Returns the options of a call that keeps a value: its time to live, jittered, and how long it may be stale. */
+    /**
+     * Returns the options for storing one value. Their TTL is the jittered TTL plus the stale-while-revalidate period.
+     */
     public CallOptions ofValues() {
         if (timeToLive == null) {
             return CallOptions.DEFAULT;
@@ -70,7 +75,7 @@ public record LoadingOptions(
         return time != null && time.toMillis() < 1;
     }
 
-    /** They end when they have had nothing to do for a while, and with the process. */
+    /** Creates the default executor, whose daemon threads exit when idle. */
     private static Executor threads() {
         AtomicInteger number = new AtomicInteger();
         ThreadPoolExecutor threads =
@@ -179,7 +184,7 @@ public record LoadingOptions(
                 loadsWhenAway);
     }
 
-    /** Returns the same for callers who are to get the failure when the cluster does not answer. */
+    /** Returns a copy that throws while the cluster is unreachable, instead of calling the loader. */
     public LoadingOptions withoutLoadsWhenAway() {
         return new LoadingOptions(
                 timeToLive,

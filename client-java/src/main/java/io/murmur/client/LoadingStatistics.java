@@ -1,13 +1,13 @@
 package io.murmur.client;
 
 /**
- * Counts of what callers of this process have done with a {@link LoadingCache} since it was made.
+ * The statistics of one {@link LoadingCache} instance since it was created.
  *
- * @param hits calls that found a value, or found that there is none
- * @param misses calls that found nothing
- * @param loads calls of loaders that have brought an answer
- * @param failedLoads calls of loaders that have failed
- * @param puts values that callers have put
- * @param deletions keys that callers have deleted
+ * @param hits lookups that found a value or a cached empty result
+ * @param misses lookups that found nothing
+ * @param loads loader calls that succeeded
+ * @param failedLoads loader calls that threw an exception
+ * @param puts values stored by {@code put}
+ * @param deletions keys deleted by {@code delete}
  */
 public record LoadingStatistics(long hits, long misses, long loads, long failedLoads, long puts, long deletions) {}

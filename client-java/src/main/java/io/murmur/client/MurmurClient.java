@@ -11,11 +11,11 @@ import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
-import io.murmur.transport.Opening;
+import io.murmur.transport.ClientTlsFactory;
+import io.murmur.transport.ConnectionSettings;
 import io.murmur.transport.Pem;
 import io.murmur.transport.SystemClock;
 import io.murmur.transport.Tls;
-import io.murmur.transport.TlsDialling;
 import io.murmur.transport.Transport;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;
@@ -40,8 +40,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Murmur cluster, as an application sees it: one multiplexed connection to each node, one thread of its own. Make one and share it;
- * safe from any thread.
+ * A client for a Murmur cluster. It uses one multiplexed connection per node and one event loop thread. Thread-safe:
+ * create one instance and share it.
  *
  * <pre>{@code
  * try (MurmurClient client = MurmurClient.builder().seed("127.0.0.1:7101").build()) {
@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MurmurClient implements AutoCloseable {
 
-    /** Nodes agree on caches, hear of it, and clear one that is dropped. */
+    /** Allows time for the nodes to agree on a cache definition, propagate it, and clear a dropped cache. */
     private static final Duration MANAGE_TIMEOUT = Duration.ofSeconds(30);
 
     private final EventLoopGroup group;
@@ -74,9 +74,10 @@ public final class MurmurClient implements AutoCloseable {
     }
 
     /**
-     * A named cache, which the cluster must have: by the nodes' configuration, or since {@link #createCache}. Cheap; holds nothing.
+     * Returns a lightweight handle to a cache. The cache must be defined in the node configuration or created with
+     * {@link #createCache}.
      *
-     * @throws IllegalArgumentException when no cache can have this name
+     * @throws IllegalArgumentException if the name is not a valid cache name
      */
     public <K, V> Cache<K, V> cache(String name, Codec<K> keys, Codec<V> values) {
         return new Cache<>(checkedName(name), keys.canonical(), values, router, clock, callTimeout);
@@ -84,44 +85,55 @@ public final class MurmurClient implements AutoCloseable {
 
     private static String checkedName(String name) {
         if (!CacheSettings.isValidName(name)) {
-            throw new IllegalArgumentException("a cache's name is 1 to 64 of a-z A-Z 0-9 . _ - but was '" + name + "'");
+            throw new IllegalArgumentException(
+                    "a cache name must have 1 to 64 characters from a-z A-Z 0-9 . _ - but was '" + name + "'");
         }
         return name;
     }
 
     /**
-     * Makes a cache, in the whole cluster and for good. Completes once all nodes know it that answer within 5 s. Without effect when there is one with the same
-     * settings; fails with {@link MurmurException.BadRequest} when there is one with others.
+     * Creates a cache durably in the whole cluster. The future completes once every node that responds within 5 s knows
+     * the cache. Does nothing if the cache exists with the same settings, and fails with
+     * {@link MurmurException.BadRequest} if its settings differ.
      */
     public CompletableFuture<Void> createCache(String name, CacheOptions options) {
         return manage(Action.CREATE, name, options).thenApply(ignored -> null);
     }
 
-    /** As {@link #createCache}, but takes a cache that exists as it is, whatever its settings. For such a cache the user needs no right {@code admin}. */
+    /**
+     * Creates a cache like {@link #createCache}, but accepts an existing cache regardless of its settings. In that case
+     * the user does not need the {@code admin} permission.
+     */
     public CompletableFuture<Void> createCacheIfAbsent(String name, CacheOptions options) {
         return createCache(name, options).exceptionallyCompose(failure -> {
-            if (!(failure.getCause() instanceof MurmurException refusal) || refusal.isTransient()) {
+            if (!(failure.getCause() instanceof MurmurException rejection) || rejection.isTransient()) {
                 return CompletableFuture.failedFuture(failure);
             }
             return describeCache(name).thenAccept(cache -> {
                 if (cache.isEmpty()) {
-                    throw refusal;
+                    throw rejection;
                 }
             });
         });
     }
 
-    /** Gives a cache other settings, all but its number of replicas. Past a smaller bound values are evicted within seconds. */
+    /**
+     * Changes a cache's settings, except its number of replicas. After a size limit is lowered, excess values are
+     * evicted within seconds.
+     */
     public CompletableFuture<Void> changeCache(String name, CacheOptions options) {
         return manage(Action.SET, name, options).thenApply(ignored -> null);
     }
 
-    /** Drops a cache with all that it holds, and tells whether there was one. Those of the nodes' configuration cannot be dropped. */
+    /**
+     * Drops a cache with all its entries, and returns whether it existed. Caches defined in the node configuration
+     * cannot be dropped.
+     */
     public CompletableFuture<Boolean> dropCache(String name) {
         return manage(Action.DROP, name, CacheOptions.DEFAULT);
     }
 
-    /** Asks a node for all caches with their settings, those of the nodes' configuration first. */
+    /** Lists all caches with their settings. Caches defined in the node configuration come first. */
     public CompletableFuture<List<CacheDescription>> listCaches() {
         PendingCall call = new PendingCall(
                 null,
@@ -134,7 +146,7 @@ public final class MurmurClient implements AutoCloseable {
         return call.reply().thenApply(reply -> CacheCodec.caches(reply, call));
     }
 
-    /** Asks a node for the settings of a cache; empty when there is none of this name. */
+    /** Fetches a cache's settings; empty if the cache does not exist. */
     public CompletableFuture<Optional<CacheDescription>> describeCache(String name) {
         String checked = checkedName(name);
         return listCaches()
@@ -148,7 +160,7 @@ public final class MurmurClient implements AutoCloseable {
         PendingCall call = new PendingCall(
                 null,
                 (id, epoch, deadline, origin) ->
-                        new ClientRequest.ManageCache(id, epoch, deadline, action, checked, options.words()),
+                        new ClientRequest.ManageCache(id, epoch, deadline, action, checked, options.assignments()),
                 true,
                 true,
                 clock.monotonicNanos() + MANAGE_TIMEOUT.toNanos());
@@ -164,7 +176,7 @@ public final class MurmurClient implements AutoCloseable {
         return router;
     }
 
-    /** The ring that calls are routed by at the moment. */
+    /** Returns the ring that requests are currently routed by. */
     Ring ring() {
         Ring ring = router.ring();
         if (ring == null) {
@@ -173,24 +185,24 @@ public final class MurmurClient implements AutoCloseable {
         return ring;
     }
 
-    /** Returns the cluster's nodes as this client knows them at the moment: their names, each with its address. */
+    /** Returns the nodes that this client currently knows, as a map from name to address. */
     public Map<String, String> nodes() {
         return ring().members().stream().collect(Collectors.toUnmodifiableMap(Member::name, Member::address));
     }
 
-    /** How many nodes it is connected to at the moment. */
+    /** Returns the number of nodes that this client is currently connected to. */
     public int connectedNodes() {
         return router.connectedNodes();
     }
 
-    /** How many times calls were sent again since this client was made. */
+    /** Returns the number of retries since this client was created. */
     public long retries() {
         return router.retries();
     }
 
     /**
-     * Fails the calls on their way, and those still to come, and closes all connections. Blocks until the client's thread has ended, unless
-     * it is called on that thread. Without effect the second time.
+     * Closes all connections. In-flight and later operations fail. Blocks until the event loop has terminated, unless
+     * it is called on the event loop. Idempotent.
      */
     @Override
     public void close() {
@@ -198,13 +210,13 @@ public final class MurmurClient implements AutoCloseable {
             group.next().execute(router::close);
             group.shutdownGracefully(0, 2, TimeUnit.SECONDS);
         }
-        if (!router.isOwnThread()) {
+        if (!router.inEventLoop()) {
             group.terminationFuture().syncUninterruptibly();
             router.drain();
         }
     }
 
-    /** How a client is made. Not for use by several threads. */
+    /** Configures and creates a {@link MurmurClient}. Not thread-safe. */
     public static final class Builder {
 
         private final List<String> seeds = new ArrayList<>();
@@ -213,7 +225,7 @@ public final class MurmurClient implements AutoCloseable {
         private Duration startTimeout = Duration.ofSeconds(10);
         private boolean waitsForNodes = true;
         private int maxInFlight = 8192;
-        private Duration leastPatience = Duration.ofMillis(50);
+        private Duration minAttemptTimeout = Duration.ofMillis(50);
         private Clock clock = new SystemClock();
         private String clientName = "java";
         private @Nullable String zone;
@@ -223,7 +235,10 @@ public final class MurmurClient implements AutoCloseable {
 
         private Builder() {}
 
-        /** A node to learn the cluster from, as {@code host:port}; name several, in case one is down. */
+        /**
+         * Adds a node from which to discover the cluster, as {@code host:port}. Use the node's {@code port} setting
+         * (7101 by default), not its Redis or HTTP port. Add several seeds, in case one is down.
+         */
         public Builder seed(String address) {
             int colon = address.lastIndexOf(':');
             String port = address.substring(colon + 1);
@@ -231,95 +246,104 @@ public final class MurmurClient implements AutoCloseable {
                     || !port.matches("\\d{1,5}")
                     || Integer.parseInt(port) < 1
                     || Integer.parseInt(port) > 65535) {
-                throw new IllegalArgumentException("a seed is host:port, but was '" + address + "'");
+                throw new IllegalArgumentException("a seed must be host:port, but was '" + address + "'");
             }
             seeds.add(address);
             return this;
         }
 
-        /** How long opening one connection may take, from 1 ms to half an hour; 500 ms by default. */
+        /** Sets the timeout for opening a connection, from 1 ms to 30 minutes. The default is 500 ms. */
         public Builder connectTimeout(Duration timeout) {
-            connectTimeout = CallOptions.checked(timeout);
+            connectTimeout = CallOptions.checkTimeout(timeout);
             return this;
         }
 
-        /** How long a call may take, retries included, unless it says otherwise, from 1 ms to half an hour; 5 s by default. */
+        /**
+         * Sets the default timeout of an operation including its retries, from 1 ms to 30 minutes. The default is 5 s.
+         */
         public Builder callTimeout(Duration timeout) {
-            callTimeout = CallOptions.checked(timeout);
+            callTimeout = CallOptions.checkTimeout(timeout);
             return this;
         }
 
-        /** How long {@link #build()} waits for a first node, from 1 ms to half an hour; 10 s by default. */
+        /** Sets how long {@link #build()} waits for the first node, from 1 ms to 30 minutes. The default is 10 s. */
         public Builder startTimeout(Duration timeout) {
-            startTimeout = CallOptions.checked(timeout);
+            startTimeout = CallOptions.checkTimeout(timeout);
             return this;
         }
 
-        /** {@link #build()} returns at once, though no node may answer yet: calls wait for one as long as they may. */
+        /**
+         * Makes {@link #build()} return without waiting for a node. Operations then wait for a connection until they
+         * time out.
+         */
         public Builder startWithoutNodes() {
             waitsForNodes = false;
             return this;
         }
 
         /**
-         * No answer is late before, so that another node would be asked; 50 ms by default. Nodes rely on that: what they do with a write in
-         * less time, no other node does meanwhile. For tests, whose machine may stand still for longer.
+         * Sets the minimum wait before a slow request is also sent to another node; 50 ms by default. Nodes rely on no
+         * other node handling the same write within that time. For tests, whose machine may stall for longer.
          */
-        Builder leastPatience(Duration patience) {
-            leastPatience = patience;
+        Builder minAttemptTimeout(Duration timeout) {
+            minAttemptTimeout = timeout;
             return this;
         }
 
-        /** What timeouts and pauses of calls are measured by. For tests. */
+        /** Sets the clock for timeouts and backoff. For tests. */
         Builder clock(Clock other) {
             clock = other;
             return this;
         }
 
-        /** Calls in flight at once, at least 1; one more fails at once as overloaded. 8,192 by default. */
+        /**
+         * Sets the maximum number of in-flight requests, at least 1. Further requests fail immediately with
+         * {@link MurmurException.Overloaded}. The default is 8,192.
+         */
         public Builder maxInFlight(int calls) {
             if (calls < 1) {
-                throw new IllegalArgumentException("maxInFlight is at least 1: " + calls);
+                throw new IllegalArgumentException("maxInFlight must be at least 1: " + calls);
             }
             maxInFlight = calls;
             return this;
         }
 
-        /** What the nodes' logs call this client; at most 255 bytes in UTF-8. */
+        /** Sets the name that identifies this client in the nodes' logs; at most 255 bytes in UTF-8. */
         public Builder clientName(String name) {
             if (name.getBytes(StandardCharsets.UTF_8).length > 255) {
-                throw new IllegalArgumentException("a client's name has at most 255 bytes: " + name);
+                throw new IllegalArgumentException("the client name must not exceed 255 bytes: " + name);
             }
             clientName = name;
             return this;
         }
 
-        /** Who is told of each call, beside those named before: {@link io.murmur.client.telemetry} has some. */
+        /**
+         * Adds an observer that is notified of each operation. See {@link io.murmur.client.telemetry} for
+         * implementations.
+         */
         public Builder observer(CallObserver another) {
             CallObserver before = observer;
             observer = before == null ? another : before.and(another);
             return this;
         }
 
-        /** The zone this client runs in: owners there are asked first. */
+        /** Sets the zone that this client runs in. Replicas in that zone are preferred. */
         public Builder zone(String ownZone) {
             zone = ownZone;
             return this;
         }
 
-        /**
-         * Speaks TLS, and only to nodes whose certificate is for the host dialled and of an authority that the JDK trusts.
-         */
+        /** Enables TLS with host name verification, trusting the JDK's default certificate authorities. */
         public Builder tls() {
             tls = tlsWith(null);
             return this;
         }
 
         /**
-         * Speaks TLS, and only to nodes whose certificate is for the host dialled and of one of these authorities.
+         * Enables TLS with host name verification, trusting only the given certificate authorities.
          *
-         * @param trust a PEM file of certificates
-         * @throws IllegalArgumentException when the file cannot be read or holds none
+         * @param trust a PEM file of CA certificates
+         * @throws IllegalArgumentException if the file cannot be read or contains no certificate
          */
         public Builder tls(Path trust) {
             try {
@@ -332,52 +356,54 @@ public final class MurmurClient implements AutoCloseable {
 
         private static SslContext tlsWith(@Nullable List<X509Certificate> trust) {
             try {
-                return Tls.dialling(trust, null);
+                return Tls.clientContext(trust, null);
             } catch (SSLException e) {
-                throw new IllegalStateException("this JDK cannot speak TLS", e);
+                throw new IllegalStateException("cannot initialize TLS in this JDK", e);
             }
         }
 
         /**
-         * Who this client is. Use it with {@link #tls(Path)}: without, the password is sent in the clear.
+         * Authenticates with a user name and a password. Without {@link #tls(Path)}, the password is sent in plain
+         * text.
          *
-         * @param user a user of the nodes' file of users, at most 64 bytes in UTF-8
-         * @param password at most 512 bytes in UTF-8
+         * @param user a user from the nodes' users file, 1 to 64 bytes in UTF-8
+         * @param password 1 to 512 bytes in UTF-8
          */
         public Builder credentials(String user, String password) {
             credentials = new Credentials.Password(
-                    checked("a user's name", user, Credentials.MAX_USER_BYTES),
+                    checked("a user name", user, Credentials.MAX_USER_BYTES),
                     checked("a password", password, Credentials.MAX_SECRET_BYTES));
             return this;
         }
 
         /**
-         * Who this client is, said by a token. Use it with {@link #tls(Path)}: without, the token is sent in the clear.
+         * Authenticates with a token. Without {@link #tls(Path)}, the token is sent in plain text.
          *
-         * @param token at most 512 bytes in UTF-8
+         * @param token 1 to 512 bytes in UTF-8
          */
         public Builder token(String token) {
             credentials = new Credentials.Token(checked("a token", token, Credentials.MAX_SECRET_BYTES));
             return this;
         }
 
-        private static String checked(String what, String text, int mostBytes) {
+        private static String checked(String label, String text, int maxBytes) {
             int length = text.getBytes(StandardCharsets.UTF_8).length;
-            if (length < 1 || length > mostBytes) {
-                throw new IllegalArgumentException(what + " has 1 to " + mostBytes + " bytes, but this has " + length);
+            if (length < 1 || length > maxBytes) {
+                throw new IllegalArgumentException(label + " must have 1 to " + maxBytes + " bytes, but has " + length);
             }
             return text;
         }
 
         /**
-         * Connects and learns the ring.
+         * Creates the client, connects to the seeds and discovers the cluster.
          *
-         * @throws MurmurException.ConnectionLost when no seed answers in time; the message says why for each
-         * @throws MurmurException.NotAuthenticated when the nodes do not let it in with these credentials, or without any
+         * @throws MurmurException.ConnectionLost if no seed responds in time; the message gives the reason for each
+         *     seed
+         * @throws MurmurException.NotAuthenticated if the credentials are missing or rejected
          */
         public MurmurClient build() {
             if (seeds.isEmpty()) {
-                throw new IllegalArgumentException("name at least one seed, as host:port");
+                throw new IllegalArgumentException("no seed is configured; add at least one, as host:port");
             }
             Handshake.Hello hello = new Handshake.Hello(MessageCodec.PROTOCOL, "", null, clientName, credentials);
             EventLoopGroup group = Transport.loops(1, "murmur-client");
@@ -386,17 +412,17 @@ public final class MurmurClient implements AutoCloseable {
                     .option(ChannelOption.TCP_NODELAY, true)
                     .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis());
             SslContext context = tls;
-            TlsDialling dialling =
+            ClientTlsFactory dialling =
                     context == null ? null : (channel, host, port) -> context.newHandler(channel.alloc(), host, port);
-            Opening opening = new Opening(
+            ConnectionSettings settings = new ConnectionSettings(
                     () -> hello,
                     welcome -> null,
                     bootstrap,
                     dialling,
                     clock,
                     MessageCodec::forClient,
-                    WireWriter.sharing());
-            Router router = new Router(group.next(), opening, zone, maxInFlight, leastPatience, seeds, observer);
+                    WireWriter.zeroCopy());
+            Router router = new Router(group.next(), settings, zone, maxInFlight, minAttemptTimeout, seeds, observer);
             MurmurClient client = new MurmurClient(group, router, clock, callTimeout);
             router.start();
             if (!waitsForNodes) {
@@ -406,13 +432,15 @@ public final class MurmurClient implements AutoCloseable {
                 router.firstRing().get(startTimeout.toMillis(), TimeUnit.MILLISECONDS);
                 return client;
             } catch (TimeoutException e) {
-                MurmurException why = router.links()
+                MurmurException failure = router.links()
                         .unreachable("no node answered within " + startTimeout.toMillis() + " ms", Effect.NONE);
                 client.close();
-                throw why;
+                throw failure;
             } catch (ExecutionException e) {
                 client.close();
-                throw e.getCause() instanceof MurmurException why ? why : new IllegalStateException(e.getCause());
+                throw e.getCause() instanceof MurmurException failure
+                        ? failure
+                        : new IllegalStateException(e.getCause());
             } catch (InterruptedException e) {
                 client.close();
                 Thread.currentThread().interrupt();

@@ -4,16 +4,19 @@ import io.murmur.protocol.Failure;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Failure of a call. A write has three outcomes: done, not done ({@link Effect#NONE}), and unknown ({@link Effect#UNKNOWN}). */
+/**
+ * The failure of an operation. A failed write either had no effect ({@link Effect#NONE}) or has an unknown outcome
+ * ({@link Effect#UNKNOWN}).
+ */
 public abstract sealed class MurmurException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /** What is known of a failed write. */
+    /** Whether a failed write may have been applied. */
     public enum Effect {
-        /** It has had none, and will have none. */
+        /** The write was not applied, and never will be. */
         NONE,
-        /** It may have taken effect, or may do so yet: a later read may or may not see it. */
+        /** The write may have been applied, or may still be. A later read may or may not see it. */
         UNKNOWN
     }
 
@@ -26,35 +29,39 @@ public abstract sealed class MurmurException extends RuntimeException {
         this.effect = effect;
     }
 
-    /** What is known of a failed write. A failed read has no effect in any case. */
+    /** Returns whether a failed write may have been applied. A failed read never has an effect. */
     public final Effect effect() {
         return effect == Failure.Effect.NONE ? Effect.NONE : Effect.UNKNOWN;
     }
 
     /**
-     * How it came to this, when that {@linkplain CallOptions#withTrace was asked for}; empty when a coordinator did not answer at all, or
-     * refused the call before it turned to any owner.
+     * Returns the trace, if one {@linkplain CallOptions#withTrace was requested}. Empty if the coordinator did not
+     * reply, or rejected the request before it contacted a replica.
      */
     public final Optional<CallTrace> trace() {
         return Optional.ofNullable(trace);
     }
 
-    /** Returns whether the same call may succeed later: it is not wrong, and its caller has the right to it. */
+    /**
+     * Returns whether a retry may succeed. False for invalid requests, and for authentication and permission errors.
+     */
     public final boolean isTransient() {
         return !(this instanceof BadRequest || this instanceof Forbidden || this instanceof NotAuthenticated);
     }
 
-    /** The same failure. */
-    final MurmurException with(@Nullable CallTrace itsTrace) {
-        trace = itsTrace;
+    /** Attaches a trace and returns this exception. */
+    final MurmurException withTrace(@Nullable CallTrace newTrace) {
+        trace = newTrace;
         return this;
     }
 
     /**
-     * @param soFar what is known of earlier attempts: when one of them may have had an effect, the last one's failure cannot take it back
+     * Converts a wire failure to an exception.
+     *
+     * @param earlierEffect the effect of earlier attempts; if it is unknown, so is the effect of the whole operation
      */
-    static MurmurException of(Failure failure, Failure.Effect soFar) {
-        Failure.Effect effect = soFar == Failure.Effect.UNKNOWN ? soFar : failure.effect();
+    static MurmurException of(Failure failure, Failure.Effect earlierEffect) {
+        Failure.Effect effect = earlierEffect == Failure.Effect.UNKNOWN ? earlierEffect : failure.effect();
         String message = failure.message()
                 + (effect == failure.effect() ? "" : "; an earlier attempt of this call may have taken effect");
         if (failure instanceof Failure.Unavailable) {
@@ -87,7 +94,7 @@ public abstract sealed class MurmurException extends RuntimeException {
         throw new IllegalStateException("unexpected: " + failure);
     }
 
-    /** Too few owners are alive for the level; nothing was sent. */
+    /** Too few replicas are alive for the consistency level, so the coordinator did not send the request to any. */
     public static final class Unavailable extends MurmurException {
         private static final long serialVersionUID = 1L;
 
@@ -96,7 +103,7 @@ public abstract sealed class MurmurException extends RuntimeException {
         }
     }
 
-    /** Too few owners, or no coordinator at all, answered in time. */
+    /** The coordinator, or too many of the replicas, did not respond in time. */
     public static final class Timeout extends MurmurException {
         private static final long serialVersionUID = 1L;
 
@@ -109,18 +116,18 @@ public abstract sealed class MurmurException extends RuntimeException {
             this.required = required;
         }
 
-        /** Owners that had answered, as far as is known. */
+        /** Returns the number of replicas that are known to have responded. */
         public int acknowledged() {
             return acknowledged;
         }
 
-        /** Owners that the level asked for; 0 when the coordinator itself did not answer. */
+        /** Returns the number of replicas that the level required, or 0 if the coordinator did not respond. */
         public int required() {
             return required;
         }
     }
 
-    /** Refused before any work, by a node or by this client, because too much is waiting. */
+    /** A node or this client rejected the request without processing it, because too much work is queued. */
     public static final class Overloaded extends MurmurException {
         private static final long serialVersionUID = 1L;
 
@@ -138,7 +145,7 @@ public abstract sealed class MurmurException extends RuntimeException {
         }
     }
 
-    /** The owners moved while the call was on its way. */
+    /** The key's replicas changed while the request was in flight. */
     public static final class StaleRing extends MurmurException {
         private static final long serialVersionUID = 1L;
 
@@ -147,7 +154,7 @@ public abstract sealed class MurmurException extends RuntimeException {
         }
     }
 
-    /** The cache is past its budget, and may not evict enough. */
+    /** The cache has reached its size limit, and its eviction policy cannot free enough space. */
     public static final class CacheFull extends MurmurException {
         private static final long serialVersionUID = 1L;
 
@@ -156,7 +163,7 @@ public abstract sealed class MurmurException extends RuntimeException {
         }
     }
 
-    /** Owners could not store or read. */
+    /** Replicas could not read from or write to their storage. */
     public static final class StorageFailed extends MurmurException {
         private static final long serialVersionUID = 1L;
 
@@ -165,7 +172,7 @@ public abstract sealed class MurmurException extends RuntimeException {
         }
     }
 
-    /** The call itself is wrong. */
+    /** The request is invalid, so retrying it will not help. */
     public static final class BadRequest extends MurmurException {
         private static final long serialVersionUID = 1L;
 
@@ -174,7 +181,7 @@ public abstract sealed class MurmurException extends RuntimeException {
         }
     }
 
-    /** This client's user may not do this to this cache. */
+    /** The user lacks the permission for this operation on this cache. */
     public static final class Forbidden extends MurmurException {
         private static final long serialVersionUID = 1L;
 
@@ -183,7 +190,7 @@ public abstract sealed class MurmurException extends RuntimeException {
         }
     }
 
-    /** The nodes do not let this client in: it shows no user and password and no token, or wrong ones. */
+    /** The client's credentials are missing or wrong. */
     public static final class NotAuthenticated extends MurmurException {
         private static final long serialVersionUID = 1L;
 
@@ -192,7 +199,10 @@ public abstract sealed class MurmurException extends RuntimeException {
         }
     }
 
-    /** The call was not made, since the cluster did not answer another one a moment ago. Of a {@link LoadingCache}. */
+    /**
+     * A {@link LoadingCache} did not send the request, because its circuit breaker is open after a recent failure to
+     * reach the cluster.
+     */
     public static final class Skipped extends MurmurException {
         private static final long serialVersionUID = 1L;
 
@@ -201,7 +211,7 @@ public abstract sealed class MurmurException extends RuntimeException {
         }
     }
 
-    /** No node could be reached, or the connection broke before the answer. */
+    /** No node could be reached, or the connection was lost before the reply arrived. */
     public static final class ConnectionLost extends MurmurException {
         private static final long serialVersionUID = 1L;
 

@@ -1,7 +1,7 @@
 package io.murmur.client;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.murmur.client.NearSource.Found;
+import io.murmur.client.NearCacheSource.Found;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,57 +19,58 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A cache of which this process holds what it has read lately. A value that is held costs no message, and its callers share one object, which they must not change. Safe from any
- * thread.
+ * An in-process cache of recently read values, in front of a cluster cache. A hit needs no network request. Callers
+ * share the cached object, and must not modify it. Thread-safe.
  *
- * <p>No answer is older than the {@linkplain Cache#near bound}, whatever is lost on the way: nodes send nothing that could be. Each value is dropped so long after its read
- * <em>began</em>, and before that it is read anew in the background while it is asked for. What this object itself has written it answers at once. The bound holds for caches that are read and
- * written at levels that overlap, as QUORUM and QUORUM.
+ * <p>No result is older than {@linkplain Cache#near the staleness bound}. The bound does not depend on invalidation
+ * messages, which could be lost: each local value expires that long after its read <em>started</em>. Values in use are
+ * refreshed in the background before then. Writes through this instance are visible to it immediately. The bound
+ * requires overlapping read and write levels, such as QUORUM for both.
  */
 public final class NearCache<K, V> {
 
     private static final Logger LOG = LoggerFactory.getLogger(NearCache.class);
 
-    /** What a value costs beside its own bytes, about. */
+    /** Approximate memory overhead per entry. */
     private static final int OVERHEAD_BYTES = 150;
 
-    /** So many keys are read at once at most. */
-    private static final int MAX_RENEWED = 1000;
+    /** Maximum number of keys in one refresh batch. */
+    private static final int MAX_REFRESH_BATCH = 1000;
 
-    /** Keys that become due within this share of the bound are read together. */
-    private static final int GATHERING_SHARE = 12;
+    /** Refreshes are delayed by the staleness bound divided by this number, so that they can be batched. */
+    private static final int BATCH_DELAY_DIVISOR = 12;
 
-    private final NearSource<K, V> source;
-    private final ConcurrentMap<K, Held<V>> held;
+    private final NearCacheSource<K, V> source;
+    private final ConcurrentMap<K, LocalEntry<V>> entries;
     private final long maxStalenessNanos;
 
-    /** A value of this age is read anew when it is asked for. */
-    private final long dueNanos;
+    /** The age after which a hit triggers a background refresh. */
+    private final long refreshAfterNanos;
 
-    private final Queue<Map.Entry<K, Held<V>>> due = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean isRenewing = new AtomicBoolean();
-    private final Executor afterGathering;
+    private final Queue<Map.Entry<K, LocalEntry<V>>> refreshQueue = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isRefreshing = new AtomicBoolean();
+    private final Executor delayedExecutor;
 
-    /** Nothing that was read before is held any more. */
+    /** The time of the last clear. Results of reads that started earlier are not cached. */
     private volatile long clearedNanos = System.nanoTime();
 
-    /** What was read, or written. */
-    private static final class Held<V> {
+    /** A locally cached result of a read or a write. */
+    private static final class LocalEntry<V> {
         private final Found<V> found;
 
-        /** What was found, two objects nearer: a hit waits for memory most of all. */
+        /** The unwrapped value, which saves two pointer dereferences per hit. */
         private final @Nullable V value;
 
-        /** Of two the later one is held. */
+        /** Orders concurrent updates of a key: the later one wins. */
         private final long orderNanos;
 
-        /** Nothing that was written later may be missing, or this is stale. */
+        /** The entry reflects all writes before this time. Its age is measured from here. */
         private volatile long sinceNanos;
 
-        /** Whether it waits to be read anew. Two threads may both find that it does not, which does no harm. */
-        private volatile boolean isDue;
+        /** Whether a refresh is queued. Two threads may both queue one, which is harmless. */
+        private volatile boolean isRefreshQueued;
 
-        Held(Found<V> found, long sinceNanos, long orderNanos) {
+        LocalEntry(Found<V> found, long sinceNanos, long orderNanos) {
             this.found = found;
             this.value = found.value().orElse(null);
             this.sinceNanos = sinceNanos;
@@ -77,120 +78,125 @@ public final class NearCache<K, V> {
         }
     }
 
-    NearCache(NearSource<K, V> source, long maxBytes, Duration maxStaleness) {
+    NearCache(NearCacheSource<K, V> source, long maxBytes, Duration maxStaleness) {
         if (maxBytes < 1 || maxStaleness.toMillis() < 1) {
-            throw new IllegalArgumentException(
-                    "a near cache has at least 1 byte and 1 ms, not " + maxBytes + " bytes and " + maxStaleness);
+            throw new IllegalArgumentException("maxBytes and maxStaleness must be at least 1 byte and 1 ms, not "
+                    + maxBytes + " bytes and " + maxStaleness);
         }
         this.source = source;
         this.maxStalenessNanos = maxStaleness.toNanos();
-        this.dueNanos = maxStalenessNanos / 3 * 2;
-        this.afterGathering = CompletableFuture.delayedExecutor(
-                maxStalenessNanos / GATHERING_SHARE, TimeUnit.NANOSECONDS, LoadingOptions.DEFAULT.background());
-        this.held = Caffeine.newBuilder()
+        this.refreshAfterNanos = maxStalenessNanos / 3 * 2;
+        this.delayedExecutor = CompletableFuture.delayedExecutor(
+                maxStalenessNanos / BATCH_DELAY_DIVISOR, TimeUnit.NANOSECONDS, LoadingOptions.DEFAULT.background());
+        this.entries = Caffeine.newBuilder()
                 .maximumWeight(maxBytes)
-                .weigher((K key, Held<V> one) -> one.found.bytes() + OVERHEAD_BYTES)
-                .<K, Held<V>>build()
+                .weigher((K key, LocalEntry<V> entry) -> entry.found.bytes() + OVERHEAD_BYTES)
+                .<K, LocalEntry<V>>build()
                 .asMap();
     }
 
-    /** Returns the value; empty where there is none. Fails as the cache behind it when that has to be asked. */
+    /**
+     * Returns the key's value, or empty if it has none. On a local miss, reads the underlying cache and propagates its
+     * exceptions.
+     */
     public Optional<V> get(K key) {
-        Held<V> one = held.get(key);
-        return one != null && isFresh(key, one) ? Optional.ofNullable(one.value) : read(key, () -> source.find(key));
+        LocalEntry<V> entry = entries.get(key);
+        return entry != null && isFresh(key, entry)
+                ? Optional.ofNullable(entry.value)
+                : read(key, () -> source.find(key));
     }
 
     /**
-     * As {@link #get(Object)}, with a loader of this call's own.
+     * Returns the key's value like {@link #get(Object)}, but uses the given loader on a miss.
      *
-     * @throws UnsupportedOperationException when this is no near cache of a {@link LoadingCache}
+     * @throws UnsupportedOperationException if the underlying cache is not a {@link LoadingCache}
      */
     public Optional<V> get(K key, CacheLoader<? super K, V> by) {
-        Held<V> one = held.get(key);
-        // That there is nothing may just be for want of a loader.
-        return one != null && one.value != null && isFresh(key, one)
-                ? Optional.ofNullable(one.value)
+        LocalEntry<V> entry = entries.get(key);
+        // A cached empty result may come from a lookup that had no loader.
+        return entry != null && entry.value != null && isFresh(key, entry)
+                ? Optional.ofNullable(entry.value)
                 : read(key, () -> source.find(key, by));
     }
 
-    /** Returns whether it is within the bound, and has it read anew when it is near that. */
-    private boolean isFresh(K key, Held<V> one) {
-        long ageNanos = System.nanoTime() - one.sinceNanos;
+    /** Returns whether an entry is within the staleness bound, and queues a refresh if it is close to it. */
+    private boolean isFresh(K key, LocalEntry<V> entry) {
+        long ageNanos = System.nanoTime() - entry.sinceNanos;
         if (ageNanos >= maxStalenessNanos) {
             return false;
         }
-        if (ageNanos > dueNanos && !one.isDue) {
-            one.isDue = true;
-            due.add(Map.entry(key, one));
-            renewSoon();
+        if (ageNanos > refreshAfterNanos && !entry.isRefreshQueued) {
+            entry.isRefreshQueued = true;
+            refreshQueue.add(Map.entry(key, entry));
+            scheduleRefresh();
         }
         return true;
     }
 
-    private Optional<V> read(K key, Supplier<Found<V>> finding) {
+    private Optional<V> read(K key, Supplier<Found<V>> lookup) {
         long sinceNanos = System.nanoTime();
-        Found<V> found = finding.get();
-        hold(key, new Held<>(found, sinceNanos, sinceNanos));
+        Found<V> found = lookup.get();
+        storeLocally(key, new LocalEntry<>(found, sinceNanos, sinceNanos));
         return found.value();
     }
 
-    private void renewSoon() {
-        if (!due.isEmpty() && isRenewing.compareAndSet(false, true)) {
-            afterGathering.execute(this::renewDue);
+    private void scheduleRefresh() {
+        if (!refreshQueue.isEmpty() && isRefreshing.compareAndSet(false, true)) {
+            delayedExecutor.execute(this::refreshQueued);
         }
     }
 
-    private void renewDue() {
+    private void refreshQueued() {
         try {
-            Map<K, Held<V>> some;
+            Map<K, LocalEntry<V>> batch;
             do {
-                some = takeDue();
-                renew(some);
-            } while (some.size() == MAX_RENEWED);
+                batch = takeBatch();
+                refresh(batch);
+            } while (batch.size() == MAX_REFRESH_BATCH);
         } catch (RuntimeException e) {
-            LOG.debug("values were not read anew, and will be when they are asked for", e);
+            LOG.debug("near-cache refresh failed; the values will be read on demand", e);
         } finally {
-            isRenewing.set(false);
-            renewSoon();
+            isRefreshing.set(false);
+            scheduleRefresh();
         }
     }
 
-    private Map<K, Held<V>> takeDue() {
-        Map<K, Held<V>> some = new HashMap<>();
-        while (some.size() < MAX_RENEWED && !due.isEmpty()) {
-            Map.Entry<K, Held<V>> next = due.remove();
-            some.put(next.getKey(), next.getValue());
+    private Map<K, LocalEntry<V>> takeBatch() {
+        Map<K, LocalEntry<V>> batch = new HashMap<>();
+        while (batch.size() < MAX_REFRESH_BATCH && !refreshQueue.isEmpty()) {
+            Map.Entry<K, LocalEntry<V>> next = refreshQueue.remove();
+            batch.put(next.getKey(), next.getValue());
         }
-        return some;
+        return batch;
     }
 
-    @SuppressWarnings("ReferenceEquality") // What has not changed is the same object.
-    private void renew(Map<K, Held<V>> some) {
+    @SuppressWarnings("ReferenceEquality") // An unchanged value is the same object.
+    private void refresh(Map<K, LocalEntry<V>> batch) {
         Map<K, Found<V>> before = new HashMap<>();
-        some.forEach((key, one) -> before.put(key, one.found));
+        batch.forEach((key, entry) -> before.put(key, entry.found));
         long sinceNanos = System.nanoTime();
-        source.renew(before).forEach((key, found) -> {
-            Held<V> one = some.get(key);
-            if (one != null && one.found == found) {
-                one.sinceNanos = sinceNanos;
-                one.isDue = false;
+        source.revalidate(before).forEach((key, found) -> {
+            LocalEntry<V> entry = batch.get(key);
+            if (entry != null && entry.found == found) {
+                entry.sinceNanos = sinceNanos;
+                entry.isRefreshQueued = false;
             } else {
-                hold(key, new Held<>(found, sinceNanos, sinceNanos));
+                storeLocally(key, new LocalEntry<>(found, sinceNanos, sinceNanos));
             }
         });
     }
 
-    /** Returns the value if this process holds one within the bound. Sends no message, and never waits. */
+    /** Returns the local value if there is one within the staleness bound. Never blocks or waits for the cluster. */
     public Optional<V> getIfHeld(K key) {
-        Held<V> one = held.get(key);
-        return one != null && isFresh(key, one) ? Optional.ofNullable(one.value) : Optional.empty();
+        LocalEntry<V> entry = entries.get(key);
+        return entry != null && isFresh(key, entry) ? Optional.ofNullable(entry.value) : Optional.empty();
     }
 
     public void put(K key, V value) {
         long sinceNanos = System.nanoTime();
         int bytes = source.store(key, value);
-        // A read that has begun before may bring the former value yet.
-        hold(key, new Held<>(new Found<>(Optional.of(value), bytes), sinceNanos, System.nanoTime()));
+        // Order the entry by the write's end, because a read that started earlier may still return the previous value.
+        storeLocally(key, new LocalEntry<>(new Found<>(Optional.of(value), bytes), sinceNanos, System.nanoTime()));
     }
 
     public void delete(K key) {
@@ -198,22 +204,25 @@ public final class NearCache<K, V> {
         invalidate(key);
     }
 
-    /** Drops what this process holds of a key, and leaves the cluster as it is. For a key that was written past this object. */
+    /**
+     * Discards the local copy of a key, without changing the cluster. Call it after a write that bypassed this
+     * instance.
+     */
     public void invalidate(K key) {
-        // Nothing that was read before is held, and the next caller asks: a loader may find a new value.
+        // Store an expired entry: it overrides reads that are in flight, and makes the next caller read again.
         long now = System.nanoTime();
-        hold(key, new Held<>(Found.nothing(), now - maxStalenessNanos, now));
+        storeLocally(key, new LocalEntry<>(Found.nothing(), now - maxStalenessNanos, now));
     }
 
-    /** As {@link Cache#clear}. */
+    /** Clears the cluster's cache, as {@link Cache#clear} does, and discards all local copies. */
     public void clear() {
         source.clear();
         clearedNanos = System.nanoTime();
-        held.clear();
+        entries.clear();
     }
 
-    private void hold(K key, Held<V> latest) {
-        held.compute(key, (ignored, before) -> {
+    private void storeLocally(K key, LocalEntry<V> latest) {
+        entries.compute(key, (ignored, before) -> {
             if (latest.orderNanos - clearedNanos < 0 || (before != null && latest.orderNanos - before.orderNanos < 0)) {
                 return before;
             }

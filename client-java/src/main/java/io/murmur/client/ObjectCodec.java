@@ -8,7 +8,10 @@ import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
 import java.io.UncheckedIOException;
 
-/** Codec by Java's serialization, with the classes of one class loader. The process' filter of serialized classes (JEP 290) holds here as well. */
+/**
+ * Implements {@link Codec#serialized}: Java serialization with a given class loader. The JVM's deserialization filter
+ * (JEP 290) applies.
+ */
 final class ObjectCodec<T> implements Codec<T> {
 
     private final ClassLoader classes;
@@ -41,7 +44,7 @@ final class ObjectCodec<T> implements Codec<T> {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (ClassNotFoundException e) {
-            throw new IllegalStateException("a class of a value is missing: " + e.getMessage(), e);
+            throw new IllegalStateException("cannot find the class of a stored value: " + e.getMessage(), e);
         }
     }
 

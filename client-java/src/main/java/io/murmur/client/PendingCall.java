@@ -15,26 +15,26 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call on its way. Made by the caller's thread, and from then on in the hands of the client's loop. It may be sent several times, and the
- * first answer counts.
+ * The state of one in-flight operation, which may be sent several times. Created on the calling thread, then confined
+ * to the client's event loop.
  */
 final class PendingCall {
 
-    /** Makes the request anew for each attempt. */
+    /** Creates the request for each attempt. */
     @FunctionalInterface
-    interface Shape {
-        /** @param origin the same for all attempts; null for what writes nothing */
+    interface RequestFactory {
+        /** @param origin identifies a write across its attempts; null for reads */
         ClientRequest request(long id, long epoch, long deadlineNanos, @Nullable Origin origin);
     }
 
-    /** Where it is routed by; null for calls that any node can answer. */
+    /** The routing key; null if any node can handle the request. */
     private final @Nullable Key key;
 
-    private final Shape shape;
+    private final RequestFactory requestFactory;
     private final boolean isWrite;
 
-    /** For the key's first owner while it can be had, since other keys of the call belong to that one too; else for any in turn. */
-    private final boolean prefersFirstOwner;
+    /** Whether to prefer the key's first replica, which all keys of a batch share, over round-robin selection. */
+    private final boolean prefersFirstReplica;
 
     private final long deadlineNanos;
     private final CompletableFuture<ClientReply> reply = new CompletableFuture<>();
@@ -42,9 +42,9 @@ final class PendingCall {
     /** Chosen before a write is first sent. */
     private @Nullable Version version;
 
-    private long begunNanos;
+    private long startNanos;
 
-    /** For the latest attempt: the connection's id, the write it leaves in, when it was sent, when it is late. */
+    /** The latest attempt's request id. The next three fields also describe that attempt. */
     private long id;
 
     private long write;
@@ -52,53 +52,58 @@ final class PendingCall {
     private long lateNanos;
     private int attempts;
 
-    /** Whether it has a value that takes long to send, so that silence says little. */
-    private boolean isLong;
+    /** Whether the value is so large that a slow reply does not suggest a stalled node. */
+    private boolean hasLargeValue;
 
-    /** Whether the connection that it was to go by had too much to send already. */
-    private boolean foundNoRoom;
+    /** Whether the chosen connection's send buffer was full. */
+    private boolean wasSendBufferFull;
 
-    /** Not to be sent again before; backoff. */
+    /** The end of the current backoff. */
     private long notBeforeNanos;
 
     /**
-     * Whether it is an atomic operation. Of these only the latest attempt's answer counts: who was asked first, and found nothing to change, does not
-     * keep others from finding something later.
+     * Whether this is an atomic operation, for which only the latest attempt's reply counts: an earlier attempt that
+     * changed nothing does not stop a later one from being applied.
      */
     private boolean isAtomic;
 
-    /** Where the first attempt goes while there is a connection, even when that node has been slow. */
+    /** The link for the first attempt. It is used whenever it is connected, even if the node is suspect. */
     private @Nullable Link preferred;
 
-    /** Where the latest attempt was sent. */
-    private @Nullable Link triedLast;
+    /** The link of the latest attempt. */
+    private @Nullable Link lastLink;
 
     /** Whether any attempt may have had an effect. Never for reads. */
     private boolean mayHaveHappened;
 
-    /** Whether it counts as one in flight; the client's own questions do not. */
+    /** Whether this request counts against the in-flight limit. Internal requests do not. */
     private boolean isCounted;
 
-    /** Whether it has been answered, or has failed. */
-    private boolean isOver;
+    /** Whether the operation has succeeded or failed. */
+    private boolean isDone;
 
-    /** The latest answer that said that it has failed. */
+    /** The latest reply that reported a failure. */
     private @Nullable ClientReply failure;
 
-    /** Of several keys, what former attempts have brought. */
-    private ClientReply.@Nullable Many brought;
+    /** The merged results of the earlier attempts of a multi-key request. */
+    private ClientReply.@Nullable Many mergedResults;
 
-    PendingCall(@Nullable Key key, Shape shape, boolean isWrite, boolean prefersFirstOwner, long deadlineNanos) {
+    PendingCall(
+            @Nullable Key key,
+            RequestFactory requestFactory,
+            boolean isWrite,
+            boolean prefersFirstReplica,
+            long deadlineNanos) {
         this.key = key;
-        this.shape = shape;
+        this.requestFactory = requestFactory;
         this.isWrite = isWrite;
-        this.prefersFirstOwner = prefersFirstOwner;
+        this.prefersFirstReplica = prefersFirstReplica;
         this.deadlineNanos = deadlineNanos;
     }
 
     /** Returns a call for the rest of this call's work, with the same routing and the same deadline. */
-    PendingCall continuation(Shape rest) {
-        return new PendingCall(key, rest, isWrite, prefersFirstOwner, deadlineNanos);
+    PendingCall continuation(RequestFactory rest) {
+        return new PendingCall(key, rest, isWrite, prefersFirstReplica, deadlineNanos);
     }
 
     @Nullable
@@ -106,11 +111,11 @@ final class PendingCall {
         return key;
     }
 
-    boolean prefersFirstOwner() {
-        return prefersFirstOwner;
+    boolean prefersFirstReplica() {
+        return prefersFirstReplica;
     }
 
-    /** Returns the future that completes with the reply that settles this call. */
+    /** Returns the future that completes with the final reply. */
     CompletableFuture<ClientReply> reply() {
         return reply;
     }
@@ -144,9 +149,9 @@ final class PendingCall {
         return isWrite && version == null;
     }
 
-    void begin(Version chosen, long nowNanos) {
+    void assignVersion(Version chosen, long nowNanos) {
         version = chosen;
-        begunNanos = nowNanos;
+        startNanos = nowNanos;
     }
 
     /** Discards the version unless an attempt may have taken effect with it, and returns whether it did. */
@@ -161,28 +166,29 @@ final class PendingCall {
     /**
      * Returns the request of the next attempt.
      *
-     * @param byNanos the deadline that the node is given
+     * @param nodeDeadlineNanos the deadline that the node is given
      */
-    ClientRequest request(long requestId, long epoch, long byNanos) {
+    ClientRequest request(long requestId, long epoch, long nodeDeadlineNanos) {
         id = requestId;
         Version chosen = version;
-        return shape.request(
-                id, epoch, byNanos, chosen == null ? null : new Origin(chosen, begunNanos, mayHaveHappened));
+        return requestFactory.request(
+                id, epoch, nodeDeadlineNanos, chosen == null ? null : new Origin(chosen, startNanos, mayHaveHappened));
     }
 
     /**
      * Records that a link has accepted an attempt.
      *
      * @param writeNumber the socket write that carries the request
-     * @param patienceNanos the time after which the reply is late
+     * @param attemptTimeoutNanos the time after which the reply is late
      */
-    void sent(Link link, ClientRequest request, long writeNumber, long nowNanos, long patienceNanos) {
-        isLong = request instanceof ClientRequest.Put put && put.value().length > MessageCodec.MAX_BODY_IN_ONE_BYTES;
+    void sent(Link link, ClientRequest request, long writeNumber, long nowNanos, long attemptTimeoutNanos) {
+        hasLargeValue =
+                request instanceof ClientRequest.Put put && put.value().length > MessageCodec.MAX_UNCHUNKED_BYTES;
         write = writeNumber;
         sentNanos = nowNanos;
-        lateNanos = nowNanos + patienceNanos;
+        lateNanos = nowNanos + attemptTimeoutNanos;
         attempts++;
-        triedLast = link;
+        lastLink = link;
     }
 
     /** Returns the request id of the latest attempt. */
@@ -195,8 +201,8 @@ final class PendingCall {
     }
 
     @Nullable
-    Link triedLast() {
-        return triedLast;
+    Link lastLink() {
+        return lastLink;
     }
 
     long nanosSinceSent(long nowNanos) {
@@ -204,16 +210,16 @@ final class PendingCall {
     }
 
     /** Returns whether any byte of the latest attempt may have reached the node over its connection. */
-    boolean mayHaveLeft(Connection connection) {
-        return connection.mayHaveLeft(write);
+    boolean mayHaveBeenSent(Connection connection) {
+        return connection.mayHaveBeenSent(write);
     }
 
     /**
-     * Returns whether a healthy node replies to this call quickly, so that silence suggests that the node has stalled.
-     * A call without a key is a question for that node alone, and is never sent elsewhere for its silence.
+     * Returns whether a healthy node replies to this request quickly, so that silence suggests that the node has
+     * stalled. Requests without a key are excluded, because they address one particular node.
      */
     boolean expectsQuickReply() {
-        return key != null && !prefersFirstOwner && !isLong;
+        return key != null && !prefersFirstReplica && !hasLargeValue;
     }
 
     boolean isLate(long nowNanos) {
@@ -221,17 +227,17 @@ final class PendingCall {
     }
 
     /** Gives the latest attempt more time, up to the deadline. */
-    void waitLonger(long nowNanos, long patienceNanos) {
-        lateNanos = Math.min(deadlineNanos, nowNanos + patienceNanos);
+    void waitLonger(long nowNanos, long attemptTimeoutNanos) {
+        lateNanos = Math.min(deadlineNanos, nowNanos + attemptTimeoutNanos);
     }
 
-    /** Records whether the chosen link refused the call because its send buffer was full. */
-    void noteNoRoom(boolean wasRefused) {
-        foundNoRoom = wasRefused;
+    /** Records whether the chosen link rejected the request because its send buffer was full. */
+    void setSendBufferFull(boolean isFull) {
+        wasSendBufferFull = isFull;
     }
 
-    boolean foundNoRoom() {
-        return foundNoRoom;
+    boolean wasSendBufferFull() {
+        return wasSendBufferFull;
     }
 
     void backOffUntil(long nanos) {
@@ -243,11 +249,11 @@ final class PendingCall {
         return notBeforeNanos - nowNanos <= 0 || nanosLeft(nowNanos) <= 0;
     }
 
-    /** Records a reply that reports a failure. It becomes the call's result if no later attempt is answered. */
-    void attemptFailed(ClientReply answer, Failure cause) {
-        failure = answer;
+    /** Records a failure reply. It becomes the result if no later attempt gets a reply. */
+    void attemptFailed(ClientReply failureReply, Failure cause) {
+        failure = failureReply;
         if (cause.effect() == Effect.UNKNOWN) {
-            leftOpen();
+            markOutcomeUnknown();
         }
     }
 
@@ -256,27 +262,27 @@ final class PendingCall {
         return failure;
     }
 
-    /** Marks the call as one that counts against the client's limit of calls in flight. */
+    /** Counts this request against the client's in-flight limit. */
     void markCounted() {
         isCounted = true;
     }
 
-    /** Marks the call as over, and returns whether it counted against the client's limit of calls in flight. */
-    boolean settle() {
-        isOver = true;
+    /** Marks the operation as done, and returns whether it counted against the client's in-flight limit. */
+    boolean markDone() {
+        isDone = true;
         return isCounted;
     }
 
-    boolean isOver() {
-        return isOver;
+    boolean isDone() {
+        return isDone;
     }
 
     boolean isWrite() {
         return isWrite;
     }
 
-    /** An attempt failed in a way that leaves open whether it had an effect. */
-    void leftOpen() {
+    /** Records that an attempt may have taken effect. Does nothing for reads. */
+    void markOutcomeUnknown() {
         mayHaveHappened |= isWrite;
     }
 
@@ -289,23 +295,26 @@ final class PendingCall {
                 || failed.failure().effect() == Effect.UNKNOWN;
     }
 
-    /** Adds what an attempt has brought to what those before it have, and returns the whole: of each key what has succeeded, if anything has. */
-    ClientReply.Many together(ClientReply.Many latest) {
+    /**
+     * Merges a multi-key reply with those of earlier attempts, preferring a success for each key, and returns the
+     * result.
+     */
+    ClientReply.Many merge(ClientReply.Many latest) {
         if (latest.results().stream().anyMatch(PendingCall::mayHaveHappened)) {
-            leftOpen();
+            markOutcomeUnknown();
         }
-        ClientReply.Many former = brought;
-        brought = latest;
-        if (former != null && former.results().size() == latest.results().size()) {
+        ClientReply.Many previous = mergedResults;
+        mergedResults = latest;
+        if (previous != null && previous.results().size() == latest.results().size()) {
             List<ClientReply.Result> results = new ArrayList<>(latest.results());
             for (int i = 0; i < results.size(); i++) {
                 if (results.get(i) instanceof ClientReply.Failed
-                        && !(former.results().get(i) instanceof ClientReply.Failed)) {
-                    results.set(i, former.results().get(i));
+                        && !(previous.results().get(i) instanceof ClientReply.Failed)) {
+                    results.set(i, previous.results().get(i));
                 }
             }
-            brought = new ClientReply.Many(latest.id(), latest.epoch(), results);
+            mergedResults = new ClientReply.Many(latest.id(), latest.epoch(), results);
         }
-        return brought;
+        return mergedResults;
     }
 }

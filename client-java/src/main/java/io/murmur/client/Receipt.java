@@ -3,13 +3,14 @@ package io.murmur.client;
 import java.util.Optional;
 
 /**
- * A write that is done.
+ * The result of a successful write.
  *
- * @param version what it was stamped with: of two writes to one key, the greater version wins
- * @param acknowledged owners that had it durable when the level was reached, and stand-ins that were counted in the place of others
- * @param required owners that the level asked for
- * @param standIns of those acknowledged, the stand-ins: they hold the write for owners that are away, and hand it over when these are back.
- *     None, unless the call was {@link CallOptions#withSloppyQuorum() sloppy} or at level ANY.
- * @param trace how it came about, when that {@linkplain CallOptions#withTrace was asked for}
+ * @param version the write's version; of two writes to a key, the higher version wins
+ * @param acknowledged the number of replicas and fallback nodes that had stored the write durably when the consistency
+ *     level was met
+ * @param required the number of acknowledgements that the level required
+ * @param standIns how many of the acknowledgements came from fallback nodes, which store hints for unreachable
+ *     replicas; 0 unless the write used a {@link CallOptions#withSloppyQuorum() sloppy quorum} or level ANY
+ * @param trace the trace, if one {@linkplain CallOptions#withTrace was requested}
  */
 public record Receipt(EntryVersion version, int acknowledged, int required, int standIns, Optional<CallTrace> trace) {}

@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Leases on keys that hold nothing, for a caller who loads many values with one query. What is written, deleted or cleared while it loads stays, as with a
- * {@link LoadingCache}, whose callers wait for these values. The leases last until this is closed, and for a minute at most. For one thread at a time.
+ * Holds load leases on absent keys, so that a caller can load many values with one query. A loaded value never
+ * overwrites a concurrent write, delete or clear. Callers of a {@link LoadingCache} wait for the reserved keys. The
+ * leases last until the reservation is closed, or for about a minute at most. Not thread-safe.
  *
  * <pre>{@code
  * try (Reservation<String, User> reserved = users.reserve(ids)) {
@@ -24,35 +25,37 @@ public final class Reservation<K, V> implements AutoCloseable {
     Reservation(Cache<byte[], byte[]> entries, CacheCodec<K, V> codec, Collection<? extends K> keys) {
         this.entries = entries;
         this.codec = codec;
-        entries.mayBlock();
+        entries.checkBlockingAllowed();
         for (K key : keys) {
             leases.put(key, new LoadLease(entries, codec.key(key).bytes(), LoadingOptions.DEFAULT));
         }
-        Map<K, CompletableFuture<Boolean>> taken = new HashMap<>();
-        leases.forEach((key, lease) -> taken.put(key, take(lease)));
+        Map<K, CompletableFuture<Boolean>> acquired = new HashMap<>();
+        leases.forEach((key, lease) -> acquired.put(key, acquire(lease)));
         try {
-            FeedCalls.await(CompletableFuture.allOf(taken.values().toArray(CompletableFuture<?>[]::new)));
+            FeedCalls.await(CompletableFuture.allOf(acquired.values().toArray(CompletableFuture<?>[]::new)));
         } catch (MurmurException e) {
             close();
             throw e;
         }
-        taken.forEach((key, isTaken) -> leases.computeIfPresent(key, (same, lease) -> isTaken.join() ? lease : null));
+        acquired.forEach(
+                (key, isAcquired) -> leases.computeIfPresent(key, (same, lease) -> isAcquired.join() ? lease : null));
     }
 
-    private CompletableFuture<Boolean> take(LoadLease lease) {
-        return entries.putIfAbsent(lease.name(), lease.mark(), lease.options()).thenApply(change -> {
+    private CompletableFuture<Boolean> acquire(LoadLease lease) {
+        return entries.putIfAbsent(lease.name(), lease.token(), lease.options()).thenApply(change -> {
             if (change.applied()) {
-                lease.taken();
+                lease.startRenewing();
             }
             return change.applied();
         });
     }
 
     /**
-     * Puts a value, if its key was reserved and nothing has happened to it since. Returns whether it has.
+     * Stores a value if its key was reserved and has not changed since.
      *
-     * @param options for the time to live
-     * @throws MurmurException when the cluster does not answer
+     * @param options the options for the write, such as the TTL
+     * @return whether the value was stored
+     * @throws MurmurException if the cluster does not respond
      */
     public boolean fill(K key, V value, CallOptions options) {
         byte[] entry = codec.value(value);
@@ -60,16 +63,16 @@ public final class Reservation<K, V> implements AutoCloseable {
         if (lease == null) {
             return false;
         }
-        lease.end();
+        lease.stopRenewing();
         return entries.blocking()
-                .compareAndSet(lease.name(), lease.mark(), entry, options)
+                .compareAndSet(lease.name(), lease.token(), entry, options)
                 .applied();
     }
 
-    /** Lets others load the keys that were not filled. */
+    /** Releases the leases of the keys that were not filled, so that other callers can load them. */
     @Override
     public void close() {
-        leases.values().forEach(LoadLease::giveUp);
+        leases.values().forEach(LoadLease::release);
         leases.clear();
     }
 }

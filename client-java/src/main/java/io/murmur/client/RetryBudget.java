@@ -1,20 +1,23 @@
 package io.murmur.client;
 
-/** Budget of retries: up to a tenth of the calls, with room for bursts, so that retries cannot turn an overload into a collapse. */
+/**
+ * A token bucket that limits retries to 10% of requests, plus a burst allowance, so that retries cannot amplify an
+ * overload.
+ */
 final class RetryBudget {
 
-    private static final double SHARE = 0.1;
-    private static final double MAX_SAVED = 200;
+    private static final double TOKENS_PER_REQUEST = 0.1;
+    private static final double MAX_TOKENS = 200;
 
-    private double tokens = MAX_SAVED;
+    private double tokens = MAX_TOKENS;
 
-    /** A call was made. */
-    void earn() {
-        tokens = Math.min(MAX_SAVED, tokens + SHARE);
+    /** Adds the fraction of a token that one request earns. */
+    void recordRequest() {
+        tokens = Math.min(MAX_TOKENS, tokens + TOKENS_PER_REQUEST);
     }
 
-    /** Whether a retry may be made; counts it. */
-    boolean spend() {
+    /** Takes the token for one retry. Returns false if none is left. */
+    boolean tryAcquire() {
         if (tokens < 1) {
             return false;
         }

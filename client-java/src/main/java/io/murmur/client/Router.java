@@ -9,7 +9,7 @@ import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
-import io.murmur.transport.Opening;
+import io.murmur.transport.ConnectionSettings;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -28,78 +28,85 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Way of each call to an owner of its key, and to another node when that one fails it or takes much longer than usual, for as long as there is time. That does no harm: a write has a version before it is first sent, and takes effect once. On the client's loop alone, but for {@link
- * #submit}.
+ * Routes each request to a replica of its key. Until the deadline, retries on another node if an attempt fails or is
+ * unusually slow. Retries are idempotent, because a write gets its version before it is first sent. Confined to the
+ * client's event loop, except for {@link #submit}.
  */
 final class Router implements Link.Listener {
 
     private static final long SWEEP_MILLIS = 10;
 
-    /** When a sweep comes so late, this client has stood still, and not the nodes: their answers are waiting to be read. */
-    private static final long STANDSTILL_NANOS = TimeUnit.MILLISECONDS.toNanos(4 * SWEEP_MILLIS);
+    /**
+     * A gap this long between sweeps means that the client stalled, not the nodes: their replies are waiting to be
+     * read.
+     */
+    private static final long CLIENT_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(4 * SWEEP_MILLIS);
 
     private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long SUSPECT_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long RING_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long RING_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** So often nodes are asked for the time, since no two clocks run alike. */
-    private static final long CLOCK_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** How often the cluster time is fetched again, to correct clock drift. */
+    private static final long CLOCK_SYNC_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** The first attempts get this share of the call's time at most, so that there is time for another when a node has stopped. */
-    private static final int ATTEMPT_SHARE = 3;
+    /**
+     * An early attempt gets at most a third of the remaining time, which leaves time for a retry if the node has
+     * stalled.
+     */
+    private static final int ATTEMPT_TIME_DIVISOR = 3;
 
-    /** One answer in so many is timed. */
-    private static final int TIMED = 1 << 3;
+    /** The latency of one reply in this many is sampled. */
+    private static final int SAMPLE_ONE_IN = 1 << 3;
 
-    /** What stands for a node while none is known. */
+    /** A placeholder node id, used when there is no ring or no key. */
     private static final NodeId NO_NODE = new NodeId(0, 0);
 
     private final EventLoop loop;
     private final Clock clock;
     private final int maxInFlight;
-    private final long leastPatienceNanos;
+    private final long minAttemptTimeoutNanos;
     private final RetryBudget retryBudget = new RetryBudget();
-    private final Stamps stamps = new Stamps(new SplittableRandom());
-    private final AnswerTimes pace = new AnswerTimes();
+    private final VersionGenerator versions = new VersionGenerator(new SplittableRandom());
+    private final ReplyLatencies latencies = new ReplyLatencies();
     private final Links links;
     private final List<String> seeds;
     private final @Nullable CallObserver observer;
 
-    /** Calls that no node can take now, or that wait out a backoff. */
+    /** Requests that wait for an available node or for their backoff to end. */
     private final Deque<PendingCall> parked = new ArrayDeque<>();
 
     private final CompletableFuture<Ring> firstRing = new CompletableFuture<>();
 
     private final Queue<PendingCall> submitted = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean drainIsDue = new AtomicBoolean();
+    private final AtomicBoolean isDrainScheduled = new AtomicBoolean();
     private final AtomicInteger pending = new AtomicInteger();
     private final Runnable drain = this::drain;
 
     private final KnownRing known;
     private volatile long leadMillis;
     private boolean fetchingRing;
-    private long toldTimeNanos;
+    private long clockSyncedNanos;
     private long sweptNanos;
     private volatile boolean closed;
     private final AtomicLong retries = new AtomicLong();
 
-    /** @param leastPatience no answer is late before */
+    /** @param minAttemptTimeout the minimum time before a reply counts as late */
     Router(
             EventLoop loop,
-            Opening opening,
+            ConnectionSettings settings,
             @Nullable String zone,
             int maxInFlight,
-            Duration leastPatience,
+            Duration minAttemptTimeout,
             List<String> seeds,
             @Nullable CallObserver observer) {
         this.loop = loop;
-        this.clock = opening.clock();
+        this.clock = settings.clock();
         this.maxInFlight = maxInFlight;
-        this.leastPatienceNanos = leastPatience.toNanos();
+        this.minAttemptTimeoutNanos = minAttemptTimeout.toNanos();
         this.seeds = List.copyOf(seeds);
         this.observer = observer;
         this.known = new KnownRing();
-        this.links = new Links(opening.objecting(known::objection), loop, zone, this);
+        this.links = new Links(settings.withWelcomeValidator(known::rejectionReason), loop, zone, this);
     }
 
     void start() {
@@ -146,38 +153,39 @@ final class Router implements Link.Listener {
         return retries.get();
     }
 
-    /** Whether the client has been closed. */
     boolean isClosed() {
         return closed;
     }
 
-    /** Whether the current thread is the client's own. */
-    boolean isOwnThread() {
+    boolean inEventLoop() {
         return loop.inEventLoop();
     }
 
-    /** Has an observer told of a call that begins now and ends with this future, which is returned. On the caller's thread. */
-    <T> CompletableFuture<T> observed(String operation, String cache, CompletableFuture<T> answer) {
+    /**
+     * Reports an operation's start, and later its completion, to the observer. Returns the given future. Runs on the
+     * calling thread.
+     */
+    <T> CompletableFuture<T> observed(String operation, String cache, CompletableFuture<T> future) {
         if (observer != null) {
             CallObserver.Observation observation = observer.begin(operation, cache);
-            answer.whenComplete((ignored, failure) -> observation.end(failure));
+            future.whenComplete((ignored, failure) -> observation.end(failure));
         }
-        return answer;
+        return future;
     }
 
-    /** Takes a call over. From any thread; calls made together are handed over together. */
+    /** Queues a request for the event loop, which drains the queue in batches. Thread-safe. */
     void submit(PendingCall call) {
         call.markCounted();
         if (pending.incrementAndGet() > maxInFlight) {
             fail(
                     call,
                     new MurmurException.Overloaded(
-                            "overloaded: " + maxInFlight + " calls of this client are in flight (maxInFlight)",
+                            "overloaded: " + maxInFlight + " requests of this client are in flight (maxInFlight)",
                             Effect.NONE));
             return;
         }
         submitted.add(call);
-        if (drainIsDue.compareAndSet(false, true)) {
+        if (isDrainScheduled.compareAndSet(false, true)) {
             try {
                 loop.execute(drain);
             } catch (RejectedExecutionException e) {
@@ -187,14 +195,14 @@ final class Router implements Link.Listener {
         }
     }
 
-    /** Routes what was submitted; once the client is closed, fails it, and then on any thread. */
+    /** Routes the submitted requests. Once the client is closed, fails them instead, and may run on any thread. */
     void drain() {
-        drainIsDue.set(false);
+        isDrainScheduled.set(false);
         for (PendingCall call = submitted.poll(); call != null; call = submitted.poll()) {
             if (closed) {
                 failClosed(call);
             } else {
-                retryBudget.earn();
+                retryBudget.recordRequest();
                 route(call);
             }
         }
@@ -212,37 +220,45 @@ final class Router implements Link.Listener {
             failClosed(call);
         } else if (left <= 0 && failure != null) {
             complete(call, failure);
-        } else if (left <= 0 && call.foundNoRoom()) {
+        } else if (left <= 0 && call.wasSendBufferFull()) {
             fail(
                     call,
                     new MurmurException.Overloaded(
-                            "overloaded: this client has more to send than the nodes take; send less at once",
+                            "overloaded: this client's send buffer is full; send fewer requests concurrently",
                             call.effect()));
         } else if (left <= 0) {
             fail(call, links.unreachable("no node could be reached in time", call.effect()));
         } else {
             if (call.needsVersion() && known.ring() != null) {
-                call.begin(call.isAtomic() ? stamps.name(now) : stamps.next(nameFor(call), now), now);
+                call.assignVersion(
+                        call.isAtomic() ? versions.nextOperationId(now) : versions.next(versionNodeId(call), now), now);
             }
             Link link = links.choose(call, known.ring(), now);
-            call.noteNoRoom(link != null && !link.send(call, known.epoch(), now, patience(call, left)));
-            if (link == null || call.foundNoRoom()) {
+            call.setSendBufferFull(
+                    link != null && !link.send(call, known.epoch(), now, attemptTimeoutNanos(call, left)));
+            if (link == null || call.wasSendBufferFull()) {
                 park(call, now);
             }
         }
     }
 
-    /** How long an attempt may take before another node is asked as well: each time twice as long as before. */
-    private long patience(PendingCall call, long leftNanos) {
-        long share = leftNanos / ATTEMPT_SHARE;
-        long usual = call.prefersFirstOwner()
+    /**
+     * Returns how long an attempt may take before the request is also sent to another node. The time doubles with each
+     * attempt.
+     */
+    private long attemptTimeoutNanos(PendingCall call, long leftNanos) {
+        long share = leftNanos / ATTEMPT_TIME_DIVISOR;
+        long usual = call.prefersFirstReplica()
                 ? share
-                : Math.min(share, pace.lateAfterNanos() << Math.min(call.attempts(), 8));
-        return Math.min(leftNanos, Math.max(usual, leastPatienceNanos << Math.min(call.attempts(), 8)));
+                : Math.min(share, latencies.lateAfterNanos() << Math.min(call.attempts(), 8));
+        return Math.min(leftNanos, Math.max(usual, minAttemptTimeoutNanos << Math.min(call.attempts(), 8)));
     }
 
-    /** In the name of the key's first owner: so nodes know few names, and all clients use the same. */
-    private NodeId nameFor(PendingCall call) {
+    /**
+     * Returns the node id for a write's version: the key's first replica. All clients use the same ids, so nodes have
+     * few to store.
+     */
+    private NodeId versionNodeId(PendingCall call) {
         Ring ring = known.ring();
         Key key = call.key();
         return ring == null || key == null
@@ -255,7 +271,7 @@ final class Router implements Link.Listener {
         parked.add(call);
     }
 
-    /** Routes what waited for a node, or has waited long enough. */
+    /** Routes the parked requests that are due. */
     private void unpark() {
         long now = clock.monotonicNanos();
         for (int i = parked.size(); i > 0; i--) {
@@ -270,20 +286,20 @@ final class Router implements Link.Listener {
 
     @Override
     public void replied(Link link, PendingCall call, ClientReply reply) {
-        if (reply instanceof ClientReply.RingReply answer) {
-            toldTimeNanos = clock.monotonicNanos();
-            stamps.learn(answer.wallMillis(), toldTimeNanos);
-            leadMillis = answer.leadMillis();
-            if (known.adopt(answer.ring(), link, links)) {
-                links.leadTo(answer.ring(), seeds);
-                firstRing.complete(answer.ring());
+        if (reply instanceof ClientReply.RingReply ringReply) {
+            clockSyncedNanos = clock.monotonicNanos();
+            versions.syncClock(ringReply.wallMillis(), clockSyncedNanos);
+            leadMillis = ringReply.leadMillis();
+            if (known.adopt(ringReply.ring(), link, links)) {
+                links.connectToRing(ringReply.ring(), seeds);
+                firstRing.complete(ringReply.ring());
             }
         }
-        if (call.isOver()) {
+        if (call.isDone()) {
             return;
         }
-        if (call.id() % TIMED == 0) {
-            pace.note(call.nanosSinceSent(clock.monotonicNanos()));
+        if (call.id() % SAMPLE_ONE_IN == 0) {
+            latencies.record(call.nanosSinceSent(clock.monotonicNanos()));
         }
         if (reply instanceof ClientReply.One one && one.result() instanceof Failed failed) {
             failed(link, call, reply, failed.failure());
@@ -297,22 +313,22 @@ final class Router implements Link.Listener {
         }
     }
 
-    /** A failure may say that the call was refused, which its earlier attempts were not; so only what is done is taken. */
+    /** Accepts a late reply only if it is a success: one attempt's rejection says nothing about the other attempts. */
     @Override
     public void repliedLate(Link link, PendingCall call, ClientReply reply) {
         boolean hasFailed = (reply instanceof ClientReply.One one && one.result() instanceof Failed)
                 || (reply instanceof ClientReply.Many many
                         && many.results().stream().anyMatch(Failed.class::isInstance));
-        if (!hasFailed && !call.isOver() && !call.isAtomic()) {
+        if (!hasFailed && !call.isDone() && !call.isAtomic()) {
             complete(call, reply);
         }
     }
 
-    /** Of several keys those that have failed are asked for again, with all the others: that does no harm either. */
+    /** Handles a multi-key reply. If a key failed, the whole request is retried, which is idempotent. */
     private void replied(Link link, PendingCall call, ClientReply.Many reply) {
-        ClientReply.Many all = call.together(reply);
+        ClientReply.Many all = call.merge(reply);
         for (ClientReply.Result result : all.results()) {
-            // Too large a reply is called overloaded as well, and would be so again.
+            // An oversized reply is also reported as overloaded, and a retry would fail the same way.
             if (result instanceof Failed failed && !(failed.failure() instanceof Failure.Overloaded)) {
                 failed(link, call, all, failed.failure());
                 return;
@@ -323,7 +339,7 @@ final class Router implements Link.Listener {
 
     private void failed(Link link, PendingCall call, ClientReply reply, Failure failure) {
         call.attemptFailed(reply, failure);
-        long backoffNanos = RetryPause.nanos(call.attempts(), failure);
+        long backoffNanos = RetryBackoff.nanos(call.attempts(), failure);
         if (failure instanceof Failure.StaleRing) {
             fetchRing(link);
         }
@@ -335,14 +351,14 @@ final class Router implements Link.Listener {
         boolean mayBeBehind = call.isWrite() && failure instanceof Failure.Timeout && failure.effect() == Effect.NONE;
         if (isDrift || mayBeBehind) {
             if (call.discardUnusedVersion() && isDrift) {
-                stamps.forget();
+                versions.reset();
             }
             fetchRing(link);
         }
-        // Who is refused before anything is done costs nothing but the question.
+        // These failures are detected before any work is done, so a retry adds almost no load.
         boolean isCheap = isDrift || failure instanceof Failure.Unavailable || failure instanceof Failure.StaleRing;
-        // An attempt that has no time to be answered would only make unknown what is known.
-        if (backoffNanos == RetryPause.NEVER || !mayRetry(call, backoffNanos + RetryPause.FIRST_NANOS, isCheap)) {
+        // A retry without enough time for a reply would only turn a known outcome into an unknown one.
+        if (backoffNanos == RetryBackoff.NEVER || !mayRetry(call, backoffNanos + RetryBackoff.FIRST_NANOS, isCheap)) {
             complete(call, reply);
         } else if (backoffNanos == 0) {
             route(call);
@@ -352,16 +368,17 @@ final class Router implements Link.Listener {
     }
 
     /**
-     * Whether the call may be sent once more; counts it.
+     * Returns whether the request may be retried, and counts the retry if so.
      *
-     * @param isFree whether that cannot add to an overload
+     * @param isFree whether the retry cannot worsen an overload, and so bypasses the retry budget
      */
     private boolean mayRetry(PendingCall call, long afterNanos, boolean isFree) {
-        boolean may = !closed && call.nanosLeft(clock.monotonicNanos()) > afterNanos && (isFree || retryBudget.spend());
-        if (may) {
+        boolean isAllowed =
+                !closed && call.nanosLeft(clock.monotonicNanos()) > afterNanos && (isFree || retryBudget.tryAcquire());
+        if (isAllowed) {
             retries.incrementAndGet();
         }
-        return may;
+        return isAllowed;
     }
 
     @Override
@@ -372,40 +389,40 @@ final class Router implements Link.Listener {
     @Override
     public void linkLost(Link link, List<PendingCall> sent, List<PendingCall> unsent, String reason) {
         for (PendingCall call : sent) {
-            call.leftOpen();
-            // At once elsewhere; more slowly when that breaks as well, or it may be the call that breaks them.
-            long backoffNanos = call.attempts() <= 2 ? 0 : RetryPause.nanos(call.attempts());
+            call.markOutcomeUnknown();
+            // Retry immediately at first, then back off: the request itself may be breaking the connections.
+            long backoffNanos = call.attempts() <= 2 ? 0 : RetryBackoff.nanos(call.attempts());
             if (mayRetry(call, backoffNanos, true)) {
                 park(call, clock.monotonicNanos() + backoffNanos);
             } else {
                 fail(
                         call,
                         new MurmurException.ConnectionLost(
-                                "the connection to " + link.address() + " broke before the answer: " + reason,
+                                "the connection to " + link.address() + " was lost before the reply: " + reason,
                                 call.effect()));
             }
         }
-        // Nobody has seen these: to send them elsewhere is no retry.
+        // No node has received these requests, so routing them again does not count as a retry.
         unsent.forEach(this::route);
         unpark();
-        if (links.isHopeless() && !firstRing.isDone()) {
-            firstRing.completeExceptionally(links.unreachable("no node can be spoken to", Effect.NONE));
+        if (links.haveAllFailedPermanently() && !firstRing.isDone()) {
+            firstRing.completeExceptionally(links.unreachable("cannot connect to any node", Effect.NONE));
         }
     }
 
-    /** Finds the calls whose time, or whose attempt's time, is over. */
+    /** Runs periodically to handle timeouts and late replies, probe suspect nodes and refresh the ring. */
     void sweep() {
         long now = clock.monotonicNanos();
-        boolean hasStoodStill = now - sweptNanos > STANDSTILL_NANOS;
+        boolean hasClientStalled = now - sweptNanos > CLIENT_STALL_NANOS;
         sweptNanos = now;
-        if (hasStoodStill) {
+        if (hasClientStalled) {
             return;
         }
         for (Link link : links.all()) {
             List<PendingCall> late = null;
             link.sweep();
             for (PendingCall call : link.inFlight().values()) {
-                if (call.isLate(now) || isUnheard(link, call, now)) {
+                if (call.isLate(now) || seemsStalled(link, call, now)) {
                     late = late == null ? new ArrayList<>() : late;
                     late.add(call);
                 }
@@ -413,38 +430,40 @@ final class Router implements Link.Listener {
             if (late != null) {
                 link.suspect(now + SUSPECT_NANOS);
                 late.forEach(call -> late(call, link, now));
-            } else if (link.isToBeAskedAgain(now)) {
-                askAgain(link, now);
+            } else if (link.isProbeDue(now)) {
+                probe(link, now);
             }
         }
         links.removeRetired();
         unpark();
-        if (known.ring() == null || now - toldTimeNanos > CLOCK_NANOS) {
+        if (known.ring() == null || now - clockSyncedNanos > CLOCK_SYNC_NANOS) {
             fetchRing(null);
         }
     }
 
-    /** Whether a node has said nothing for so long that it has stopped rather than being slow, however long answers usually take. */
-    private boolean isUnheard(Link link, PendingCall call, long now) {
+    /**
+     * Returns whether the node has been silent for so long that it counts as stalled, regardless of the usual latency.
+     */
+    private boolean seemsStalled(Link link, PendingCall call, long now) {
         return call.nanosSinceSent(now)
-                        >= Math.max(SILENCE_NANOS, leastPatienceNanos) << Math.min(call.attempts() - 1, 8)
+                        >= Math.max(SILENCE_NANOS, minAttemptTimeoutNanos) << Math.min(call.attempts() - 1, 8)
                 && call.expectsQuickReply()
                 && link.isSilentSince(call);
     }
 
-    /** One question finds out whether a suspect node answers again. Calls that did would be late once more, all those of a moment. */
-    private void askAgain(Link link, long now) {
+    /** Probes a suspect node with a ring request, so that no application request is delayed if it is still stalled. */
+    private void probe(Link link, long now) {
         link.suspect(now + SUSPECT_NANOS);
-        PendingCall question = question(now + SUSPECT_NANOS);
-        question.reply().whenComplete((reply, failure) -> {
+        PendingCall ringRequest = ringRequest(now + SUSPECT_NANOS);
+        ringRequest.reply().whenComplete((reply, failure) -> {
             if (failure == null) {
-                link.trust();
+                link.clearSuspicion();
             }
         });
-        link.send(question, known.epoch(), now, SUSPECT_NANOS);
+        link.send(ringRequest, known.epoch(), now, SUSPECT_NANOS);
     }
 
-    private static PendingCall question(long deadlineNanos) {
+    private static PendingCall ringRequest(long deadlineNanos) {
         return new PendingCall(
                 null,
                 (id, epoch, deadline, origin) -> new ClientRequest.GetRing(id, epoch, deadline),
@@ -454,60 +473,60 @@ final class Router implements Link.Listener {
     }
 
     private void late(PendingCall call, Link link, long now) {
-        call.leftOpen();
+        call.markOutcomeUnknown();
         ClientReply failure = call.lastFailure();
-        // A node that answers others is merely slow, perhaps from all there is to do.
+        // A node that replies to other requests may just be overloaded, so the retry budget applies.
         if (mayRetry(call, 0, link.isSilentSince(call))) {
-            link.giveUp(call);
+            link.markOverdue(call);
             route(call);
         } else if (call.nanosLeft(now) > 0) {
-            call.waitLonger(now, leastPatienceNanos);
+            call.waitLonger(now, minAttemptTimeoutNanos);
         } else if (failure != null) {
-            link.giveUp(call);
+            link.markOverdue(call);
             complete(call, failure);
         } else {
-            link.giveUp(call);
+            link.markOverdue(call);
             fail(
                     call,
                     new MurmurException.Timeout(
-                            "timeout: " + link.address() + " did not answer in time", 0, 0, call.effect()));
+                            "timeout: " + link.address() + " did not respond in time", 0, 0, call.effect()));
         }
     }
 
-    /** Asks the node that has shown to know a newer ring, or any when that cannot be asked. */
+    /** Fetches the ring from the given node, or from any node if that one is null or unavailable. */
     private void fetchRing(@Nullable Link from) {
         if (fetchingRing || closed) {
             return;
         }
         fetchingRing = true;
         long now = clock.monotonicNanos();
-        PendingCall call = question(now + RING_NANOS);
+        PendingCall call = ringRequest(now + RING_TIMEOUT_NANOS);
         call.reply().whenComplete((reply, failure) -> fetchingRing = false);
-        if (from == null || !from.send(call, known.epoch(), now, RING_NANOS / ATTEMPT_SHARE)) {
+        if (from == null || !from.send(call, known.epoch(), now, RING_TIMEOUT_NANOS / ATTEMPT_TIME_DIVISOR)) {
             route(call);
         }
     }
 
     private void complete(PendingCall call, ClientReply reply) {
         if (reply instanceof ClientReply.One one && one.result() instanceof ClientReply.Written written) {
-            stamps.observe(written.version());
+            versions.observe(written.version());
         }
-        settled(call);
+        markDone(call);
         call.reply().complete(reply);
     }
 
-    private void fail(PendingCall call, MurmurException why) {
-        settled(call);
-        call.reply().completeExceptionally(why);
+    private void fail(PendingCall call, MurmurException failure) {
+        markDone(call);
+        call.reply().completeExceptionally(failure);
     }
 
-    private void settled(PendingCall call) {
-        if (call.settle()) {
+    private void markDone(PendingCall call) {
+        if (call.markDone()) {
             pending.decrementAndGet();
         }
     }
 
-    /** Fails what is on its way and closes the connections. */
+    /** Fails all in-flight requests and closes the connections. */
     void close() {
         closed = true;
         links.all().forEach(Link::close);

@@ -1,6 +1,6 @@
 package io.murmur.client;
 
-/** Codec from which no value is hidden: see {@link Codec#stored}. */
+/** Implements {@link Codec#stored}, which exposes every stored value as raw bytes. */
 enum StoredCodec implements Codec<byte[]> {
     INSTANCE;
 

@@ -5,19 +5,19 @@ import io.murmur.model.Marker;
 import org.jspecify.annotations.Nullable;
 
 /**
- * State of a key that a database is to get.
+ * The state of a key that write-behind has yet to write to the database.
  *
- * @param stored a value or a {@link Marker}; null when the cache holds nothing
+ * @param stored a value or a {@link Marker}; null if the key is absent from the cache
  */
 record UnwrittenRow(Key key, byte @Nullable [] stored, boolean expires) {
 
     /** Returns the value; null when the row is to be deleted. */
     byte @Nullable [] value() {
-        return stored == null || Marker.is(stored) ? null : stored;
+        return stored == null || Marker.isMarker(stored) ? null : stored;
     }
 
-    /** Returns whether it is any business of the database. */
-    boolean isWantedBy(WriteBehindOptions options) {
+    /** Returns whether this state must be propagated to the database. */
+    boolean shouldWrite(WriteBehindOptions options) {
         return value() != null || (stored == null ? options.mirrorsRemovals() : Marker.isDeletion(stored));
     }
 }

@@ -11,11 +11,13 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Cache whose values reach a database a little later: in batches, of each key the last one, and never an older one after a newer one. The queue is the cache itself, so nothing is lost when nodes,
- * this process or the database are away. All processes that write the same cache behind share the work. Safe from any thread but the client's own.
+ * Writes a cache's values to a database asynchronously, in batches. It writes the latest value of each key, and never
+ * an older value after a newer one. The cache itself is the queue, so nothing is lost when nodes, this process or the
+ * database are down. All processes that run write-behind for a cache share the work. Thread-safe; must not be called on
+ * the client's event loop.
  *
- * <p>Values are written whichever client has put them. Rows are deleted by {@link #delete} alone: {@link Cache#delete}, expiry and a clear only make the cache forget, also what has not been written
- * yet.
+ * <p>Values from every client are written. By default only {@link #delete} deletes database rows. {@link Cache#delete},
+ * expiry and clearing only remove values from the cache, including values that have not been written yet.
  *
  * <pre>{@code
  * try (WriteBehind<String, Long> scores = cache.writeBehind(table, Duration.ofSeconds(1), 500)) {
@@ -25,7 +27,7 @@ import java.util.UUID;
  */
 public final class WriteBehind<K, V> implements AutoCloseable {
 
-    private static final CallOptions LASTING = FeedCalls.QUORUM.withoutExpiry();
+    private static final CallOptions NO_EXPIRY = FeedCalls.QUORUM.withoutExpiry();
 
     private final CacheCodec<K, V> codec;
     private final BlockingCache<Key, byte[]> stored;
@@ -33,10 +35,11 @@ public final class WriteBehind<K, V> implements AutoCloseable {
     private final WriteBehindWorker worker;
 
     /**
-     * Entry that the database has not taken. It is tried again after growing pauses, of a minute at most, and when it changes.
+     * An entry that could not be written to the database. It is retried with an exponential backoff of up to one
+     * minute, and whenever it changes.
      *
-     * @param key its bytes as text
-     * @param why the last failure
+     * @param key the key's bytes as UTF-8 text
+     * @param why a description of the last failure
      */
     public record SetAside(String key, int tries, String why) {}
 
@@ -64,34 +67,48 @@ public final class WriteBehind<K, V> implements AutoCloseable {
         writer.writeAll(values, deleted);
     }
 
-    /** Puts a value at QUORUM and without expiry: once this returns, the database will get this value or a later one. Throws a {@link MurmurException}. */
+    /**
+     * Stores a value at QUORUM, without expiry. Once this returns, the database will receive this value or a newer one.
+     *
+     * @throws MurmurException if the write fails
+     */
     public void put(K key, V value) {
         store(key, codec.value(value));
     }
 
-    /** Deletes a key from the cache at once, and from the database later. A {@link LoadingCache} does not load it meanwhile. Throws a {@link MurmurException}. */
+    /**
+     * Deletes a key from the cache now, and from the database later. A {@link LoadingCache} does not load the key in
+     * between.
+     *
+     * @throws MurmurException if the write fails
+     */
     public void delete(K key) {
         store(key, Marker.deletion(UUID.randomUUID()));
     }
 
     private void store(K key, byte[] entry) {
-        worker.throwIfRefused();
-        stored.put(codec.key(key), entry, LASTING);
+        worker.throwIfRejected();
+        stored.put(codec.key(key), entry, NO_EXPIRY);
     }
 
-    /** Returns the entries that any process has set aside. {@link Cache#delete} gives one up. */
+    /**
+     * Returns the entries that any process has set aside after a failed write. Use {@link Cache#delete} to abandon one.
+     */
     public List<SetAside> setAside() {
         return setAside.read().stream()
-                .map(one -> new SetAside(new String(one.key().bytes(), StandardCharsets.UTF_8), one.tries(), one.why()))
+                .map(item -> new SetAside(
+                        new String(item.key().bytes(), StandardCharsets.UTF_8), item.attempts(), item.lastError()))
                 .toList();
     }
 
-    /** Has all entries that are set aside tried again with the next batch. */
+    /** Schedules all set-aside entries for a retry with the next batch. */
     public void retrySetAside() {
         setAside.makeDue();
     }
 
-    /** Waits for the batch under way, and leaves the rest to other processes, or to the next start. */
+    /**
+     * Waits for the current batch and stops. Remaining changes are written by other processes, or after the next start.
+     */
     @Override
     public void close() {
         worker.stop();

@@ -1,7 +1,7 @@
 package io.murmur.client;
 
 import io.murmur.model.Key;
-import io.murmur.protocol.feed.SetAsideKey;
+import io.murmur.protocol.feed.WriteBehindRetry;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,10 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follower that hands a cache's changes to a database, on one thread; a second one keeps its keys for it while the database is slow.
+ * Consumes a cache's change feed and writes the changes to a database, on one thread. A second thread sends heartbeats,
+ * so that the worker keeps its keys while the database is slow.
  *
- * <p>A change counts as dealt with once the database has it, or its key is on the {@link SetAsideList}. A batch that fails is halved until single entries fail, and these are set aside. Pauses
- * between failures grow, so an absent database is asked seldom and few entries are set aside for it. Nothing depends on telling the two cases apart.
+ * <p>A change counts as processed once it is in the database or its key is on the {@link SetAsideList}. A failed batch
+ * is bisected, and single entries that fail are set aside. Exponential backoff limits the attempts, and the entries set
+ * aside, while the database is down. Correctness does not depend on distinguishing an outage from a bad entry.
  */
 final class WriteBehindWorker {
 
@@ -27,7 +29,7 @@ final class WriteBehindWorker {
     private static final long FIRST_PAUSE_MILLIS = 5;
     private static final long MAX_PAUSE_MILLIS = 10_000;
     private static final long TICK_MILLIS = 1000;
-    /** Time for entries that were set aside, in each tick. */
+    /** Time limit per tick for retrying set-aside entries. */
     private static final long RETRY_MILLIS = 500;
 
     private final Cache<Key, byte[]> cache;
@@ -36,18 +38,18 @@ final class WriteBehindWorker {
     private final WriteBehindOptions options;
     private final FeedCalls calls;
     private final ChangeFeed<Key, byte[]> feed;
-    private final WrittenRows written;
+    private final WriteBehindCleanup written;
     private final Thread thread = daemon(this::run, "murmur-write-behind");
     private final CountDownLatch stopped = new CountDownLatch(1);
 
-    private volatile @Nullable MurmurException refusal;
-    /** Then the feed is taken, and keeps its keys by itself. */
-    private volatile boolean isGathering;
+    private volatile @Nullable MurmurException rejection;
+    /** Whether the worker is polling. The feed is then locked, and sends its own heartbeats. */
+    private volatile boolean isPolling;
 
     private long pauseMillis = FIRST_PAUSE_MILLIS;
     private long retriedMillis;
 
-    /** The user's writer, behind the cache's codecs. */
+    /** Decodes rows and passes them to the application's writer. */
     interface Database {
         void write(List<UnwrittenRow> rows) throws Exception;
     }
@@ -59,7 +61,7 @@ final class WriteBehindWorker {
         this.options = options;
         this.calls = new FeedCalls(cache);
         this.feed = cache.changes(GROUP);
-        this.written = new WrittenRows(cache, options.timeToLive());
+        this.written = new WriteBehindCleanup(cache, options.timeToLive());
         this.retriedMillis = nowMillis();
     }
 
@@ -70,21 +72,21 @@ final class WriteBehindWorker {
     }
 
     void start() {
-        calls.refuseEviction();
+        calls.checkNoEviction();
         thread.start();
-        daemon(this::beat, "murmur-write-behind-heartbeat").start();
+        daemon(this::sendHeartbeats, "murmur-write-behind-heartbeat").start();
     }
 
-    /** Throws when the cache has got settings by which values may be lost. */
-    void throwIfRefused() {
-        MurmurException why = refusal;
-        if (why != null) {
-            throw why;
+    /** Throws if the cache's settings have changed so that unwritten values could be evicted. */
+    void throwIfRejected() {
+        MurmurException failure = rejection;
+        if (failure != null) {
+            throw failure;
         }
     }
 
     void stop() {
-        cache.mayBlock();
+        cache.checkBlockingAllowed();
         stopped.countDown();
         try {
             if (!Thread.currentThread().equals(thread)) {
@@ -99,18 +101,18 @@ final class WriteBehindWorker {
         return stopped.getCount() == 0 || cache.isClosed();
     }
 
-    private void beat() {
-        while (goesOnAfter(TICK_MILLIS)) {
+    private void sendHeartbeats() {
+        while (sleepUnlessStopped(TICK_MILLIS)) {
             try {
-                if (!isGathering) {
+                if (!isPolling) {
                     feed.heartbeat();
                 }
-                calls.refuseEviction();
-                refusal = null;
+                calls.checkNoEviction();
+                rejection = null;
             } catch (MurmurException e) {
-                if (!e.isTransient() && refusal == null) {
-                    LOG.error("write-behind of cache '{}' takes no more values: {}", cache.name(), e.getMessage());
-                    refusal = e;
+                if (!e.isTransient() && rejection == null) {
+                    LOG.error("write-behind of cache '{}' now rejects writes: {}", cache.name(), e.getMessage());
+                    rejection = e;
                 }
             }
         }
@@ -119,11 +121,11 @@ final class WriteBehindWorker {
     private void run() {
         try (feed) {
             while (!isStopped()) {
-                turn();
+                processBatch();
             }
         } catch (MurmurException e) {
             LOG.warn(
-                    "write-behind of cache '{}' could not leave its group; others go on in 30 s: {}",
+                    "write-behind of cache '{}' could not leave its group; other members take over in 30 s: {}",
                     cache.name(),
                     e.getMessage());
         } finally {
@@ -131,32 +133,34 @@ final class WriteBehindWorker {
         }
     }
 
-    private void turn() {
+    private void processBatch() {
         try {
             retrySetAside();
-            List<UnwrittenRow> rows = coalesced(answered(this::gather));
+            List<UnwrittenRow> rows = coalesced(callWithRetry(this::pollBatch));
             for (int from = 0; from < rows.size(); from += options.batchSize()) {
                 write(rows.subList(from, Math.min(rows.size(), from + options.batchSize())));
             }
-            feed.settle();
+            feed.markProcessed();
         } catch (RuntimeException e) {
-            feed.giveBack();
-            if (goesOnAfter(TICK_MILLIS)) {
-                LOG.error("write-behind of cache '{}' is held up: {}", cache.name(), e.toString());
+            feed.rewind();
+            if (sleepUnlessStopped(TICK_MILLIS)) {
+                LOG.error("write-behind of cache '{}' failed, and will retry: {}", cache.name(), e.toString());
             }
         }
     }
 
-    /** Returns a full batch, or what has come in the longest delay; nothing after a tick without a change. */
-    private List<EntryChange<Key, byte[]>> gather() {
+    /**
+     * Polls until a batch is full or the maximum delay has passed. Returns an empty list after a tick without changes.
+     */
+    private List<EntryChange<Key, byte[]>> pollBatch() {
         long idleMillis = nowMillis() + TICK_MILLIS;
-        isGathering = true;
+        isPolling = true;
         try {
-            return feed.gather(
+            return feed.poll(
                     options.maxDelay(),
                     count -> count >= options.batchSize() || isStopped() || (count == 0 && nowMillis() > idleMillis));
         } finally {
-            isGathering = false;
+            isPolling = false;
         }
     }
 
@@ -168,21 +172,24 @@ final class WriteBehindWorker {
                 row = new UnwrittenRow(put.key(), put.value(), put.expiresAt().isPresent());
             } else if (change instanceof EntryChange.Removed<Key, byte[]> removed) {
                 row = new UnwrittenRow(removed.key(), null, false);
-            } else if (change instanceof EntryChange.Unreadable<Key, byte[]> refused) {
-                // Any key and any value can be read here: a node has refused the call.
-                throw refused.why();
+            } else if (change instanceof EntryChange.Unreadable<Key, byte[]> unreadable) {
+                // Raw keys and values always decode, so a node must have rejected the request.
+                throw unreadable.why();
             } else if (change instanceof EntryChange.StartedOver<Key, byte[]> start) {
-                report(start.reason());
+                logRestart(start.reason());
             }
-            if (row != null && row.isWantedBy(options)) {
+            if (row != null && row.shouldWrite(options)) {
                 last.put(row.key(), row);
             }
         }
         return List.copyOf(last.values());
     }
 
-    /** Logs what the database may have missed. Deletions by {@link WriteBehind#delete} are entries, which wait for any time. */
-    private void report(EntryChange.Reason reason) {
+    /**
+     * Logs which changes the database may have missed. Deletions by {@link WriteBehind#delete} are stored as entries,
+     * so lag never loses them.
+     */
+    private void logRestart(EntryChange.Reason reason) {
         if (reason == EntryChange.Reason.NEW) {
             LOG.info("write-behind of cache '{}' has no position, and writes all entries", cache.name());
         } else if (options.mirrorsRemovals()) {
@@ -207,9 +214,9 @@ final class WriteBehindWorker {
             pauseMillis = FIRST_PAUSE_MILLIS;
             return;
         }
-        if (!isOfAnEntry(failure)) {
+        if (!isDataError(failure)) {
             LOG.warn(
-                    "{} entries of cache '{}' were not written, and are tried again: {}",
+                    "cannot write {} entries of cache '{}' to the database; retrying: {}",
                     rows.size(),
                     cache.name(),
                     failure.toString());
@@ -220,54 +227,67 @@ final class WriteBehindWorker {
             write(rows.subList(0, rows.size() / 2));
             write(rows.subList(rows.size() / 2, rows.size()));
         } else {
-            LOG.warn("{} is set aside: {}", rows.get(0).key(), failure.toString());
-            done(() -> setAside.add(rows.get(0).key(), failure.toString()));
+            LOG.warn(
+                    "cannot write {} to the database; it is set aside for a later retry: {}",
+                    rows.get(0).key(),
+                    failure.toString());
+            runWithRetry(() -> setAside.add(rows.get(0).key(), failure.toString()));
         }
     }
 
-    /** Returns whether the database is known to be well: of SQL's states 22 is bad data, and 23 a broken constraint. */
-    private static boolean isOfAnEntry(Throwable failure) {
+    /**
+     * Returns whether a bad entry, not an outage, caused the failure. SQLSTATE class 22 is invalid data, and 23 a
+     * constraint violation.
+     */
+    private static boolean isDataError(Throwable failure) {
         return failure instanceof IllegalArgumentException
                 || failure instanceof MurmurException.BadRequest
                 || (failure instanceof SQLException sql
                         && String.valueOf(sql.getSQLState()).matches("2[23].*"))
-                || (failure.getCause() != null && isOfAnEntry(failure.getCause()));
+                || (failure.getCause() != null && isDataError(failure.getCause()));
     }
 
-    /** Calls the database once, for those rows that are still this member's. Returns its failure; null when there was none. */
+    /**
+     * Makes one attempt to write the rows that are still assigned to this member. Returns the failure, or null on
+     * success.
+     */
     private @Nullable Throwable attempt(List<UnwrittenRow> rows) {
-        done(feed::heartbeat);
-        List<UnwrittenRow> own =
-                rows.stream().filter(row -> feed.holds(row.key())).toList();
+        runWithRetry(feed::heartbeat);
+        List<UnwrittenRow> assigned =
+                rows.stream().filter(row -> feed.isAssigned(row.key())).toList();
         Throwable failure = null;
         try {
-            if (!own.isEmpty()) {
-                database.write(own);
+            if (!assigned.isEmpty()) {
+                database.write(assigned);
             }
         } catch (Exception | Error e) {
             failure = e;
         }
-        done(feed::save);
+        runWithRetry(feed::save);
         List<UnwrittenRow> late =
-                own.stream().filter(row -> !feed.holds(row.key())).toList();
+                assigned.stream().filter(row -> !feed.isAssigned(row.key())).toList();
         if (!late.isEmpty()) {
-            // They may have overwritten what another member has written meanwhile, so that one writes them again.
-            done(() -> setAside.addLate(late.stream().map(UnwrittenRow::key).toList()));
+            // These rows may have overwritten newer ones, so the member that now has their keys must write them again.
+            runWithRetry(
+                    () -> setAside.addLate(late.stream().map(UnwrittenRow::key).toList()));
         } else if (failure == null) {
-            done(() -> written.release(own));
+            runWithRetry(() -> written.release(assigned));
         }
         return failure;
     }
 
-    /** Only between batches: one that waits could have an older value of the same key. */
+    /**
+     * Retries the set-aside entries that are due. Runs only between batches, because a pending batch could hold an
+     * older value of the same key.
+     */
     private void retrySetAside() {
         long startMillis = nowMillis();
         if (startMillis - retriedMillis < TICK_MILLIS) {
             return;
         }
-        for (SetAsideKey one : answered(setAside::read)) {
-            if (one.dueMillis() <= cache.clock().wallMillis() && feed.holds(one.key())) {
-                retry(one);
+        for (WriteBehindRetry item : callWithRetry(setAside::read)) {
+            if (item.dueMillis() <= cache.clock().wallMillis() && feed.isAssigned(item.key())) {
+                retry(item);
                 if (nowMillis() - startMillis > RETRY_MILLIS) {
                     break;
                 }
@@ -276,23 +296,25 @@ final class WriteBehindWorker {
         retriedMillis = nowMillis();
     }
 
-    private void retry(SetAsideKey one) {
-        Read<byte[]> read = answered(() -> cache.blocking().read(one.key(), FeedCalls.QUORUM));
+    private void retry(WriteBehindRetry item) {
+        Read<byte[]> read = callWithRetry(() -> cache.blocking().read(item.key(), FeedCalls.QUORUM));
         UnwrittenRow row = new UnwrittenRow(
-                one.key(), read.value().orElse(null), read.expiresAt().isPresent());
-        if (one.why().equals(SetAsideList.LATE) && !row.isWantedBy(options)) {
-            LOG.error("{} was written late, and the cache holds nothing to write over it: check its row", one.key());
+                item.key(), read.value().orElse(null), read.expiresAt().isPresent());
+        if (item.lastError().equals(SetAsideList.LATE) && !row.shouldWrite(options)) {
+            LOG.error(
+                    "{} was written late and is no longer cached; its database row may be stale, so check it",
+                    item.key());
         }
-        Throwable failure = row.isWantedBy(options) ? attempt(List.of(row)) : null;
+        Throwable failure = row.shouldWrite(options) ? attempt(List.of(row)) : null;
         if (failure != null) {
-            done(() -> setAside.add(one.key(), failure.toString()));
-        } else if (feed.holds(one.key())) {
-            done(() -> setAside.remove(one));
+            runWithRetry(() -> setAside.add(item.key(), failure.toString()));
+        } else if (feed.isAssigned(item.key())) {
+            runWithRetry(() -> setAside.remove(item));
         }
     }
 
-    /** Asks the cluster until it answers. */
-    private <T> T answered(Supplier<T> call) {
+    /** Retries a cluster operation until it succeeds or fails permanently. */
+    private <T> T callWithRetry(Supplier<T> call) {
         while (true) {
             try {
                 return call.get();
@@ -301,29 +323,29 @@ final class WriteBehindWorker {
                     throw e;
                 }
                 pause(TICK_MILLIS);
-                LOG.warn("write-behind of cache '{}' waits for the cluster: {}", cache.name(), e.getMessage());
+                LOG.warn("write-behind of cache '{}' is waiting for the cluster: {}", cache.name(), e.getMessage());
             }
         }
     }
 
-    private void done(Runnable call) {
-        answered(() -> {
+    private void runWithRetry(Runnable call) {
+        callWithRetry(() -> {
             call.run();
             return true;
         });
     }
 
     private void pause(long millis) {
-        if (!goesOnAfter(millis)) {
+        if (!sleepUnlessStopped(millis)) {
             throw new CancellationException("write-behind is closed");
         }
     }
 
-    private boolean goesOnAfter(long millis) {
+    private boolean sleepUnlessStopped(long millis) {
         try {
             return !stopped.await(millis, TimeUnit.MILLISECONDS) && !isStopped();
         } catch (InterruptedException e) {
-            // Only a writer interrupts these threads, and that is no reason to end.
+            // Only the application's writer interrupts these threads, which is no reason to stop.
             return !isStopped();
         }
     }

@@ -26,11 +26,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Atomic operations. n1 owns all keys, n2 is there to fall back to. */
+/** Tests atomic operations. n1 is the replica of all keys, and n2 is the failover target. */
 @Timeout(60)
 class AtomicCallsTest {
 
-    private static final CallOptions BRIEF = CallOptions.DEFAULT.withTimeToLive(Duration.ofSeconds(3));
+    private static final CallOptions SHORT_TTL = CallOptions.DEFAULT.withTimeToLive(Duration.ofSeconds(3));
 
     private final FakeCluster cluster = FakeCluster.of(2);
     private final FakeNode owner = cluster.node(1);
@@ -39,7 +39,7 @@ class AtomicCallsTest {
     private final BlockingCache<String, String> cache;
 
     AtomicCallsTest() {
-        cluster.own(1, owner);
+        cluster.assignOwners(1, owner);
         client = new SimulatedClock(cluster).client();
         cache = FakeCluster.texts(client).blocking();
     }
@@ -58,24 +58,24 @@ class AtomicCallsTest {
     }
 
     @Test
-    void anObserverIsToldOfEachCall() {
-        List<String> told = new CopyOnWriteArrayList<>();
+    void notifiesObserverOfEachOperation() {
+        List<String> events = new CopyOnWriteArrayList<>();
         BlockingCache<String, String> observed = FakeCluster.texts(cluster.client(builder -> builder.observer(
-                        (operation, name) -> failure -> told.add(operation + " " + name + " " + failure))))
+                        (operation, name) -> failure -> events.add(operation + " " + name + " " + failure))))
                 .blocking();
 
         observed.put("k", "1");
         observed.compareAndSet("k", "1", "2");
         observed.getAll(List.of("k"));
 
-        FakeCluster.await(() -> told.size() == 3);
-        assertThat(told).containsExactly("put texts null", "compareAndSet texts null", "getAll texts null");
+        FakeCluster.await(() -> events.size() == 3);
+        assertThat(events).containsExactly("put texts null", "compareAndSet texts null", "getAll texts null");
     }
 
-    // What they do.
+    // Normal operation.
 
     @Test
-    void whatIsAbsentIsPutOnce() {
+    void putIfAbsentStoresOnlyFirstValue() {
         Change<String> first = cache.putIfAbsent("k", "one");
         Change<String> second = cache.putIfAbsent("k", "two");
 
@@ -86,7 +86,7 @@ class AtomicCallsTest {
     }
 
     @Test
-    void whatIsThereIsReplaced() {
+    void replaceRequiresExistingValue() {
         assertThat(cache.replace("k", "one"))
                 .isEqualTo(new Change<>(false, Optional.empty(), Optional.empty(), Optional.empty()));
         cache.put("k", "two");
@@ -96,7 +96,7 @@ class AtomicCallsTest {
     }
 
     @Test
-    void aValueIsSetOrRemovedInPlaceOfTheExpectedOne() {
+    void compareAndSetAndRemoveRequireExpectedValue() {
         cache.put("k", "one");
 
         assertThat(cache.compareAndSet("k", "other", "two").found()).contains("one");
@@ -122,7 +122,7 @@ class AtomicCallsTest {
     }
 
     @Test
-    void whatWasThereIsAnsweredByWhoPutsOrRemoves() {
+    void getAndPutAndGetAndRemoveReturnPreviousValue() {
         assertThat(cache.getAndPut("k", "one")).isEmpty();
         assertThat(cache.getAndPut("k", "two")).contains("one");
         assertThat(cache.getAndRemove("k")).contains("two");
@@ -130,7 +130,7 @@ class AtomicCallsTest {
     }
 
     @Test
-    void aCounterIsDecimalTextWhateverTheCodec() {
+    void storesCounterAsDecimalTextWithAnyCodec() {
         Cache<String, Integer> json = client.cache("texts", Codec.string(), Codec.json(Integer.class));
         Cache<String, Long> decimal = client.cache("texts", Codec.string(), Codec.decimal());
 
@@ -144,12 +144,12 @@ class AtomicCallsTest {
     }
 
     @Test
-    void aTimeToLiveTravelsWithWhateverStores() {
-        cache.putIfAbsent("k", "v", BRIEF);
-        cache.replace("k", "v", BRIEF);
-        cache.compareAndSet("k", "v", "1", BRIEF);
-        cache.getAndPut("k", "2", BRIEF.withoutExpiry());
-        cache.increment("k", 1, BRIEF);
+    void sendsTtlWithEveryStoringOperation() {
+        cache.putIfAbsent("k", "v", SHORT_TTL);
+        cache.replace("k", "v", SHORT_TTL);
+        cache.compareAndSet("k", "v", "1", SHORT_TTL);
+        cache.getAndPut("k", "2", SHORT_TTL.withoutExpiry());
+        cache.increment("k", 1, SHORT_TTL);
         cache.increment("k", 1);
 
         assertThat(changes(owner))
@@ -161,7 +161,7 @@ class AtomicCallsTest {
                         new AtomicOperation.CompareAndSet(bytes("v"), bytes("1"), 3000),
                         new AtomicOperation.GetAndPut(bytes("2"), ClientRequest.TTL_NONE),
                         new AtomicOperation.Increment(1, 3000),
-                        new AtomicOperation.Increment(1, ClientRequest.TTL_OF_CACHE));
+                        new AtomicOperation.Increment(1, ClientRequest.TTL_CACHE_DEFAULT));
     }
 
     private static byte[] bytes(String text) {
@@ -169,7 +169,7 @@ class AtomicCallsTest {
     }
 
     @Test
-    void aTraceComesWithWhatWasAskedForOne() {
+    void returnsTraceOnlyWhenRequested() {
         CallOptions traced = CallOptions.DEFAULT.withTrace(true);
 
         assertThat(cache.putIfAbsent("k", "v", traced).trace())
@@ -178,7 +178,7 @@ class AtomicCallsTest {
     }
 
     @Test
-    void whatAnAtomicOperationCannotHaveIsABadRequest() {
+    void rejectsNonSerialLevelAndSloppyQuorum() {
         for (CallOptions options :
                 List.of(CallOptions.at(ConsistencyLevel.ALL), CallOptions.DEFAULT.withSloppyQuorum())) {
             assertThat(failureOf(() -> cache.increment("k", 1, options)))
@@ -190,7 +190,7 @@ class AtomicCallsTest {
     }
 
     @Test
-    void twoValuesThatHaveNoRoomInOneCallAreABadRequest() {
+    void rejectsOversizedCompareAndSet() {
         Cache<String, byte[]> large = client.cache("texts", Codec.string(), Codec.bytes());
 
         MurmurException failure = failureOf(() ->
@@ -203,9 +203,9 @@ class AtomicCallsTest {
                 .isFalse();
     }
 
-    // What becomes of them when something fails.
+    // Failure handling.
 
-    /** All of them. */
+    /** Returns one example of each atomic operation. */
     static Stream<Consumer<BlockingCache<String, String>>> operations() {
         return Stream.of(
                 cache -> cache.putIfAbsent("k", "v"),
@@ -219,7 +219,7 @@ class AtomicCallsTest {
 
     @ParameterizedTest
     @MethodSource("operations")
-    void oneWhoseConnectionBreaksIsSentToAnotherNode(Consumer<BlockingCache<String, String>> operation) {
+    void retriesOnAnotherNodeAfterConnectionLoss(Consumer<BlockingCache<String, String>> operation) {
         owner.when(ClientRequest.Change.class, FakeNode.reset());
 
         operation.accept(cache);
@@ -229,7 +229,7 @@ class AtomicCallsTest {
     }
 
     @Test
-    void oneThatNobodyAnswersIsUnknown() {
+    void timeoutHasUnknownOutcome() {
         cluster.nodes().forEach(node -> node.when(ClientRequest.Change.class, FakeNode.silence()));
 
         MurmurException failure = failureOf(() -> cache.increment("k", 1));
@@ -240,9 +240,9 @@ class AtomicCallsTest {
 
     @ParameterizedTest
     @MethodSource("io.murmur.client.OutcomesTest#failures")
-    void oneThatFailsIsSentAgainUnlessItIsWrong(Failure failure, Class<? extends MurmurException> named) {
+    void retriesFailuresExceptBadRequest(Failure failure, Class<? extends MurmurException> expectedType) {
         owner.when(ClientRequest.Change.class, owner.failure(failure));
-        boolean mayBeSentAgain = !named.equals(MurmurException.BadRequest.class);
+        boolean mayBeSentAgain = !expectedType.equals(MurmurException.BadRequest.class);
 
         MurmurException seen = failureOf(() -> cache.increment("k", 1));
 
@@ -250,14 +250,14 @@ class AtomicCallsTest {
             assertThat(seen).isNull();
             assertThat(other.text(Key.of("texts", "k"))).isEqualTo("1");
         } else {
-            assertThat(seen).isInstanceOf(named);
+            assertThat(seen).isInstanceOf(expectedType);
             assertThat(seen.effect().name()).isEqualTo(failure.effect().name());
             assertThat(changes(other)).isEmpty();
         }
     }
 
     @Test
-    void oneWhoseOwnerIsGoneIsDoneOnceByAnotherNode() {
+    void runsOnceOnAnotherNodeWhenReplicaIsDown() {
         owner.close();
         FakeCluster.await(() -> client.connectedNodes() == 1);
 
@@ -266,7 +266,7 @@ class AtomicCallsTest {
     }
 
     @Test
-    void anAnswerOfAnotherKindIsAnUnknownOutcome() {
+    void unexpectedReplyTypeHasUnknownOutcome() {
         owner.when(
                 ClientRequest.Change.class,
                 (request, peer) -> peer.reply(new ClientReply.One(

@@ -40,8 +40,8 @@ class BatchTest {
         return entries;
     }
 
-    /** Both nodes hold the same values from now on, as owners do. */
-    private void share() {
+    /** Makes the two nodes replicate batch writes to each other. */
+    private void enableReplication() {
         for (FakeNode node : cluster.nodes()) {
             FakeNode other = node == cluster.node(1) ? cluster.node(2) : cluster.node(1);
             node.when(ClientRequest.PutAll.class, (request, peer) -> {
@@ -52,8 +52,8 @@ class BatchTest {
     }
 
     @Test
-    void whatWasPutTogetherIsFoundTogether() {
-        share();
+    void getAllReturnsEntriesOfPutAll() {
+        enableReplication();
         BlockingCache<String, String> cache = cache();
 
         Batch<String, Receipt> put = cache.putAll(entries(100));
@@ -66,7 +66,7 @@ class BatchTest {
     }
 
     @Test
-    void nothingAskedForIsAnsweredWithNothing() {
+    void emptyBatchReturnsEmptyResult() {
         BlockingCache<String, String> cache = cache();
 
         assertThat(cache.getAll(List.of())).isEqualTo(new Batch<>(Map.of(), Map.of()));
@@ -74,8 +74,8 @@ class BatchTest {
     }
 
     @Test
-    void noRequestCarriesMoreKeysThanAllowed() {
-        share();
+    void splitsBatchAtKeyLimit() {
+        enableReplication();
 
         Batch<String, Receipt> put = cache().putAll(entries(2500));
 
@@ -86,7 +86,7 @@ class BatchTest {
     }
 
     @Test
-    void noRequestCarriesManyMoreBytesThanAMebibyte() {
+    void splitsBatchAtOneMebibyte() {
         Map<String, String> large = new LinkedHashMap<>();
         IntStream.range(0, 10).forEach(i -> large.put("key" + i, "v".repeat(400_000)));
 
@@ -98,12 +98,12 @@ class BatchTest {
     }
 
     @Test
-    void keysTravelToTheNodeThatOwnsThemFirst() {
+    void routesKeysToTheirFirstReplica() {
         NodeId one = cluster.node(1).id();
         NodeId two = cluster.node(2).id();
         Ring ring = new Ring(
                 1, 2, 2, cluster.ring(1, cluster.node(1)).members(), List.of(List.of(one, two), List.of(two, one)));
-        cluster.nodes().forEach(node -> node.know(ring));
+        cluster.nodes().forEach(node -> node.setRing(ring));
 
         cache().getAll(entries(100).keySet());
 
@@ -119,7 +119,7 @@ class BatchTest {
     }
 
     @Test
-    void eachKeyFailsOnItsOwnAndByName() {
+    void reportsSpecificFailurePerKey() {
         for (FakeNode node : cluster.nodes()) {
             node.when(
                     ClientRequest.PutAll.class,
@@ -141,7 +141,7 @@ class BatchTest {
             assertThat(timeout.acknowledged()).isEqualTo(1);
             assertThat(timeout.required()).isEqualTo(2);
         });
-        // All were sent several times, and of an earlier attempt nobody can say that no key took effect.
+        // The batch was retried, and an earlier attempt may have applied any of its keys.
         assertThat(put.failed().get("key2"))
                 .isInstanceOfSatisfying(
                         MurmurException.Unavailable.class,
@@ -149,7 +149,7 @@ class BatchTest {
     }
 
     @Test
-    void aRequestThatFailsAsAWholeFailsEachOfItsKeys() {
+    void failedRequestFailsAllItsKeys() {
         cluster.nodes().forEach(node -> node.when(ClientRequest.PutAll.class, FakeNode.reset()));
 
         Batch<String, Receipt> put =
@@ -164,7 +164,7 @@ class BatchTest {
     }
 
     @Test
-    void anAnswerWithTooFewResultsFailsTheKeysThatHaveNone() {
+    void failsKeysMissingFromReply() {
         for (FakeNode node : cluster.nodes()) {
             node.when(
                     ClientRequest.GetAll.class,
@@ -178,7 +178,7 @@ class BatchTest {
     }
 
     @Test
-    void aKeyThatIsWrongFailsAloneAndIsNotSent() {
+    void rejectsInvalidKeyAndSendsTheRest() {
         String tooLong = "k".repeat(1 << 17);
 
         Batch<String, String> got = cache().getAll(List.of("a", tooLong, "b"));
@@ -193,7 +193,7 @@ class BatchTest {
     }
 
     @Test
-    void ofManyRequestsThoseOverTheBoundAreRefusedAndTheOthersDone() {
+    void rejectsOnlyRequestsOverInFlightLimit() {
         MurmurClient client = cluster.client(builder -> builder.maxInFlight(2).callTimeout(Duration.ofSeconds(30)));
         cluster.nodes().forEach(node -> node.when(ClientRequest.PutAll.class, node.hold()));
 

@@ -33,21 +33,21 @@ class CallsTest {
     }
 
     @Test
-    void whatWasPutIsFound() {
+    void getReturnsStoredValue() {
         cache.put("greeting", "hello");
 
         assertThat(cache.get("greeting")).contains("hello");
     }
 
     @Test
-    void whatWasNeverPutIsNotFound() {
+    void getReturnsEmptyForAbsentKey() {
         assertThat(cache.get("nothing")).isEmpty();
         assertThat(cache.read("nothing"))
                 .isEqualTo(new Read<>(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));
     }
 
     @Test
-    void whatWasDeletedIsNotFound() {
+    void getReturnsEmptyAfterDelete() {
         cache.put("greeting", "hello");
         cache.delete("greeting");
 
@@ -55,7 +55,7 @@ class CallsTest {
     }
 
     @Test
-    void aCacheThatWasClearedHoldsNothingAndOthersHoldWhatTheyHeld() {
+    void clearAffectsOnlyItsOwnCache() {
         BlockingCache<String, String> other =
                 client.cache("other", Codec.string(), Codec.string()).blocking();
         cache.put("greeting", "hello");
@@ -68,11 +68,11 @@ class CallsTest {
         assertThat(other.get("greeting")).contains("hello");
         assertThatThrownBy(() -> cache.clear(CallOptions.at(ConsistencyLevel.ONE)))
                 .isInstanceOf(MurmurException.BadRequest.class)
-                .hasMessageContaining("at a majority");
+                .hasMessageContaining("always uses a majority");
     }
 
     @Test
-    void aReceiptSaysWhoAcknowledgedAndWithWhichVersion() {
+    void receiptReportsAcknowledgementsAndVersion() {
         Receipt receipt = cache.put("greeting", "hello");
 
         assertThat(receipt.acknowledged()).isEqualTo(2);
@@ -81,7 +81,7 @@ class CallsTest {
     }
 
     @Test
-    void aReadSaysWhenTheValueExpires() {
+    void readReportsExpiryTime() {
         Instant before = Instant.now();
         cache.put("greeting", "hello", CallOptions.DEFAULT.withTimeToLive(Duration.ofMinutes(1)));
 
@@ -93,7 +93,7 @@ class CallsTest {
     }
 
     @Test
-    void levelAndTimeToLiveTravelWithTheCall() {
+    void sendsLevelAndTtlWithRequest() {
         CallOptions options = CallOptions.at(ConsistencyLevel.QUORUM).withTimeToLive(Duration.ofSeconds(3));
 
         cache.put("k", "v", options);
@@ -107,7 +107,7 @@ class CallsTest {
                 .containsExactly(Level.QUORUM, Level.QUORUM, null);
         assertThat(node.received(ClientRequest.Put.class))
                 .extracting(ClientRequest.Put::timeToLiveMillis)
-                .containsExactly(3000L, ClientRequest.TTL_NONE, ClientRequest.TTL_OF_CACHE);
+                .containsExactly(3000L, ClientRequest.TTL_NONE, ClientRequest.TTL_CACHE_DEFAULT);
         assertThat(node.received(ClientRequest.Get.class))
                 .extracting(ClientRequest.Get::level)
                 .containsExactly(new Level.Count(2));
@@ -117,7 +117,7 @@ class CallsTest {
     }
 
     @Test
-    void aSloppyCallSaysSoAndItsReceiptSaysHowManyStandInsCounted() {
+    void sloppyWriteReportsFallbackAcknowledgements() {
         CallOptions options =
                 CallOptions.at(ConsistencyLevel.QUORUM).withSloppyQuorum().withTimeToLive(Duration.ofSeconds(3));
 
@@ -136,7 +136,7 @@ class CallsTest {
     }
 
     @Test
-    void whoeverAsksForATraceGetsItWithTheAnswer() {
+    void returnsTraceOnlyWhenRequested() {
         CallOptions traced = CallOptions.at(ConsistencyLevel.QUORUM)
                 .withTrace(true)
                 .withSloppyQuorum()
@@ -152,7 +152,7 @@ class CallsTest {
     }
 
     @Test
-    void aTracedCallThatFailsSaysHowItCameToThat() {
+    void attachesTraceToFailure() {
         node.when(ClientRequest.Put.class, node.failure(new Failure.BadRequest("no")));
         CallOptions traced = CallOptions.DEFAULT.withTrace(true);
 
@@ -164,7 +164,7 @@ class CallsTest {
     }
 
     @Test
-    void keysAndValuesAreWhatTheCodecsMakeOfThem() {
+    void encodesKeysAndValuesWithCodecs() {
         record Bird(String name, int wings) {}
         Cache<byte[], Bird> birds = client.cache("birds", Codec.bytes(), Codec.json(Bird.class));
         byte[] key = {0, -1, 7};
@@ -184,7 +184,7 @@ class CallsTest {
     }
 
     @Test
-    void aKeyThatIsTooLongFailsTheFutureAndNothingIsSent() {
+    void rejectsOversizedKeyWithoutSending() {
         CompletableFuture<Receipt> put = FakeCluster.texts(client).put("k".repeat((64 << 10) + 1), "v");
 
         assertBadRequest(put, "a key has at most 65536 bytes");
@@ -192,15 +192,15 @@ class CallsTest {
     }
 
     @Test
-    void aValueThatIsTooLongFailsTheFutureAndNothingIsSent() {
+    void rejectsOversizedValueWithoutSending() {
         CompletableFuture<Receipt> put = FakeCluster.texts(client).put("k", "v".repeat((8 << 20) + 1));
 
-        assertBadRequest(put, "a value has at most 8388608 bytes");
+        assertBadRequest(put, "a value must not exceed 8388608 bytes");
         assertThat(node.received(ClientRequest.Put.class)).isEmpty();
     }
 
     @Test
-    void aValueAsLongAsAllowedIsStored() {
+    void storesValueOfMaximumSize() {
         String longest = "v".repeat(8 << 20);
 
         cache.put("k", longest);
@@ -209,26 +209,26 @@ class CallsTest {
     }
 
     @Test
-    void aValueThatItsCodecCannotExpressFailsTheFuture() {
+    void encodingErrorFailsFuture() {
         Cache<String, Object> objects = client.cache("objects", Codec.string(), Codec.json(Object.class));
 
         CompletableFuture<Receipt> put = objects.put("k", new Object());
 
-        assertBadRequest(put, "not a value: not expressible in JSON");
+        assertBadRequest(put, "cannot encode the value: cannot serialize to JSON");
         assertThat(put.exceptionNow()).hasRootCauseInstanceOf(JsonProcessingException.class);
     }
 
     @Test
-    void aValueThatItsCodecCannotReadFailsTheFuture() {
+    void decodingErrorFailsFuture() {
         cache.put("k", "{not json");
         CompletableFuture<Optional<Integer>> get =
                 client.cache("texts", Codec.string(), Codec.json(Integer.class)).get("k");
 
-        assertBadRequest(get, "the value there is not one of this cache's codec");
+        assertBadRequest(get, "cannot decode a stored value of cache 'texts'");
     }
 
     @Test
-    void aFutureFailsWithTheMurmurExceptionItself() {
+    void futureFailsWithUnwrappedException() {
         cache.put("k", "{not json");
         Cache<String, Integer> numbers = client.cache("texts", Codec.string(), Codec.json(Integer.class));
 
@@ -243,16 +243,16 @@ class CallsTest {
     }
 
     @Test
-    void aBlockingCallThatFailsSaysWhoCalled() {
+    void blockingFailureIncludesCallerStackTrace() {
         MurmurException failure = catchThrowableOfType(MurmurException.class, () -> cache.get("k".repeat(1 << 17)));
 
         assertThat(failure.getSuppressed()).hasSize(1);
         assertThat(failure.getSuppressed()[0].getStackTrace())
-                .anyMatch(frame -> frame.getMethodName().contains("aBlockingCallThatFailsSaysWhoCalled"));
+                .anyMatch(frame -> frame.getMethodName().contains("blockingFailureIncludesCallerStackTrace"));
     }
 
     @Test
-    void aBlockingCallOnTheClientsOwnThreadIsRefusedAtOnce() {
+    void rejectsBlockingCallOnEventLoop() {
         node.when(ClientRequest.Get.class, node.hold());
         CompletableFuture<Receipt> chained = FakeCluster.texts(client).get("k").thenApply(value -> cache.put("k", "v"));
         FakeCluster.await(() -> node.held() == 1);
@@ -260,12 +260,12 @@ class CallsTest {
 
         assertThatThrownBy(chained::join)
                 .hasCauseInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("would wait for itself");
+                .hasMessageContaining("would deadlock");
         assertThat(node.received(ClientRequest.Put.class)).isEmpty();
     }
 
     @Test
-    void chainedCallsFollowOneAnother() {
+    void chainedOperationsRunInOrder() {
         Cache<String, String> texts = FakeCluster.texts(client);
 
         Optional<String> found = texts.put("a", "1")
@@ -278,7 +278,7 @@ class CallsTest {
     }
 
     @Test
-    void aCachesNameIsChecked() {
+    void rejectsInvalidCacheName() {
         assertThatThrownBy(() -> client.cache("no spaces", Codec.string(), Codec.string()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("'no spaces'");

@@ -20,12 +20,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A follower of numbers whose node answers with the values of all keys but one. */
+/** Tests a change feed whose node includes the values of all changed keys except one. */
 @Timeout(60)
 class ChangeFeedTest {
 
     private static final Version VERSION = new Version(1, new NodeId(0, 1));
-    private static final Duration LONG = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final FakeCluster cluster = FakeCluster.of(1);
     private final FakeNode node = cluster.node(1);
@@ -70,8 +70,8 @@ class ChangeFeedTest {
     }
 
     @Test
-    void onlyKeysThatHaveComeWithoutAValueAreRead() {
-        assertThat(cache.changes().next(LONG))
+    void readsOnlyKeysReportedWithoutValue() {
+        assertThat(cache.changes().next(TIMEOUT))
                 .extracting(ChangeFeedTest::text)
                 .containsExactly("told=1", "unread=2", "gone removed", "odd unreadable");
         assertThat(node.received(ClientRequest.GetAll.class))
@@ -80,17 +80,17 @@ class ChangeFeedTest {
     }
 
     @Test
-    void whenThatFailsAllAreReadAnew() {
+    void rereadsAllKeysAfterFailedRead() {
         ChangeFeed<String, Long> feed = cache.changes();
         ClientReply.Failed refused = new ClientReply.Failed(new Failure.Overloaded("busy"));
         node.when(
                 ClientRequest.GetAll.class,
                 (request, peer) -> peer.reply(new ClientReply.Many(request.id(), request.epoch(), List.of(refused))));
-        assertThatThrownBy(() -> feed.next(LONG)).isInstanceOf(MurmurException.Overloaded.class);
+        assertThatThrownBy(() -> feed.next(TIMEOUT)).isInstanceOf(MurmurException.Overloaded.class);
 
-        node.behave();
+        node.clearRules();
 
-        assertThat(feed.next(LONG))
+        assertThat(feed.next(TIMEOUT))
                 .extracting(ChangeFeedTest::text)
                 .containsExactly("told=11", "unread=2", "gone removed", "odd removed");
     }

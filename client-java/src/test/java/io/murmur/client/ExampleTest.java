@@ -21,14 +21,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Examples of the documentation compile, run, and do what they seem to do. */
+/** Compiles and runs the examples in the documentation, and checks their results. */
 @Timeout(60)
 class ExampleTest {
 
     private static final Path SOURCE = Path.of("src/main/java/io/murmur/client/MurmurClient.java");
 
     @Test
-    void theDocumentedExampleRuns(@TempDir Path folder) throws Exception {
+    void javadocExampleRuns(@TempDir Path folder) throws Exception {
         try (FakeCluster cluster = FakeCluster.of(1)) {
             String example = example().replace("127.0.0.1:7101", cluster.node(1).address());
 
@@ -39,8 +39,8 @@ class ExampleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"loading.md", "near-cache.md"})
-    void theExampleOfAPageRuns(String page, @TempDir Path folder) throws Exception {
+    @ValueSource(strings = {"guides/loading-caches.md", "guides/near-cache.md"})
+    void guideExampleRuns(String page, @TempDir Path folder) throws Exception {
         Matcher first = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL)
                 .matcher(Files.readString(Path.of("../docs", page)));
         assertThat(first.find()).isTrue();
@@ -72,10 +72,10 @@ class ExampleTest {
                     public static void run() {
                 """ + statements + "}}");
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        StringWriter complaints = new StringWriter();
+        StringWriter diagnostics = new StringWriter();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
             boolean compiled = compiler.getTask(
-                            complaints,
+                            diagnostics,
                             files,
                             null,
                             List.of(
@@ -87,7 +87,7 @@ class ExampleTest {
                             null,
                             files.getJavaFileObjects(source))
                     .call();
-            assertThat(compiled).as(complaints.toString()).isTrue();
+            assertThat(compiled).as(diagnostics.toString()).isTrue();
         }
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {folder.toUri().toURL()}, ExampleTest.class.getClassLoader())) {

@@ -11,21 +11,24 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.assertj.core.api.Assertions;
 
-/** Fake nodes n1, n2, ... in zones z1, z2, ..., of a ring with one partition, and the clients that a test makes of them. */
+/**
+ * A cluster of fake nodes n1, n2, ... in zones z1, z2, ..., with one partition. Also creates and closes the test's
+ * clients.
+ */
 final class FakeCluster implements AutoCloseable {
 
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final List<FakeNode> nodes = new ArrayList<>();
     private final List<MurmurClient> clients = new ArrayList<>();
 
-    /** All keys belong to all nodes. */
+    /** Creates a cluster in which every node is a replica of every key. */
     static FakeCluster of(int nodes) {
         FakeCluster cluster = new FakeCluster();
         for (int number = 1; number <= nodes; number++) {
             cluster.nodes.add(new FakeNode(number, "z" + number));
         }
-        cluster.own(1, cluster.nodes.toArray(new FakeNode[0]));
+        cluster.assignOwners(1, cluster.nodes.toArray(new FakeNode[0]));
         return cluster;
     }
 
@@ -44,10 +47,10 @@ final class FakeCluster implements AutoCloseable {
         return nodes;
     }
 
-    /** All nodes know a ring of this epoch, in which all keys belong to these nodes. */
-    void own(long epoch, FakeNode... owners) {
+    /** Gives all nodes a ring with this epoch, in which the given nodes own the partition. */
+    void assignOwners(long epoch, FakeNode... owners) {
         Ring ring = ring(epoch, owners);
-        nodes.forEach(node -> node.know(ring));
+        nodes.forEach(node -> node.setRing(ring));
     }
 
     Ring ring(long epoch, FakeNode... owners) {
@@ -56,14 +59,14 @@ final class FakeCluster implements AutoCloseable {
                 epoch, 1, ids.size(), nodes.stream().map(FakeNode::member).toList(), List.of(ids));
     }
 
-    /** A client that knows all nodes as seeds and is connected to all. It takes no node for late, however busy the machine is. */
-    MurmurClient client(UnaryOperator<MurmurClient.Builder> with) {
+    /** Returns a client that is connected to all nodes. Its long attempt timeout prevents retries on a busy machine. */
+    MurmurClient client(UnaryOperator<MurmurClient.Builder> customizer) {
         MurmurClient.Builder builder = MurmurClient.builder()
                 .callTimeout(Duration.ofSeconds(10))
-                .startTimeout(PATIENCE)
-                .leastPatience(PATIENCE);
+                .startTimeout(TIMEOUT)
+                .minAttemptTimeout(TIMEOUT);
         nodes.forEach(node -> builder.seed(node.address()));
-        MurmurClient client = with.apply(builder).build();
+        MurmurClient client = customizer.apply(builder).build();
         clients.add(client);
         await(() -> client.connectedNodes() == nodes.size());
         return client;
@@ -77,11 +80,13 @@ final class FakeCluster implements AutoCloseable {
         return client.cache("texts", Codec.string(), Codec.string());
     }
 
-    /** Waits until something is so; fails the test when it does not come to be. */
+    /** Waits until the condition holds, and fails the test on timeout. */
     static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
-            Assertions.assertThat(System.nanoTime() - end).as("patience").isNegative();
+            Assertions.assertThat(System.nanoTime() - end)
+                    .as("nanoseconds past the deadline")
+                    .isNegative();
             LockSupport.parkNanos(1_000_000);
         }
     }

@@ -47,14 +47,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node on loopback that keeps its values in a map and does what a test tells it to: a request meets the first of the node's
- * {@link #when reactions} that is meant for it, and is served when there is none.
+ * A scriptable node on the loopback interface, which stores its values in a map. A request is handled by the newest
+ * matching {@link #when rule}, or served normally if none matches.
  */
 final class FakeNode implements AutoCloseable {
 
-    /** What a node does with a request. On the node's loop. */
+    /** Handles a request, on the node's event loop. */
     interface Reaction {
-        void to(ClientRequest request, Peer peer);
+        void handle(ClientRequest request, Peer peer);
     }
 
     /**
@@ -68,7 +68,7 @@ final class FakeNode implements AutoCloseable {
             outbox.send(message);
         }
 
-        /** Breaks the connection as the end of a process does. */
+        /** Resets the TCP connection, as when a process dies. */
         void reset() {
             if (channel.isActive()) {
                 channel.config().setOption(ChannelOption.SO_LINGER, 0);
@@ -89,7 +89,7 @@ final class FakeNode implements AutoCloseable {
         }
     }
 
-    /** Requests are read by this one, so that their deadline is what was left of it when they were sent. */
+    /** A clock fixed at 0, so that a decoded deadline equals the time that remained when the request was sent. */
     private static final Clock STOPPED = new Clock() {
         @Override
         public long monotonicNanos() {
@@ -102,7 +102,7 @@ final class FakeNode implements AutoCloseable {
         }
     };
 
-    private record Rule(Predicate<ClientRequest> meant, Reaction reaction, AtomicInteger timesLeft) {}
+    private record Rule(Predicate<ClientRequest> matcher, Reaction reaction, AtomicInteger timesLeft) {}
 
     private final Clock clock = new SystemClock();
     private final EventLoopGroup group = Transport.loops(1, "fake-node");
@@ -116,8 +116,8 @@ final class FakeNode implements AutoCloseable {
     private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
     private final Queue<Peer> peers = new ConcurrentLinkedQueue<>();
     private final AtomicInteger accepted = new AtomicInteger();
-    private volatile @Nullable Message greeting;
-    private volatile boolean greets = true;
+    private volatile @Nullable Message handshakeReply;
+    private volatile boolean repliesToHandshake = true;
     private volatile @Nullable Ring ring;
     private long stamps;
 
@@ -125,9 +125,7 @@ final class FakeNode implements AutoCloseable {
         this(number, zone, 0);
     }
 
-    /**
-     * @param port 0 for any free one
-     */
+    /** @param port the port to listen on; 0 for any free port */
     FakeNode(int number, String zone, int port) {
         this.id = new NodeId(0, number);
         this.name = "n" + number;
@@ -165,44 +163,44 @@ final class FakeNode implements AutoCloseable {
         return new Member(id, name, "127.0.0.1", port(), "r", zone, 1);
     }
 
-    void know(Ring known) {
+    void setRing(Ring known) {
         ring = known;
     }
 
-    /** From now on this is how it greets: a welcome, a rejection, anything. */
-    void greetWith(Message message) {
-        greeting = message;
+    /** Replies to all later handshakes with this message. */
+    void replyToHandshakeWith(Message message) {
+        handshakeReply = message;
     }
 
-    void greetNobody() {
-        greets = false;
+    void ignoreHandshakes() {
+        repliesToHandshake = false;
     }
 
-    /** From now on, requests of this type meet this reaction. */
+    /** Handles all later requests of this type with the reaction. */
     void when(Class<? extends ClientRequest> type, Reaction reaction) {
         when(type, Integer.MAX_VALUE, reaction);
     }
 
-    /** The next requests of this type meet this reaction, so many times. */
+    /** Handles the next {@code times} requests of this type with the reaction. */
     synchronized void when(Class<? extends ClientRequest> type, int times, Reaction reaction) {
         rules.add(0, new Rule(type::isInstance, reaction, new AtomicInteger(times)));
     }
 
-    /** Serves everything again. */
-    synchronized void behave() {
+    /** Removes all rules, so that requests are served normally. */
+    synchronized void clearRules() {
         rules.clear();
     }
 
     private synchronized Reaction reactionTo(ClientRequest request) {
         for (Rule rule : rules) {
-            if (rule.meant().test(request) && rule.timesLeft().getAndDecrement() > 0) {
+            if (rule.matcher().test(request) && rule.timesLeft().getAndDecrement() > 0) {
                 return rule.reaction();
             }
         }
         return this::serve;
     }
 
-    /** Keeps requests until {@link #serveHeld}. */
+    /** Returns a reaction that queues requests until {@link #serveHeld} is called. */
     Reaction hold() {
         return (request, peer) -> held.add(() -> peer.channel().eventLoop().execute(() -> serve(request, peer)));
     }
@@ -221,7 +219,7 @@ final class FakeNode implements AutoCloseable {
         return (request, peer) -> peer.ignored().add(request.id());
     }
 
-    /** Returns whether the request with this id has arrived and has met {@link #silence}. */
+    /** Returns whether the request with this id has arrived and was dropped by {@link #silence}. */
     boolean hasIgnored(long requestId) {
         return peers.stream().anyMatch(peer -> peer.ignored().contains(requestId));
     }
@@ -235,33 +233,33 @@ final class FakeNode implements AutoCloseable {
     }
 
     /**
-     * All requests of a type it has received, in order, whatever became of them. Their deadline is the time that was left when they were
+     * Returns all received requests of a type, in order. Each deadline is the time that remained when the request was
      * sent.
      */
     <T extends ClientRequest> List<T> received(Class<T> type) {
         return received.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    void forgetReceived() {
+    void clearReceived() {
         received.clear();
     }
 
-    /** How many connections it has accepted so far. */
+    /** Returns the number of connections accepted so far. */
     int accepted() {
         return accepted.get();
     }
 
-    /** How many connections stand. */
+    /** Returns the number of open connections. */
     int connections() {
         return peers.size();
     }
 
-    /** Says that it is stopping; goes on listening and serving all the same. */
-    void sayFarewell() {
-        peers.forEach(peer -> peer.channel().eventLoop().execute(() -> peer.reply(new Handshake.Farewell())));
+    /** Announces a shutdown to all clients, but continues to serve them. */
+    void announceShutdown() {
+        peers.forEach(peer -> peer.channel().eventLoop().execute(() -> peer.reply(new Handshake.GoAway())));
     }
 
-    /** Breaks all connections, and goes on listening. */
+    /** Resets all connections, and continues to listen. */
     void resetAll() {
         peers.forEach(Peer::resetOnItsLoop);
     }
@@ -270,7 +268,7 @@ final class FakeNode implements AutoCloseable {
         return cells;
     }
 
-    /** The value it holds for a key, as text. */
+    /** Returns a key's stored value as text. */
     String text(Key key) {
         return new String(Objects.requireNonNull(cells.get(key)).value(), StandardCharsets.UTF_8);
     }
@@ -280,7 +278,7 @@ final class FakeNode implements AutoCloseable {
         return known == null ? 0 : known.epoch();
     }
 
-    /** Does what a good node does. */
+    /** Serves a request as a healthy node would. */
     void serve(ClientRequest request, Peer peer) {
         peer.reply(
                 switch (request) {
@@ -307,11 +305,11 @@ final class FakeNode implements AutoCloseable {
                     case ClientRequest.GetKeys keys -> one(keys, keys());
                     case ClientRequest.GetChanges changes ->
                         one(changes, new ClientReply.Failed(new Failure.BadRequest("nothing is followed here")));
-                    case ClientRequest.GetRing get -> ringIs(get);
+                    case ClientRequest.GetRing get -> ringReply(get);
                 });
     }
 
-    private ClientReply ringIs(ClientRequest.GetRing get) {
+    private ClientReply ringReply(ClientRequest.GetRing get) {
         Ring known = ring;
         return known == null
                 ? one(get, new ClientReply.Failed(new Failure.BadRequest("no ring yet")))
@@ -322,7 +320,7 @@ final class FakeNode implements AutoCloseable {
         return new ClientReply.One(request.id(), epoch(), result, trace(request));
     }
 
-    /** A trace without steps for who asks for one. */
+    /** Returns a trace without steps if the request asks for one; otherwise null. */
     private @Nullable Trace trace(ClientRequest request) {
         return switch (request) {
             case ClientRequest.Get get -> get.traced() ? trace(Trace.Kind.GET, get.key()) : null;
@@ -344,7 +342,7 @@ final class FakeNode implements AutoCloseable {
     }
 
     private Trace trace(Trace.Kind kind, Key key) {
-        return new Trace(kind, key, 0, id, Level.QUORUM, 1, 2, new Trace.Outcome.Underway(), List.of(), 0);
+        return new Trace(kind, key, 0, id, Level.QUORUM, 1, 2, new Trace.Outcome.InFlight(), List.of(), 0);
     }
 
     private Cell.@Nullable Live live(Key key) {
@@ -356,7 +354,7 @@ final class FakeNode implements AutoCloseable {
         return new ClientReply.Value(live, live == null ? null : live.version(), 1);
     }
 
-    /** Of a sloppy one, half counted by a stand-in. */
+    /** Stores a value. For a sloppy write, one of the two reported acknowledgements is from a fallback node. */
     private Result write(Key key, byte[] value, long timeToLiveMillis, boolean sloppy) {
         Version version = new Version(++stamps << 16, id);
         long expiresAt = timeToLiveMillis > 0 ? clock.wallMillis() + timeToLiveMillis : Cell.NEVER;
@@ -388,15 +386,15 @@ final class FakeNode implements AutoCloseable {
         };
     }
 
-    private Result changed(Key key, byte[] value, long timeToLiveMillis, byte @Nullable [] told) {
+    private Result changed(Key key, byte[] value, long timeToLiveMillis, byte @Nullable [] returnedValue) {
         write(key, value, timeToLiveMillis, false);
         return new ClientReply.Changed(
-                true, told, Objects.requireNonNull(cells.get(key)).version());
+                true, returnedValue, Objects.requireNonNull(cells.get(key)).version());
     }
 
-    private Result removed(Key key, byte @Nullable [] told) {
+    private Result removed(Key key, byte @Nullable [] returnedValue) {
         cells.remove(key);
-        return new ClientReply.Changed(true, told, new Version(++stamps << 16, id));
+        return new ClientReply.Changed(true, returnedValue, new Version(++stamps << 16, id));
     }
 
     private static Result unchanged(Cell.@Nullable Live found) {
@@ -415,7 +413,7 @@ final class FakeNode implements AutoCloseable {
         return new ClientReply.Written(new Version(++stamps << 16, id), 2, 2, 0);
     }
 
-    /** Ends as a process does that is killed. */
+    /** Stops abruptly, like a killed process. */
     @Override
     public void close() {
         if (group.isShuttingDown()) {
@@ -451,15 +449,15 @@ final class FakeNode implements AutoCloseable {
             if (from == null) {
                 return;
             }
-            if (message instanceof Handshake.Hello && greets) {
-                Message own = greeting;
+            if (message instanceof Handshake.Hello && repliesToHandshake) {
+                Message customReply = handshakeReply;
                 from.reply(
-                        own == null
+                        customReply == null
                                 ? new Handshake.Welcome(MessageCodec.PROTOCOL, "test", id, name, epoch(), null)
-                                : own);
+                                : customReply);
             } else if (message instanceof ClientRequest request) {
                 received.add(request);
-                reactionTo(request).to(request, from);
+                reactionTo(request).handle(request, from);
             }
         }
 

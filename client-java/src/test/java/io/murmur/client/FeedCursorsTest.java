@@ -18,27 +18,27 @@ class FeedCursorsTest {
     }
 
     @Test
-    void sharesInOneJournalGoOnTogetherFromTheEarliestPlace() {
-        cursors.adopt(Map.of(0, at(1, 9)));
-        cursors.adopt(Map.of(0, at(1, 9), 1, at(1, 5), 2, at(1, 7)));
+    void mergesCursorsOfOneJournalAtEarliestPosition() {
+        cursors.assign(Map.of(0, at(1, 9)));
+        cursors.assign(Map.of(0, at(1, 9), 1, at(1, 5), 2, at(1, 7)));
         assertThat(cursors.positions()).containsExactly(at(1, 5));
     }
 
     @Test
-    void placesThatCannotBeComparedStayApart() {
+    void doesNotMergeIncomparablePositions() {
         Map<Integer, ChangePosition> shares = Map.of(
                 0, at(1, 9), 1, at(2, 5), 2, new ChangePosition(1, 20, 1000, 64, null, 500), 3, ChangePosition.START);
-        cursors.adopt(shares);
-        assertThat(cursors.settled()).isEqualTo(shares);
+        cursors.assign(shares);
+        assertThat(cursors.processed()).isEqualTo(shares);
     }
 
     @Test
-    void whatIsToldAndNotDealtWithIsNotSettledByAnotherShare() {
-        cursors.adopt(Map.of(0, at(1, 2)));
+    void doesNotMergeCursorWithUnprocessedChanges() {
+        cursors.assign(Map.of(0, at(1, 2)));
         FeedCursors.Cursor cursor = Objects.requireNonNull(cursors.next());
         cursor.expect(List.of(), at(1, 9));
         cursor.readUnread(keys -> List.of());
-        cursors.adopt(Map.of(0, at(1, 2), 1, at(1, 5)));
-        assertThat(cursors.settled()).isEqualTo(Map.of(0, at(1, 2), 1, at(1, 5)));
+        cursors.assign(Map.of(0, at(1, 2), 1, at(1, 5)));
+        assertThat(cursors.processed()).isEqualTo(Map.of(0, at(1, 2), 1, at(1, 5)));
     }
 }

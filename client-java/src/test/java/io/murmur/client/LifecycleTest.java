@@ -46,7 +46,7 @@ class LifecycleTest {
     private static MurmurException assertStartFails(MurmurClient.Builder builder, String reason) {
         Duration timeout = Duration.ofMillis(50);
         MurmurException failure = failureToBuild(builder, timeout);
-        while (!String.valueOf(failure).contains(reason) && timeout.compareTo(FakeCluster.PATIENCE) < 0) {
+        while (!String.valueOf(failure).contains(reason) && timeout.compareTo(FakeCluster.TIMEOUT) < 0) {
             timeout = timeout.multipliedBy(2);
             failure = failureToBuild(builder, timeout);
         }
@@ -64,7 +64,7 @@ class LifecycleTest {
     // Connecting.
 
     @Test
-    void aWriteWaitsForTheFirstRingWhichBringsTheTimeForItsVersion() {
+    void writeWaitsForFirstRing() {
         try (FakeCluster starting = FakeCluster.of(1)) {
             FakeNode node = starting.node(1);
             node.when(ClientRequest.GetRing.class, node.hold());
@@ -74,41 +74,41 @@ class LifecycleTest {
             early.get("k").join();
 
             assertThat(node.received(ClientRequest.Put.class)).isEmpty();
-            node.behave();
+            node.clearRules();
             node.serveHeld();
-            assertThat(put).succeedsWithin(FakeCluster.PATIENCE);
+            assertThat(put).succeedsWithin(FakeCluster.TIMEOUT);
         }
     }
 
     @Test
-    void aSeedThatIsDownIsNamed() {
+    void reportsAddressOfUnreachableSeed() {
         node.close();
 
         assertThat(assertStartFails(seeded(), "refused")).hasMessageContaining(node.address());
     }
 
     @Test
-    void aSeedThatRejectsIsQuoted() {
-        node.greetWith(new Handshake.Rejected("protocol version 1 is too old"));
+    void reportsHandshakeRejectionReason() {
+        node.replyToHandshakeWith(new Handshake.Rejected("protocol version 1 is too old"));
 
         assertStartFails(seeded(), node.address() + ": protocol version 1 is too old");
     }
 
     @Test
-    void whoeverIsRefusedByOneNodeWhileAnotherMayComeBackIsNotCalledUnauthenticated() throws IOException {
-        node.greetWith(new Handshake.Rejected("who are you", Handshake.Cause.NOT_AUTHENTICATED));
-        assertThat(failureToBuild(seeded(), FakeCluster.PATIENCE)).isInstanceOf(MurmurException.NotAuthenticated.class);
-        int nobody;
+    void reportsAuthFailureOnlyIfAllSeedsReject() throws IOException {
+        node.replyToHandshakeWith(new Handshake.Rejected("who are you", Handshake.Cause.NOT_AUTHENTICATED));
+        assertThat(failureToBuild(seeded(), FakeCluster.TIMEOUT)).isInstanceOf(MurmurException.NotAuthenticated.class);
+        int closedPort;
         try (ServerSocket closed = new ServerSocket(0)) {
-            nobody = closed.getLocalPort();
+            closedPort = closed.getLocalPort();
         }
 
-        assertStartFails(seeded().seed("127.0.0.1:" + nobody), "who are you");
+        assertStartFails(seeded().seed("127.0.0.1:" + closedPort), "who are you");
     }
 
     @Test
-    void aSeedOfAnotherProtocolVersionIsNotSpokenTo() {
-        node.greetWith(new Handshake.Welcome(MessageCodec.PROTOCOL + 1, "test", node.id(), "n1", 1, null));
+    void rejectsSeedWithOtherProtocolVersion() {
+        node.replyToHandshakeWith(new Handshake.Welcome(MessageCodec.PROTOCOL + 1, "test", node.id(), "n1", 1, null));
 
         assertStartFails(
                 seeded(),
@@ -117,15 +117,15 @@ class LifecycleTest {
     }
 
     @Test
-    void aSeedThatGreetsLikeAClientIsNoNode() {
-        node.greetWith(new Handshake.Hello(1, "", null, "echo"));
+    void rejectsSeedThatEchoesHandshake() {
+        node.replyToHandshakeWith(new Handshake.Hello(1, "", null, "echo"));
 
-        assertStartFails(seeded(), "not a node's port");
+        assertStartFails(seeded(), "unexpected handshake reply");
     }
 
     @Test
-    void aSeedThatSaysNothingIsGivenUpAndTriedAgain() {
-        node.greetNobody();
+    void reconnectsAfterHandshakeTimeout() {
+        node.ignoreHandshakes();
 
         try (MurmurClient client = seeded().startWithoutNodes().build()) {
             FakeCluster.await(() -> node.accepted() >= 2);
@@ -133,17 +133,18 @@ class LifecycleTest {
             assertThatThrownBy(() -> FakeCluster.texts(client)
                             .blocking()
                             .get("k", CallOptions.DEFAULT.withTimeout(Duration.ofMillis(1))))
-                    .hasMessageContaining("it did not answer the greeting within 2000 ms");
+                    .hasMessageContaining("no handshake reply within 2000 ms")
+                    .hasMessageContaining("not the Redis or HTTP port");
         }
     }
 
     @Test
-    void aSeedWhoseNameIsUnknownIsNamed() {
+    void reportsUnknownSeedHost() {
         assertStartFails(MurmurClient.builder().seed("no-such-host.invalid:7101"), "unknown host no-such-host.invalid");
     }
 
     @Test
-    void aSeedMayBeAName() {
+    void resolvesSeedHostName() {
         try (MurmurClient client =
                 MurmurClient.builder().seed("localhost:" + node.port()).build()) {
             assertThat(client.ring().members()).hasSize(1);
@@ -151,7 +152,7 @@ class LifecycleTest {
     }
 
     @Test
-    void oneSeedOfSeveralIsEnough() {
+    void startsWithOneReachableSeed() {
         try (FakeCluster gone = FakeCluster.of(1)) {
             gone.node(1).close();
             try (MurmurClient client = MurmurClient.builder()
@@ -164,7 +165,7 @@ class LifecycleTest {
     }
 
     @Test
-    void aNodeThatHasNoRingYetIsAskedAgain() {
+    void retriesUntilNodeHasRing() {
         node.when(ClientRequest.GetRing.class, 3, node.failure(new Failure.BadRequest("no ring yet")));
 
         MurmurClient client = cluster.client();
@@ -175,14 +176,14 @@ class LifecycleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "localhost", ":7101", "localhost:", "localhost:x", "localhost:0", "localhost:65536"})
-    void aSeedThatIsNoAddressIsRefused(String address) {
+    void rejectsMalformedSeed(String address) {
         assertThatThrownBy(() -> MurmurClient.builder().seed(address))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("a seed is host:port");
+                .hasMessageContaining("a seed must be host:port");
     }
 
     @Test
-    void settingsThatMakeNoSenseAreRefused() {
+    void rejectsInvalidSettings() {
         MurmurClient.Builder builder = MurmurClient.builder();
 
         assertThatThrownBy(builder::build).isInstanceOf(IllegalArgumentException.class);
@@ -199,7 +200,7 @@ class LifecycleTest {
     }
 
     @Test
-    void theLongestTimeoutTravelsToTheNode() {
+    void supportsMaximumTimeout() {
         BlockingCache<String, String> cache =
                 FakeCluster.texts(cluster.client()).blocking();
 
@@ -209,10 +210,10 @@ class LifecycleTest {
         assertThat(node.accepted()).isEqualTo(1);
     }
 
-    // Coming back.
+    // Reconnecting.
 
     @Test
-    void aBrokenConnectionComesBack() {
+    void reconnectsAfterConnectionReset() {
         MurmurClient client = cluster.client();
         BlockingCache<String, String> cache = FakeCluster.texts(client).blocking();
         cache.put("k", "v");
@@ -224,7 +225,7 @@ class LifecycleTest {
     }
 
     @Test
-    void callsWaitForANodeThatReturnsWithinTheirTime() {
+    void requestWaitsForNodeRestart() {
         MurmurClient client = cluster.client();
         node.close();
         FakeCluster.await(() -> client.connectedNodes() == 0);
@@ -232,13 +233,13 @@ class LifecycleTest {
         CompletableFuture<Receipt> waiting = FakeCluster.texts(client).put("k", "v");
 
         try (FakeNode again = new FakeNode(1, "z1", node.port())) {
-            again.know(cluster.ring(1, node));
+            again.setRing(cluster.ring(1, node));
             assertThat(waiting.join().version().wireVersion().node()).isEqualTo(again.id());
         }
     }
 
     @Test
-    void aCallThatFindsNoNodeInItsTimeFailsWithoutEffectAndSaysWhy() {
+    void failsWithoutEffectWhenNoNodeIsReachable() {
         MurmurClient client = cluster.client();
         node.close();
         FakeCluster.await(() -> client.connectedNodes() == 0);
@@ -254,10 +255,10 @@ class LifecycleTest {
         assertThat(failure).hasMessageContaining("no node could be reached in time: " + node.address());
     }
 
-    // A node that stops.
+    // Graceful shutdown of a node.
 
     @Test
-    void aNodeThatSaysFarewellIsHungUpOnOnceItHasAnsweredAndGetsNothingElse() {
+    void drainsConnectionToStoppingNode() {
         MurmurClient client = cluster.client();
         Cache<String, String> cache = FakeCluster.texts(client);
         node.when(ClientRequest.Put.class, 1, node.hold());
@@ -265,7 +266,7 @@ class LifecycleTest {
         FakeCluster.await(() -> node.held() == 1);
         int accepted = node.accepted();
 
-        node.sayFarewell();
+        node.announceShutdown();
         FakeCluster.await(() -> client.connectedNodes() == 0);
         CompletableFuture<Receipt> after = cache.put("after", "v");
         assertThat(node.connections()).isEqualTo(1);
@@ -280,14 +281,14 @@ class LifecycleTest {
     }
 
     @Test
-    void aNodeThatSaysFarewellIsHungUpOnThoughItNeverAnswers() {
-        MurmurClient client = cluster.client(builder -> builder.leastPatience(Duration.ofMillis(50)));
+    void disconnectsFromStoppingNodeThatNeverReplies() {
+        MurmurClient client = cluster.client(builder -> builder.minAttemptTimeout(Duration.ofMillis(50)));
         node.when(ClientRequest.Put.class, 1, node.hold());
         CompletableFuture<Receipt> unanswered = FakeCluster.texts(client).put("k", "v");
         FakeCluster.await(() -> node.held() == 1);
         int accepted = node.accepted();
 
-        node.sayFarewell();
+        node.announceShutdown();
 
         assertThat(unanswered.join().acknowledged()).isEqualTo(2);
         FakeCluster.await(() -> node.accepted() == accepted + 1);
@@ -296,7 +297,7 @@ class LifecycleTest {
     // Closing.
 
     @Test
-    void closingFailsTheCallsOnTheirWay() {
+    void closeFailsInFlightRequests() {
         MurmurClient client = cluster.client();
         Cache<String, String> cache = FakeCluster.texts(client);
         node.when(ClientRequest.Put.class, node.hold());
@@ -312,7 +313,7 @@ class LifecycleTest {
     }
 
     @Test
-    void closingFailsTheCallsThatWaitOutABackoff() {
+    void closeFailsRequestsInBackoff() {
         MurmurClient client = cluster.client();
         node.when(ClientRequest.Put.class, node.failure(new Failure.Overloaded("the shard")));
         List<CompletableFuture<Receipt>> puts = new ArrayList<>();
@@ -328,7 +329,7 @@ class LifecycleTest {
     }
 
     @Test
-    void closingFailsTheCallsThatWaitForANode() {
+    void closeFailsRequestsWaitingForNode() {
         MurmurClient client = cluster.client();
         node.close();
         FakeCluster.await(() -> client.connectedNodes() == 0);
@@ -340,7 +341,7 @@ class LifecycleTest {
     }
 
     @Test
-    void callsOfAClosedClientFailAtOnce() {
+    void closedClientFailsRequestsImmediately() {
         MurmurClient client = cluster.client();
         client.close();
 
@@ -354,7 +355,7 @@ class LifecycleTest {
     }
 
     @Test
-    void closingAgainHasNoEffect() {
+    void closeIsIdempotent() {
         MurmurClient client = cluster.client();
 
         client.close();
@@ -364,7 +365,7 @@ class LifecycleTest {
     }
 
     @Test
-    void aClientMayBeClosedOnItsOwnThread() {
+    void allowsCloseOnEventLoop() {
         MurmurClient client = cluster.client();
 
         CompletableFuture<Void> closed = FakeCluster.texts(client).get("k").thenAccept(value -> client.close());
@@ -374,7 +375,7 @@ class LifecycleTest {
     }
 
     @Test
-    void everyCallThatRacesWithCloseEnds() throws InterruptedException {
+    void requestsRacingWithCloseAllComplete() throws InterruptedException {
         for (int round = 0; round < 20; round++) {
             MurmurClient client = cluster.client();
             Cache<String, String> cache = FakeCluster.texts(client);

@@ -24,11 +24,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What is loaded, how often, and what becomes of it. */
+/** Tests when a loading cache calls its loader, and which results it caches. */
 @Timeout(60)
 class LoadingCacheTest {
 
-    private static final LoadingOptions LONG = LoadingOptions.DEFAULT.withTimeToLive(Duration.ofMinutes(10));
+    private static final LoadingOptions LONG_TTL = LoadingOptions.DEFAULT.withTimeToLive(Duration.ofMinutes(10));
 
     private final FakeCluster cluster = FakeCluster.of(1);
     private final Cache<String, String> cache = FakeCluster.texts(cluster.client());
@@ -44,7 +44,7 @@ class LoadingCacheTest {
         return Optional.of(key + loads.incrementAndGet());
     }
 
-    private static <T> CompletableFuture<T> meanwhile(java.util.function.Supplier<T> call) {
+    private static <T> CompletableFuture<T> inBackground(java.util.function.Supplier<T> call) {
         return CompletableFuture.supplyAsync(call, task -> new Thread(task, "caller").start());
     }
 
@@ -55,17 +55,17 @@ class LoadingCacheTest {
     }
 
     @Test
-    void whatIsMissingIsLoadedOnceAndKept() {
+    void loadsMissOnceAndCachesIt() {
         assertThat(loading.get("k")).contains("k1");
         assertThat(loading.get("k")).contains("k1");
         assertThat(cache.blocking().get("k")).contains("k1");
     }
 
     @Test
-    void allCallersEverywhereWaitForOneLoad() {
-        CountDownLatch isWanted = new CountDownLatch(1);
+    void allClientsShareOneLoad() {
+        CountDownLatch mayLoad = new CountDownLatch(1);
         CacheLoader<String, String> slow = key -> {
-            isWanted.await();
+            mayLoad.await();
             return load(key);
         };
         List<CompletableFuture<Optional<String>>> calls = new ArrayList<>();
@@ -73,20 +73,20 @@ class LoadingCacheTest {
             LoadingCache<String, String> one =
                     FakeCluster.texts(cluster.client()).loading(slow);
             for (int caller = 0; caller < 10; caller++) {
-                calls.add(meanwhile(() -> one.get("k")));
+                calls.add(inBackground(() -> one.get("k")));
             }
         }
         FakeCluster.await(() -> leases() == 3);
-        assertThat(cache.blocking().get("k")).as("a lease is no value").isEmpty();
+        assertThat(cache.blocking().get("k")).as("a lease must read as absent").isEmpty();
 
-        isWanted.countDown();
+        mayLoad.countDown();
 
         assertThat(calls).allSatisfy(call -> assertThat(call.join()).contains("k1"));
         assertThat(loads).hasValue(1);
     }
 
     @Test
-    void whatIsWrittenMeanwhileIsNotBuried() {
+    void loadDoesNotOverwriteConcurrentWrite() {
         Optional<String> loaded = loading.get("k", key -> {
             cache.blocking().put(key, "newer");
             return Optional.of("older");
@@ -97,7 +97,7 @@ class LoadingCacheTest {
     }
 
     @Test
-    void whatIsDeletedMeanwhileIsLoadedAnew() {
+    void reloadsAfterConcurrentDelete() {
         loading.get("k", key -> {
             cache.blocking().delete(key);
             return Optional.of("older");
@@ -107,7 +107,7 @@ class LoadingCacheTest {
     }
 
     @Test
-    void whatIsClearedMeanwhileIsLoadedAnew() {
+    void reloadsAfterConcurrentClear() {
         loading.get("k", key -> {
             cache.blocking().clear();
             return Optional.of("older");
@@ -117,13 +117,13 @@ class LoadingCacheTest {
     }
 
     @Test
-    void anAbsenceIsKeptForAsLongAsIsSaid() {
+    void cachesEmptyResultOnlyWhenConfigured() {
         CacheLoader<String, String> nothing = key -> {
             loads.incrementAndGet();
             return Optional.empty();
         };
         LoadingCache<String, String> forgetful = cache.loading(nothing);
-        LoadingCache<String, String> keeping = cache.loading(nothing, LONG.withAbsences(Duration.ofMinutes(1)));
+        LoadingCache<String, String> keeping = cache.loading(nothing, LONG_TTL.withAbsences(Duration.ofMinutes(1)));
 
         assertThat(forgetful.get("k")).isEmpty();
         assertThat(keeping.get("k")).isEmpty();
@@ -135,46 +135,46 @@ class LoadingCacheTest {
 
     @Test
     @SuppressWarnings("NullAway")
-    void whyALoaderFailedIsToldAndTheNextOneLoads() {
+    void propagatesLoaderFailureAndAllowsNextLoad() {
         assertThatThrownBy(() -> loading.get("k", key -> {
-                    throw new IllegalStateException("the database is away");
+                    throw new IllegalStateException("the database is down");
                 }))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage("the database is away");
+                .hasMessage("the database is down");
         assertThatThrownBy(() -> loading.get("k", key -> {
-                    throw new IOException("the network is away");
+                    throw new IOException("the network is down");
                 }))
                 .isInstanceOf(CompletionException.class)
-                .hasRootCauseMessage("the network is away");
+                .hasRootCauseMessage("the network is down");
         assertThatThrownBy(() -> loading.get("k", key -> null)).hasMessageContaining("return Optional.empty()");
 
         assertThat(loading.get("k")).contains("k1");
     }
 
     @Test
-    void whoeverWaitsHearsWhyTheLoaderFailed() throws InterruptedException {
+    void waitingCallerReceivesLoaderFailure() throws InterruptedException {
         CountDownLatch isAwaited = new CountDownLatch(1);
-        CompletableFuture<Optional<String>> first = meanwhile(() -> loading.get("k", key -> {
+        CompletableFuture<Optional<String>> first = inBackground(() -> loading.get("k", key -> {
             isAwaited.await();
-            throw new IllegalStateException("the database is away");
+            throw new IllegalStateException("the database is down");
         }));
         FakeCluster.await(() -> leases() == 1);
         CompletableFuture<Optional<String>> second = new CompletableFuture<>();
         Thread waiter = new Thread(() -> second.completeAsync(() -> loading.get("k"), Runnable::run), "waiter");
         waiter.start();
         FakeCluster.await(() -> Stream.of(waiter.getStackTrace())
-                .anyMatch(frame -> frame.getMethodName().equals("joined")));
+                .anyMatch(frame -> frame.getMethodName().equals("awaitLoad")));
 
         isAwaited.countDown();
 
-        assertThatThrownBy(first::join).hasRootCauseMessage("the database is away");
-        assertThatThrownBy(second::join).hasRootCauseMessage("the database is away");
+        assertThatThrownBy(first::join).hasRootCauseMessage("the database is down");
+        assertThatThrownBy(second::join).hasRootCauseMessage("the database is down");
         assertThat(loads).hasValue(0);
     }
 
-    /** As after a process that has died while it loaded. */
+    /** Simulates a process that died during a load. */
     @Test
-    void aLeaseThatNobodyRenewsEnds() {
+    void abandonedLeaseExpires() {
         Cache<String, byte[]> bytes = cluster.client().cache("texts", Codec.string(), Codec.bytes());
         bytes.put("k", Marker.lease(UUID.randomUUID()), CallOptions.DEFAULT.withTimeToLive(Duration.ofMillis(100)))
                 .join();
@@ -183,15 +183,15 @@ class LoadingCacheTest {
     }
 
     @Test
-    void aLeaseLastsForAsLongAsItsLoader() {
+    void renewsLeaseWhileLoaderRuns() {
         LoadingCache<String, String> brief = cache.loading(
                 key -> {
                     FakeCluster.await(() -> renewals() > 3);
                     return load(key);
                 },
-                // It is renewed every 1.2 s, so a renewal may be 2.4 s late.
-                LONG.withLease(Duration.ofMillis(3600)));
-        CompletableFuture<Optional<String>> first = meanwhile(() -> brief.get("k"));
+                // The lease is renewed every 1.2 s, so a renewal may be 2.4 s late.
+                LONG_TTL.withLease(Duration.ofMillis(3600)));
+        CompletableFuture<Optional<String>> first = inBackground(() -> brief.get("k"));
         FakeCluster.await(() -> leases() == 1);
 
         assertThat(FakeCluster.texts(cluster.client()).loading(this::load).get("k"))
@@ -206,25 +206,25 @@ class LoadingCacheTest {
     }
 
     @Test
-    void aStaleValueIsAnsweredWhileOneCallerLoadsItAnew() {
+    void servesStaleValueWhileRevalidating() {
         LoadingCache<String, String> stale = cache.loading(
                 this::load,
-                LONG.withTimeToLive(Duration.ofMillis(1))
+                LONG_TTL.withTimeToLive(Duration.ofMillis(1))
                         .withStaleWhileRevalidate(Duration.ofMinutes(10))
                         .withBackground(Runnable::run));
 
         assertThat(stale.get("k")).contains("k1");
         FakeCluster.await(() -> stale.get("k").equals(Optional.of("k1")) && loads.get() >= 2);
         assertThat(cache.blocking().get("k")).isPresent().isNotEqualTo(Optional.of("k1"));
-        // It is fresh for a millisecond.
+        // The value is fresh for only one millisecond.
         FakeCluster.await(() -> stale.getIfPresent("k").isEmpty());
     }
 
     @Test
-    void anOldValueIsLoadedAnewInTheBackground() {
-        // The fake nodes' versions are of long ago.
+    void refreshesOldValueInBackground() {
+        // The fake node's versions date from 1970, so every value is due for a refresh.
         LoadingCache<String, String> refreshing = cache.loading(
-                this::load, LONG.withRefreshAfterWrite(Duration.ofHours(1)).withBackground(Runnable::run));
+                this::load, LONG_TTL.withRefreshAfterWrite(Duration.ofHours(1)).withBackground(Runnable::run));
 
         assertThat(refreshing.get("k")).contains("k1");
         assertThat(refreshing.get("k")).contains("k1");
@@ -232,11 +232,11 @@ class LoadingCacheTest {
     }
 
     @Test
-    void aRejectedRefreshFailsNoHitAndIsTriedAgain() {
+    void retriesRejectedRefreshWithoutFailingRead() {
         cache.blocking().put("k", "former");
         AtomicInteger offered = new AtomicInteger();
         LoadingCache<String, String> refreshing = cache.loading(
-                this::load, LONG.withRefreshAfterWrite(Duration.ofHours(1)).withBackground(task -> {
+                this::load, LONG_TTL.withRefreshAfterWrite(Duration.ofHours(1)).withBackground(task -> {
                     if (offered.incrementAndGet() == 1) {
                         throw new RejectedExecutionException("the queue is full");
                     }
@@ -249,8 +249,9 @@ class LoadingCacheTest {
     }
 
     @Test
-    void aLoaderThatAsksForItsOwnKeyFails() {
-        LoadingCache<String, String> nested = cache.loading(this::load, LONG.withLoadTimeout(Duration.ofSeconds(1)));
+    void rejectsRecursiveLoadOfSameKey() {
+        LoadingCache<String, String> nested =
+                cache.loading(this::load, LONG_TTL.withLoadTimeout(Duration.ofSeconds(1)));
 
         assertThatThrownBy(() -> nested.get("k", nested::get))
                 .isInstanceOf(IllegalStateException.class)
@@ -259,24 +260,26 @@ class LoadingCacheTest {
     }
 
     @Test
-    void whatCannotBeLoadedAnewIsAnsweredAsItWas() {
+    void servesPreviousValueWhenRefreshFails() {
         LoadingOptions refreshing =
-                LONG.withRefreshAfterWrite(Duration.ofHours(1)).withBackground(Runnable::run);
+                LONG_TTL.withRefreshAfterWrite(Duration.ofHours(1)).withBackground(Runnable::run);
         cache.blocking().put("k", "former");
         LoadingCache<String, String> failing = cache.loading(
                 key -> {
                     loads.incrementAndGet();
-                    throw new IllegalStateException("the database is away");
+                    throw new IllegalStateException("the database is down");
                 },
                 refreshing);
 
         assertThat(failing.get("k")).contains("former");
         assertThat(failing.get("k")).contains("former");
-        assertThat(loads).as("not each reader tries").hasValue(1);
+        assertThat(loads)
+                .as("a failed refresh must not be retried by every reader")
+                .hasValue(1);
     }
 
     @Test
-    void withoutTheClusterValuesAreLoadedAndNotKept() {
+    void loadsWithoutCachingDuringOutage() {
         Cache<String, String> brief =
                 FakeCluster.texts(cluster.client(builder -> builder.callTimeout(Duration.ofMillis(100))));
         cluster.node(1).close();
@@ -286,8 +289,8 @@ class LoadingCacheTest {
     }
 
     @Test
-    void withoutALoaderOfItsOwnNothingIsLoadedOrForgotten() {
-        LoadingCache<String, String> bare = cache.loading(LONG);
+    void neitherLoadsNorInvalidatesWithoutDefaultLoader() {
+        LoadingCache<String, String> bare = cache.loading(LONG_TTL);
         NearCache<String, String> near = bare.near(1 << 20, Duration.ofMillis(20));
 
         assertThat(bare.get("k")).isEmpty();
@@ -300,27 +303,27 @@ class LoadingCacheTest {
     }
 
     @Test
-    void aClusterThatIsAwayIsNotAskedEachTime() {
+    void failsFastDuringOutage() {
         Cache<String, String> brief =
                 FakeCluster.texts(cluster.client(builder -> builder.callTimeout(Duration.ofMillis(100))));
         cluster.node(1).close();
-        LoadingCache<String, String> bare = brief.loading(LONG);
+        LoadingCache<String, String> bare = brief.loading(LONG_TTL);
 
         assertThatThrownBy(() -> bare.get("k")).isInstanceOf(MurmurException.class);
         assertThatThrownBy(() -> bare.get("k")).isInstanceOf(MurmurException.Skipped.class);
     }
 
     @Test
-    void whoAsksAfterADeletionDoesNotGetWhatWasLoadedBefore() {
+    void readAfterDeleteIgnoresEarlierLoad() {
         CountDownLatch isDeleted = new CountDownLatch(1);
-        CompletableFuture<Optional<String>> before = meanwhile(() -> loading.get("k", key -> {
+        CompletableFuture<Optional<String>> before = inBackground(() -> loading.get("k", key -> {
             isDeleted.await();
             return Optional.of("older");
         }));
         FakeCluster.await(() -> leases() == 1);
-        // By another process, so that this one does not know.
+        // Delete through another client, so that this loading cache does not notice.
         FakeCluster.texts(cluster.client()).blocking().delete("k");
-        CompletableFuture<Optional<String>> after = meanwhile(() -> loading.get("k"));
+        CompletableFuture<Optional<String>> after = inBackground(() -> loading.get("k"));
         FakeCluster.await(
                 () -> cluster.node(1).received(ClientRequest.Get.class).size() >= 2);
 
@@ -331,10 +334,10 @@ class LoadingCacheTest {
     }
 
     @Test
-    void aLateRefreshDoesNotBuryTheSameValueWrittenAgain() {
+    void refreshDoesNotOverwriteRewrittenIdenticalValue() {
         cache.blocking().put("k", "open", CallOptions.DEFAULT.withTimeToLive(Duration.ofMinutes(1)));
         LoadingCache<String, String> stale = cache.loading(
-                LONG.withStaleWhileRevalidate(Duration.ofMinutes(5)).withBackground(Runnable::run));
+                LONG_TTL.withStaleWhileRevalidate(Duration.ofMinutes(5)).withBackground(Runnable::run));
 
         stale.get("k", key -> {
             stale.put(key, "open");
@@ -347,19 +350,19 @@ class LoadingCacheTest {
     }
 
     @Test
-    void whenALoaderTakesTooLongAnotherLoadsAndTheLateOneKeepsNothing() {
-        LoadingOptions impatient = LONG.withLease(Duration.ofMillis(300)).withLoadTimeout(Duration.ofMillis(300));
+    void anotherClientTakesOverAfterLoadTimeout() {
+        LoadingOptions impatient = LONG_TTL.withLease(Duration.ofMillis(300)).withLoadTimeout(Duration.ofMillis(300));
         LoadingCache<String, String> other = FakeCluster.texts(cluster.client()).loading(this::load);
 
         Optional<String> late =
-                cache.loading(impatient).get("k", key -> other.get(key).map(meanwhile -> "late"));
+                cache.loading(impatient).get("k", key -> other.get(key).map(inBackground -> "late"));
 
         assertThat(late).contains("late");
         assertThat(cache.blocking().get("k")).contains("k1");
     }
 
     @Test
-    void reservedKeysAreFilledUnlessSomethingHasHappenedToThem() {
+    void fillsOnlyUnchangedReservedKeys() {
         BlockingCache<String, String> direct = cache.blocking();
         direct.put("there", "before");
         List<String> keys = List.of("there", "free", "written", "deleted");
@@ -380,7 +383,7 @@ class LoadingCacheTest {
     }
 
     @Test
-    void aLeaseIsInNobodysWay() {
+    void putIfAbsentReplacesLease() {
         Optional<String> loaded = loading.get("k", key -> {
             assertThat(cache.blocking().putIfAbsent(key, "newer").applied()).isTrue();
             return Optional.of("older");
@@ -391,7 +394,7 @@ class LoadingCacheTest {
     }
 
     @Test
-    void aValueThatIsNullFailsItsReader() {
+    void readFailsWhenCodecReturnsNull() {
         cache.blocking().put("k", "null");
         BlockingCache<String, Person> people = cluster.client()
                 .cache("texts", Codec.string(), Codec.json(Person.class))
@@ -403,7 +406,7 @@ class LoadingCacheTest {
     record Person(String name) {}
 
     @Test
-    void whatCannotBeReadAnyMoreIsLoadedAnew() {
+    void reloadsUndecodableValue() {
         cache.blocking().put("k", "no JSON");
         LoadingCache<String, Person> people = cluster.client()
                 .cache("texts", Codec.string(), Codec.json(Person.class))
@@ -414,13 +417,13 @@ class LoadingCacheTest {
     }
 
     @Test
-    void aValueIsWrittenElsewhereFirstAndForgottenWhenThatFails() {
+    void writesThroughFirstAndInvalidatesOnFailure() {
         List<String> written = new ArrayList<>();
         LoadingCache<String, String> writing = loading.writeThrough(new CacheWriter<>() {
             @Override
             public void write(String key, String value) throws IOException {
                 if (value.isEmpty()) {
-                    throw new IOException("the database is away");
+                    throw new IOException("the database is down");
                 }
                 written.add(key + "=" + value + " over " + cache.blocking().get(key));
             }
@@ -434,17 +437,17 @@ class LoadingCacheTest {
         writing.put("k", "two");
         assertThat(writing.get("k")).contains("two");
 
-        assertThatThrownBy(() -> writing.put("k", "")).hasRootCauseMessage("the database is away");
+        assertThatThrownBy(() -> writing.put("k", "")).hasRootCauseMessage("the database is down");
 
-        assertThat(writing.get("k")).as("loaded anew").contains("k1");
+        assertThat(writing.get("k")).as("reloaded value").contains("k1");
         writing.delete("k");
         assertThat(cache.blocking().get("k")).isEmpty();
         assertThat(written).containsExactly("k=one over Optional.empty", "k=two over Optional[one]", "no k");
     }
 
     @Test
-    void timesToLiveDifferByTheirJitter() {
-        LoadingCache<String, String> jittering = cache.loading(this::load, LONG.withJitter(0.5));
+    void appliesJitterToTtl() {
+        LoadingCache<String, String> jittering = cache.loading(this::load, LONG_TTL.withJitter(0.5));
         for (int i = 0; i < 20; i++) {
             jittering.get("key-" + i);
         }

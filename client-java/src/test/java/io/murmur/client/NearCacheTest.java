@@ -3,7 +3,7 @@ package io.murmur.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.client.NearSource.Found;
+import io.murmur.client.NearCacheSource.Found;
 import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
 import java.util.Collections;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a process holds of a cache, and for how long. */
+/** Tests local hits, the staleness bound and background refreshes of a near cache. */
 @Timeout(60)
 class NearCacheTest {
 
@@ -39,7 +39,7 @@ class NearCacheTest {
     }
 
     @Test
-    void whatIsHeldCostsNoMessage() {
+    void localHitSendsNoRequest() {
         cache.blocking().put("k", "one");
 
         for (int i = 0; i < 100; i++) {
@@ -51,7 +51,7 @@ class NearCacheTest {
     }
 
     @Test
-    void nothingIsAnsweredThatIsOlderThanTheBound() {
+    void enforcesStalenessBound() {
         NearCache<String, String> brief = cache.near(1 << 20, Duration.ofMillis(50));
         cache.blocking().put("k", "one");
         assertThat(brief.get("k")).contains("one");
@@ -65,7 +65,7 @@ class NearCacheTest {
     }
 
     @Test
-    void whatWasWrittenHereIsAnsweredAtOnce() {
+    void localWritesAreVisibleImmediately() {
         near.put("k", "one");
         assertThat(near.get("k")).contains("one");
         near.delete("k");
@@ -76,7 +76,7 @@ class NearCacheTest {
     }
 
     @Test
-    void aReadThatTakesLongDoesNotBuryWhatIsWrittenMeanwhile() {
+    void slowReadDoesNotOverwriteConcurrentWrite() {
         cache.blocking().put("k", "one");
         CompletableFuture<Void> isWritten = new CompletableFuture<>();
         LoadingCache<String, String> slow = cache.loading(key -> {
@@ -98,7 +98,7 @@ class NearCacheTest {
     }
 
     @Test
-    void withoutTheClusterCallersShareALoadThatBeganAfterTheyAsked() {
+    void duringOutageCallersShareOnlyLoadsStartedAfterTheirRequest() {
         Cache<String, String> brief =
                 FakeCluster.texts(cluster.client(builder -> builder.callTimeout(Duration.ofMillis(100))));
         cluster.node(1).close();
@@ -135,26 +135,26 @@ class NearCacheTest {
                 .map(caller -> Stream.of(caller.getStackTrace())
                         .map(StackTraceElement::getMethodName)
                         .toList())
-                .filter(methods -> methods.contains("joined") && Collections.frequency(methods, "once") == time)
+                .filter(methods -> methods.contains("awaitLoad") && Collections.frequency(methods, "loadOnce") == time)
                 .count();
     }
 
     @Test
-    void whatIsReadAnewIsDecodedOnlyWhenItHasChanged() {
+    void refreshDecodesOnlyChangedValues() {
         AtomicInteger decoded = new AtomicInteger();
         Codec<String> counting = Codec.of(Codec.string()::encode, bytes -> {
             decoded.incrementAndGet();
             return Codec.string().decode(bytes);
         });
-        NearSource<String, String> source =
-                new PlainSource<>(cluster.client().cache("texts", Codec.string(), Codec.bytes()), counting);
+        NearCacheSource<String, String> source =
+                new PlainNearCacheSource<>(cluster.client().cache("texts", Codec.string(), Codec.bytes()), counting);
         List.of("same", "changed", "deleted").forEach(key -> cache.blocking().put(key, "one"));
-        Map<String, Found<String>> first =
-                source.renew(Map.of("same", Found.nothing(), "changed", Found.nothing(), "deleted", Found.nothing()));
+        Map<String, Found<String>> first = source.revalidate(
+                Map.of("same", Found.nothing(), "changed", Found.nothing(), "deleted", Found.nothing()));
         cache.blocking().put("changed", "two");
         cache.blocking().delete("deleted");
 
-        Map<String, Found<String>> second = source.renew(first);
+        Map<String, Found<String>> second = source.revalidate(first);
 
         assertThat(second.get("same")).isSameAs(first.get("same"));
         assertThat(second.get("changed")).extracting(Found::value).isEqualTo(Optional.of("two"));
@@ -163,7 +163,7 @@ class NearCacheTest {
     }
 
     @Test
-    void whatIsAskedForAllTheTimeIsReadAnewInTheBackgroundAgainAndAgain() {
+    void refreshesHotKeyRepeatedly() {
         NearCache<String, String> brief = cache.near(1 << 20, Duration.ofMillis(200));
         cache.blocking().put("k", "one");
 
@@ -172,16 +172,16 @@ class NearCacheTest {
     }
 
     @Test
-    void aCallerWithALoaderNeverGetsNothingBecauseAnotherHasDeleted() {
-        AtomicReference<Runnable> atSecondLook = new AtomicReference<>(() -> {});
+    void getWithLoaderReturnsValueDespiteConcurrentClear() {
+        AtomicReference<Runnable> onSecondLookup = new AtomicReference<>(() -> {});
         // The key is hashed each time that it is looked up.
         Object key = new Object() {
-            private int looks;
+            private int lookups;
 
             @Override
             public int hashCode() {
-                if (++looks % 2 == 0) {
-                    atSecondLook.getAndSet(() -> {}).run();
+                if (++lookups % 2 == 0) {
+                    onSecondLookup.getAndSet(() -> {}).run();
                 }
                 return 1;
             }
@@ -197,14 +197,14 @@ class NearCacheTest {
                 .near(1 << 20, Duration.ofMinutes(1));
         for (int turn = 0; turn < 4; turn++) {
             front.put(key, "held");
-            atSecondLook.set(front::clear);
+            onSecondLookup.set(front::clear);
 
             assertThat(front.get(key, missing -> Optional.of("loaded"))).isPresent();
         }
     }
 
     @Test
-    void whatCannotBeHeldIsRefused() {
+    void rejectsZeroSizeOrStaleness() {
         assertThatThrownBy(() -> cache.near(0, Duration.ofSeconds(1))).hasMessageContaining("at least 1 byte");
         assertThatThrownBy(() -> cache.near(1, Duration.ZERO)).hasMessageContaining("1 ms");
     }

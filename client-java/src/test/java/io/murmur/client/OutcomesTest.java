@@ -31,19 +31,19 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests what a caller learns about a call (done, not done or unknown) and which requests are retried. n1 owns all keys,
- * and n2 is the fallback. All clients run on simulated time.
+ * Tests the reported outcome of an operation (applied, not applied or unknown) and which requests are retried. n1 is
+ * the replica of all keys, and n2 is the failover target. All clients run on simulated time.
  */
 @Timeout(60)
 class OutcomesTest {
 
     private static final Duration TIMEOUT = Duration.ofMillis(500);
 
-    /** For calls that never succeed. */
-    private static final CallOptions BRIEFLY = CallOptions.DEFAULT.withTimeout(TIMEOUT);
+    /** A short timeout, for operations that never succeed. */
+    private static final CallOptions SHORT_TIMEOUT = CallOptions.DEFAULT.withTimeout(TIMEOUT);
 
-    /** The time after which a {@link #hastyClient} asks another node. */
-    private static final Duration HASTE = Duration.ofMillis(50);
+    /** The time after which a {@link #hedgingClient} also sends a request to another node. */
+    private static final Duration HEDGE_DELAY = Duration.ofMillis(50);
 
     private final FakeCluster cluster = FakeCluster.of(2);
     private final SimulatedClock clock = new SimulatedClock(cluster);
@@ -53,7 +53,7 @@ class OutcomesTest {
     private final BlockingCache<String, String> cache;
 
     OutcomesTest() {
-        cluster.own(1, owner);
+        cluster.assignOwners(1, owner);
         client = clock.client();
         cache = FakeCluster.texts(client).blocking();
     }
@@ -63,19 +63,19 @@ class OutcomesTest {
         cluster.close();
     }
 
-    /** A client that asks another node when one takes long. */
-    private MurmurClient hastyClient() {
-        return clock.client(builder -> builder.leastPatience(HASTE));
+    /** Returns a client that quickly sends slow requests to another node. */
+    private MurmurClient hedgingClient() {
+        return clock.client(builder -> builder.minAttemptTimeout(HEDGE_DELAY));
     }
 
     private static MurmurException failureOf(Runnable call) {
         return catchThrowableOfType(MurmurException.class, call::run);
     }
 
-    // Connections that break.
+    // Lost connections.
 
     @Test
-    void aReadWhoseConnectionBreaksIsAnsweredByAnotherNode() {
+    void readFailsOverAfterConnectionLoss() {
         owner.when(ClientRequest.Get.class, FakeNode.reset());
         cache.put("k", "v");
         other.cells().putAll(owner.cells());
@@ -85,7 +85,7 @@ class OutcomesTest {
     }
 
     @Test
-    void aWriteWhoseConnectionBreaksIsSentToAnotherNodeWithTheVersionThatItHad() {
+    void writeFailsOverWithSameVersion() {
         owner.when(ClientRequest.Put.class, FakeNode.reset());
 
         cache.put("k", "v");
@@ -95,13 +95,13 @@ class OutcomesTest {
         Origin second = Objects.requireNonNull(
                 other.received(ClientRequest.Put.class).get(0).origin());
         assertThat(second.version()).isEqualTo(first.version());
-        assertThat(first.again()).isFalse();
-        assertThat(second.again()).isTrue();
+        assertThat(first.isRetry()).isFalse();
+        assertThat(second.isRetry()).isTrue();
         assertThat(second.sinceNanos()).isLessThanOrEqualTo(first.sinceNanos());
     }
 
     @Test
-    void anOperationWhoseConnectionBreaksIsSentToAnotherNodeUnderTheNameThatItHad() {
+    void atomicOperationFailsOverWithSameId() {
         owner.when(ClientRequest.Change.class, FakeNode.reset());
 
         assertThat(cache.increment("k", 1)).isEqualTo(1);
@@ -117,7 +117,7 @@ class OutcomesTest {
     }
 
     @Test
-    void laterWritesHaveGreaterVersionsThanAllThatTheClientWasTold() {
+    void newVersionsExceedObservedVersions() {
         Receipt first = cache.put("k", "v");
         cache.put("k", "w");
 
@@ -128,54 +128,54 @@ class OutcomesTest {
     }
 
     @Test
-    void aWriteWhoseConnectionsAllBreakIsUnknown() {
+    void writeOutcomeIsUnknownWhenAllConnectionsBreak() {
         cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, FakeNode.reset()));
 
-        MurmurException failure = failureOf(() -> cache.put("k", "v", BRIEFLY));
+        MurmurException failure = failureOf(() -> cache.put("k", "v", SHORT_TIMEOUT));
 
         assertThat(failure).isInstanceOf(MurmurException.ConnectionLost.class);
         assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
     }
 
     @Test
-    void writesThatWaitForADeafNodeAreDoneElsewhere() {
+    void writesFailOverWhenNodeStopsReading() {
         String mebibyte = "v".repeat(1 << 20);
-        Queue<FakeNode.Peer> deaf = new ConcurrentLinkedQueue<>();
+        Queue<FakeNode.Peer> stalledPeers = new ConcurrentLinkedQueue<>();
         owner.when(ClientRequest.Delete.class, 1, (request, peer) -> {
             peer.stopReading();
-            deaf.add(peer);
+            stalledPeers.add(peer);
         });
-        MurmurClient hasty = hastyClient();
-        Cache<String, String> texts = FakeCluster.texts(hasty);
-        CompletableFuture<Receipt> deafening = texts.delete("k");
-        FakeCluster.await(() -> !deaf.isEmpty());
+        MurmurClient hedging = hedgingClient();
+        Cache<String, String> texts = FakeCluster.texts(hedging);
+        CompletableFuture<Receipt> stallingDelete = texts.delete("k");
+        FakeCluster.await(() -> !stalledPeers.isEmpty());
 
-        // More than the sockets of both sides hold.
+        // Write more than the socket buffers of both sides can hold.
         List<CompletableFuture<Receipt>> puts = new ArrayList<>();
         for (int i = 0; i < 15; i++) {
             puts.add(texts.put("k" + i, mebibyte));
         }
-        // The read is behind them, so when it has been answered, by the other node, all of them were sent.
+        // The read is queued after the writes. Once the other node has replied to it, all writes have been sent.
         CompletableFuture<Optional<String>> read = texts.get("k");
-        clock.advance(hasty, HASTE);
+        clock.advance(hedging, HEDGE_DELAY);
         read.join();
-        deaf.remove().resetOnItsLoop();
+        stalledPeers.remove().resetOnItsLoop();
 
         List<Throwable> failures = new ArrayList<>();
         for (CompletableFuture<Receipt> put : puts) {
             put.handle((done, failure) -> failure == null || failures.add(failure))
                     .join();
         }
-        assertThat(deafening.join().acknowledged()).isEqualTo(2);
+        assertThat(stallingDelete.join().acknowledged()).isEqualTo(2);
         assertThat(failures).isEmpty();
-        // Some perhaps by the same node, over the next connection.
+        // Some writes may have reached the same node, over its next connection.
         Set<Key> written = new HashSet<>(other.cells().keySet());
         written.addAll(owner.cells().keySet());
         assertThat(written).hasSize(15);
     }
 
     @Test
-    void garbageFromANodeCostsOnlyItsOwnConnection() {
+    void readFailsOverAfterMalformedReply() {
         cache.put("k", "v");
         other.cells().putAll(owner.cells());
         owner.when(ClientRequest.Get.class, 1, (request, peer) -> peer.sendGarbage());
@@ -184,49 +184,51 @@ class OutcomesTest {
         assertThat(other.received(ClientRequest.Get.class)).hasSize(1);
     }
 
-    // Nodes that do not answer.
+    // Unresponsive nodes.
 
     @Test
-    void aReadThatIsNotAnsweredIsAnsweredByAnotherNodeInTime() {
-        BlockingCache<String, String> hasty = FakeCluster.texts(hastyClient()).blocking();
+    void readFailsOverFromUnresponsiveNode() {
+        BlockingCache<String, String> hedging =
+                FakeCluster.texts(hedgingClient()).blocking();
         owner.when(ClientRequest.Get.class, FakeNode.silence());
 
-        assertThat(hasty.get("k", CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(3))))
+        assertThat(hedging.get("k", CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(3))))
                 .isEmpty();
         assertThat(other.received(ClientRequest.Get.class)).hasSize(1);
     }
 
     @Test
-    void aNodeThatDidNotAnswerIsAvoidedForAWhile() {
-        BlockingCache<String, String> hasty = FakeCluster.texts(hastyClient()).blocking();
+    void avoidsUnresponsiveNode() {
+        BlockingCache<String, String> hedging =
+                FakeCluster.texts(hedgingClient()).blocking();
         owner.when(ClientRequest.Get.class, FakeNode.silence());
-        hasty.get("k");
-        owner.forgetReceived();
+        hedging.get("k");
+        owner.clearReceived();
 
-        hasty.get("k");
+        hedging.get("k");
 
         assertThat(owner.received(ClientRequest.Get.class)).isEmpty();
     }
 
     @Test
-    void aWriteThatIsNotAnsweredIsDoneByAnotherNodeLongBeforeItsTimeIsOver() {
+    void writeFailsOverLongBeforeDeadline() {
         owner.when(ClientRequest.Put.class, FakeNode.silence());
 
-        FakeCluster.texts(hastyClient())
+        FakeCluster.texts(hedgingClient())
                 .blocking()
                 .put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofMinutes(30)));
 
         assertThat(other.text(Key.of("texts", "k"))).isEqualTo("v");
-        assertThat(clock.elapsed()).isEqualTo(HASTE);
+        assertThat(clock.elapsed()).isEqualTo(HEDGE_DELAY);
     }
 
     @Test
-    void anAnswerThatIsLateCountsWhenItComesBeforeTheOthers() {
+    void acceptsLateReplyThatArrivesFirst() {
         owner.when(ClientRequest.Put.class, 1, owner.hold());
         other.when(ClientRequest.Put.class, other.hold());
-        MurmurClient hasty = hastyClient();
-        CompletableFuture<Receipt> put = FakeCluster.texts(hasty).put("k", "v");
-        clock.advance(hasty, HASTE);
+        MurmurClient hedging = hedgingClient();
+        CompletableFuture<Receipt> put = FakeCluster.texts(hedging).put("k", "v");
+        clock.advance(hedging, HEDGE_DELAY);
         FakeCluster.await(() -> owner.held() == 1 && other.held() == 1);
 
         owner.serveHeld();
@@ -235,10 +237,10 @@ class OutcomesTest {
     }
 
     @Test
-    void aWriteThatNobodyAnswersTimesOutAsUnknown() {
+    void writeTimeoutHasUnknownOutcome() {
         cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, FakeNode.silence()));
 
-        MurmurException failure = failureOf(() -> cache.put("k", "v", BRIEFLY));
+        MurmurException failure = failureOf(() -> cache.put("k", "v", SHORT_TIMEOUT));
 
         assertThat(failure).isInstanceOf(MurmurException.Timeout.class);
         assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
@@ -246,39 +248,39 @@ class OutcomesTest {
     }
 
     @Test
-    void aReadThatNobodyAnswersTimesOutWithoutEffect() {
+    void readTimeoutHasNoEffect() {
         cluster.nodes().forEach(node -> node.when(ClientRequest.Get.class, FakeNode.silence()));
 
-        MurmurException failure = failureOf(() -> cache.get("k", BRIEFLY));
+        MurmurException failure = failureOf(() -> cache.get("k", SHORT_TIMEOUT));
 
         assertThat(failure).isInstanceOf(MurmurException.Timeout.class);
         assertThat(failure.effect()).isEqualTo(Effect.NONE);
     }
 
     @Test
-    void anAnswerThatComesTooLateIsIgnored() {
-        MurmurClient hastyClient = hastyClient();
-        BlockingCache<String, String> hasty = FakeCluster.texts(hastyClient).blocking();
+    void ignoresReplyAfterTimeout() {
+        MurmurClient hedgingClient = hedgingClient();
+        BlockingCache<String, String> hedging = FakeCluster.texts(hedgingClient).blocking();
         cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, FakeNode.silence()));
         owner.when(ClientRequest.Put.class, 1, owner.hold());
         other.when(ClientRequest.Get.class, FakeNode.silence());
-        CompletableFuture<Receipt> late = FakeCluster.texts(hastyClient).put("k", "late", BRIEFLY);
-        clock.advance(hastyClient, HASTE);
+        CompletableFuture<Receipt> late = FakeCluster.texts(hedgingClient).put("k", "late", SHORT_TIMEOUT);
+        clock.advance(hedgingClient, HEDGE_DELAY);
         Throwable failure = late.handle((done, thrown) -> thrown).join();
         FakeCluster.await(() -> owner.held() == 1);
-        owner.behave();
+        owner.clearRules();
         owner.serveHeld();
         FakeCluster.await(() -> owner.cells().containsKey(Key.of("texts", "k")));
 
-        hasty.put("k", "on time");
+        hedging.put("k", "on time");
 
         assertThat(failure).isInstanceOf(MurmurException.Timeout.class);
-        assertThat(hasty.get("k")).contains("on time");
-        assertThat(hastyClient.connectedNodes()).isEqualTo(2);
+        assertThat(hedging.get("k")).contains("on time");
+        assertThat(hedgingClient.connectedNodes()).isEqualTo(2);
     }
 
     @Test
-    void theDeadlineTravelsWithTheCallAndLeavesTimeForTheAnswer() {
+    void sendsDeadlineWithMarginForReply() {
         cache.put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(30)));
         cache.put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofMillis(200)));
 
@@ -287,7 +289,7 @@ class OutcomesTest {
                 .containsExactly(29_975L, 180L);
     }
 
-    // Nodes that answer with a failure.
+    // Failure replies.
 
     static Stream<Arguments> failures() {
         return Stream.of(
@@ -308,23 +310,22 @@ class OutcomesTest {
 
     @ParameterizedTest
     @MethodSource("failures")
-    void aFailureThatAllNodesGiveHasItsNameItsMessageAndItsEffect(
-            Failure failure, Class<? extends MurmurException> named) {
+    void exceptionPreservesFailureTypeMessageAndEffect(Failure failure, Class<? extends MurmurException> expectedType) {
         cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, node.failure(failure)));
 
-        MurmurException seen = failureOf(() -> cache.put("k", "v", BRIEFLY));
+        MurmurException seen = failureOf(() -> cache.put("k", "v", SHORT_TIMEOUT));
 
-        assertThat(seen).isInstanceOf(named).hasMessage(failure.message());
+        assertThat(seen).isInstanceOf(expectedType).hasMessage(failure.message());
         assertThat(seen.effect().name()).isEqualTo(failure.effect().name());
     }
 
     @Test
-    void aNodesTimeoutSaysHowManyOwnersAnswered() {
+    void timeoutReportsAcknowledgementCounts() {
         cluster.nodes()
                 .forEach(node -> node.when(
                         ClientRequest.Put.class, node.failure(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN))));
 
-        assertThat(failureOf(() -> cache.put("k", "v", BRIEFLY)))
+        assertThat(failureOf(() -> cache.put("k", "v", SHORT_TIMEOUT)))
                 .isInstanceOfSatisfying(MurmurException.Timeout.class, timeout -> {
                     assertThat(timeout.acknowledged()).isEqualTo(1);
                     assertThat(timeout.required()).isEqualTo(2);
@@ -333,9 +334,9 @@ class OutcomesTest {
 
     @ParameterizedTest
     @MethodSource("failures")
-    void aWriteIsSentAgainUnlessItIsWrong(Failure failure, Class<? extends MurmurException> named) {
+    void retriesWriteExceptAfterBadRequest(Failure failure, Class<? extends MurmurException> expectedType) {
         owner.when(ClientRequest.Put.class, owner.failure(failure));
-        boolean mayBeSentAgain = !named.equals(MurmurException.BadRequest.class);
+        boolean mayBeSentAgain = !expectedType.equals(MurmurException.BadRequest.class);
 
         MurmurException seen = failureOf(() -> cache.put("k", "v"));
 
@@ -345,9 +346,9 @@ class OutcomesTest {
 
     @ParameterizedTest
     @MethodSource("failures")
-    void aReadIsSentAgainUnlessItIsWrong(Failure failure, Class<? extends MurmurException> named) {
+    void retriesReadExceptAfterBadRequest(Failure failure, Class<? extends MurmurException> expectedType) {
         owner.when(ClientRequest.Get.class, owner.failure(failure));
-        boolean mayBeSentAgain = !named.equals(MurmurException.BadRequest.class);
+        boolean mayBeSentAgain = !expectedType.equals(MurmurException.BadRequest.class);
 
         MurmurException seen = failureOf(() -> cache.get("k"));
 
@@ -356,7 +357,7 @@ class OutcomesTest {
     }
 
     @Test
-    void aLaterRefusalDoesNotTakeBackThatAnEarlierAttemptMayHaveHappened() {
+    void outcomeStaysUnknownAfterRejectedRetry() {
         owner.when(ClientRequest.Put.class, FakeNode.reset());
         other.when(ClientRequest.Put.class, other.failure(new Failure.BadRequest("no such cache")));
 
@@ -368,20 +369,20 @@ class OutcomesTest {
     }
 
     @Test
-    void ofSeveralPutsALaterRefusalDoesNotTakeBackThatAnEarlierAttemptMayHaveHappened() {
-        FakeNode.Reaction refusal = (request, peer) -> peer.reply(
+    void batchOutcomeStaysUnknownAfterRejectedRetry() {
+        FakeNode.Reaction rejection = (request, peer) -> peer.reply(
                 new ClientReply.Many(request.id(), 1, List.of(new ClientReply.Failed(new Failure.Unavailable(1, 2)))));
-        cluster.nodes().forEach(node -> node.when(ClientRequest.PutAll.class, refusal));
+        cluster.nodes().forEach(node -> node.when(ClientRequest.PutAll.class, rejection));
         owner.when(ClientRequest.PutAll.class, 1, FakeNode.reset());
 
-        Batch<String, Receipt> put = cache.putAll(Map.of("k", "v"), BRIEFLY);
+        Batch<String, Receipt> put = cache.putAll(Map.of("k", "v"), SHORT_TIMEOUT);
 
         assertThat(put.failed())
                 .hasEntrySatisfying("k", failure -> assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN));
     }
 
     @Test
-    void aCallIsSentAgainForAsLongAsItMayTakeAndEverMoreSlowly() {
+    void retriesWithBackoffUntilDeadline() {
         cluster.nodes()
                 .forEach(node -> node.when(ClientRequest.Get.class, node.failure(new Failure.Unavailable(1, 2))));
 
@@ -393,7 +394,7 @@ class OutcomesTest {
     }
 
     @Test
-    void ofSeveralKeysThoseThatHaveFailedAreAskedForAgain() {
+    void retriesBatchWithFailedKeys() {
         owner.when(
                 ClientRequest.PutAll.class,
                 1,
@@ -408,9 +409,9 @@ class OutcomesTest {
         assertThat(put.done()).containsOnlyKeys("k");
     }
 
-    /** What has been written must not be written anew, above what others have written since. */
+    /** A retry with a higher version could overwrite values that other clients have written in the meantime. */
     @Test
-    void ofSeveralPutsOfWhichOneIsDoneNoneGetsAnotherVersion() {
+    void partlyAppliedBatchKeepsItsVersion() {
         owner.when(
                 ClientRequest.PutAll.class,
                 1,
@@ -434,29 +435,29 @@ class OutcomesTest {
     }
 
     @Test
-    void aNodeThatIsOverloadedIsGivenTime() {
+    void backsOffFromOverloadedNodes() {
         Failure overloaded = new Failure.Overloaded("the shard");
         cluster.nodes().forEach(node -> node.when(ClientRequest.Get.class, 1, node.failure(overloaded)));
 
         assertThat(cache.get("k")).isEmpty();
 
-        // Two refusals: 20 ms, then 40 ms.
+        // Two rejections cause backoffs of 20 ms and 40 ms.
         assertThat(clock.elapsed()).hasMillis(60);
     }
 
     @Test
-    void aRefusalWhoseBackoffEndsAfterTheDeadlineIsToldAtOnce() {
+    void failsEarlyWhenBackoffExceedsDeadline() {
         cluster.nodes()
                 .forEach(node -> node.when(ClientRequest.Get.class, node.failure(new Failure.Overloaded("the shard"))));
 
-        MurmurException failure = failureOf(() -> cache.get("k", BRIEFLY));
+        MurmurException failure = failureOf(() -> cache.get("k", SHORT_TIMEOUT));
 
         assertThat(failure).isInstanceOf(MurmurException.Overloaded.class);
         assertThat(clock.elapsed()).isLessThan(TIMEOUT);
     }
 
     @Test
-    void retriesAreATenthOfTheCallsOnceTheSavingsAreSpent() {
+    void limitsRetriesToTenPercentAfterBurst() {
         cluster.nodes()
                 .forEach(node -> node.when(
                         ClientRequest.Get.class, node.failure(new Failure.StorageFailed("disk", Failure.Effect.NONE))));
@@ -470,8 +471,8 @@ class OutcomesTest {
     }
 
     @Test
-    void aNodeThatIsMerelySlowHasAllTheTimeOnceTheSavingsAreSpent() {
-        MurmurClient calm = clock.client(builder -> builder.leastPatience(Duration.ofSeconds(1)));
+    void waitsForSlowNodeWhenRetryBudgetIsExhausted() {
+        MurmurClient calm = clock.client(builder -> builder.minAttemptTimeout(Duration.ofSeconds(1)));
         Cache<String, String> texts = FakeCluster.texts(calm);
         cluster.nodes()
                 .forEach(node -> node.when(
@@ -489,7 +490,7 @@ class OutcomesTest {
         CompletableFuture<Optional<String>> slow =
                 texts.get("k", CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(30)));
         FakeCluster.await(() -> owner.held() == 1);
-        // It answers others.
+        // The node still replies to other requests.
         texts.get("other").join();
         clock.advance(calm, Duration.ofMillis(1500));
         owner.serveHeld();
@@ -498,10 +499,10 @@ class OutcomesTest {
         assertThat(other.received(ClientRequest.Get.class)).isEmpty();
     }
 
-    // The client's own bounds.
+    // Client-side limits.
 
     @Test
-    void aCallOverTheBoundIsRefusedAtOnceWithoutEffect() {
+    void rejectsRequestOverInFlightLimit() {
         MurmurClient small = clock.client(builder -> builder.maxInFlight(1));
         Cache<String, String> texts = FakeCluster.texts(small);
         owner.when(ClientRequest.Put.class, 1, owner.hold());

@@ -38,8 +38,8 @@ class RoutingTest {
     }
 
     @Test
-    void ownersAreAskedInTurn() {
-        cluster.own(1, n1, n2);
+    void usesReplicasRoundRobin() {
+        cluster.assignOwners(1, n1, n2);
 
         get(FakeCluster.texts(cluster.client()).blocking(), 100);
 
@@ -49,7 +49,7 @@ class RoutingTest {
     }
 
     @Test
-    void eachKeyGoesToItsOwnOwner() {
+    void routesEachKeyToItsReplica() {
         List<NodeId> owners = List.of(n1.id(), n2.id(), n3.id(), n1.id());
         Ring ring = new Ring(
                 1,
@@ -57,7 +57,7 @@ class RoutingTest {
                 1,
                 cluster.ring(1, n1).members(),
                 owners.stream().map(List::of).toList());
-        cluster.nodes().forEach(node -> node.know(ring));
+        cluster.nodes().forEach(node -> node.setRing(ring));
 
         get(FakeCluster.texts(cluster.client()).blocking(), 100);
 
@@ -71,21 +71,21 @@ class RoutingTest {
     }
 
     @Test
-    void aNodeThatHasStoppedGetsNoCallsUntilItAnswersAQuestion() {
-        cluster.own(1, n1, n2);
+    void avoidsStalledNodeUntilProbeSucceeds() {
+        cluster.assignOwners(1, n1, n2);
         SimulatedClock clock = new SimulatedClock(cluster);
-        MurmurClient client = clock.client(builder -> builder.leastPatience(Duration.ofMillis(500)));
+        MurmurClient client = clock.client(builder -> builder.minAttemptTimeout(Duration.ofMillis(500)));
         BlockingCache<String, String> cache = FakeCluster.texts(client).blocking();
         n1.when(ClientRequest.class, FakeNode.silence());
-        int questionsBefore = questions(n1);
+        int probesBefore = probes(n1);
 
-        while (questions(n1) < questionsBefore + 2) {
+        while (probes(n1) < probesBefore + 2) {
             get(cache, 1);
             clock.advance(client, Duration.ofMillis(50));
         }
         assertThat(gets(n1)).isEqualTo(1);
 
-        n1.behave();
+        n1.clearRules();
         while (gets(n1) < 10) {
             get(cache, 1);
             clock.advance(client, Duration.ofMillis(50));
@@ -93,9 +93,9 @@ class RoutingTest {
     }
 
     @Test
-    void callsThatFindNoRoomInTheirConnectionFailAsOverloaded() {
+    void failsAsOverloadedWhenSendBufferIsFull() {
         Cache<String, String> texts =
-                FakeCluster.texts(cluster.client(builder -> builder.leastPatience(Duration.ofMinutes(1))));
+                FakeCluster.texts(cluster.client(builder -> builder.minAttemptTimeout(Duration.ofMinutes(1))));
         cluster.nodes().forEach(node -> node.when(ClientRequest.class, (request, peer) -> peer.stopReading()));
         String large = "v".repeat(8 << 20);
         CallOptions briefly = CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(1));
@@ -107,15 +107,15 @@ class RoutingTest {
         assertThat(failures.stream().map(CompletableFuture::join).toList())
                 .anySatisfy(failure -> assertThat(failure)
                         .isInstanceOf(MurmurException.Overloaded.class)
-                        .hasMessageContaining("send less at once"));
+                        .hasMessageContaining("send fewer requests concurrently"));
     }
 
-    private static int questions(FakeNode node) {
+    private static int probes(FakeNode node) {
         return node.received(ClientRequest.GetRing.class).size();
     }
 
     @Test
-    void anOwnerInTheOwnZoneIsAskedFirst() {
+    void prefersReplicaInLocalZone() {
         BlockingCache<String, String> cache =
                 FakeCluster.texts(cluster.client(builder -> builder.zone("z2"))).blocking();
 
@@ -125,8 +125,8 @@ class RoutingTest {
     }
 
     @Test
-    void anOwnerInAnotherZoneIsAskedBeforeANodeOfTheOwnZoneThatIsNone() {
-        cluster.own(1, n1);
+    void prefersRemoteReplicaOverLocalNonReplica() {
+        cluster.assignOwners(1, n1);
         BlockingCache<String, String> cache =
                 FakeCluster.texts(cluster.client(builder -> builder.zone("z2"))).blocking();
 
@@ -136,8 +136,8 @@ class RoutingTest {
     }
 
     @Test
-    void anyNodeIsAskedWhenNoOwnerIsConnected() {
-        cluster.own(1, n1);
+    void usesAnyNodeWhenNoReplicaIsConnected() {
+        cluster.assignOwners(1, n1);
         MurmurClient client = cluster.client();
         n1.close();
         FakeCluster.await(() -> client.connectedNodes() == 2);
@@ -149,13 +149,13 @@ class RoutingTest {
     }
 
     @Test
-    void aNewerRingSeenInAReplyIsFetchedFromTheNodeThatShowedItAndFollowed() {
-        cluster.own(1, n1);
+    void fetchesRingFromNodeThatReportsNewerEpoch() {
+        cluster.assignOwners(1, n1);
         MurmurClient client = cluster.client();
         BlockingCache<String, String> cache = FakeCluster.texts(client).blocking();
-        cluster.nodes().forEach(FakeNode::forgetReceived);
+        cluster.nodes().forEach(FakeNode::clearReceived);
 
-        n1.know(cluster.ring(2, n3));
+        n1.setRing(cluster.ring(2, n3));
         cache.get("k");
         FakeCluster.await(() -> client.ring().epoch() == 2);
         get(cache, 20);
@@ -167,12 +167,12 @@ class RoutingTest {
     }
 
     @Test
-    void anOlderRingIsNotFollowed() {
-        cluster.own(7, n1);
+    void ignoresOlderRing() {
+        cluster.assignOwners(7, n1);
         MurmurClient client = cluster.client();
         BlockingCache<String, String> cache = FakeCluster.texts(client).blocking();
 
-        n1.know(cluster.ring(6, n2));
+        n1.setRing(cluster.ring(6, n2));
         get(cache, 20);
 
         assertThat(client.ring().epoch()).isEqualTo(7);
@@ -180,8 +180,8 @@ class RoutingTest {
     }
 
     @Test
-    void callsCarryTheEpochTheyAreRoutedBy() {
-        cluster.own(5, n1);
+    void requestsCarryRingEpoch() {
+        cluster.assignOwners(5, n1);
         get(FakeCluster.texts(cluster.client()).blocking(), 1);
 
         assertThat(n1.received(ClientRequest.Get.class))
@@ -191,10 +191,10 @@ class RoutingTest {
     }
 
     @Test
-    void aNodeThatFindsTheRingStaleHasItsRingFetchedAndTheCallSentAgain() {
-        cluster.own(1, n1);
+    void refreshesRingAndRetriesAfterStaleRingError() {
+        cluster.assignOwners(1, n1);
         MurmurClient client = cluster.client();
-        n1.know(cluster.ring(2, n2));
+        n1.setRing(cluster.ring(2, n2));
         n1.when(ClientRequest.Put.class, n1.failure(new Failure.StaleRing(2, Failure.Effect.NONE)));
 
         Receipt receipt = FakeCluster.texts(client).blocking().put("k", "v");
@@ -204,11 +204,11 @@ class RoutingTest {
     }
 
     @Test
-    void membersThatAreNoSeedsAreConnectedTo() {
+    void connectsToNonSeedMembers() {
         MurmurClient client = MurmurClient.builder().seed(n1.address()).build();
         try (client) {
             FakeCluster.await(() -> client.connectedNodes() == 3);
-            cluster.own(1, n1, n2, n3);
+            cluster.assignOwners(1, n1, n2, n3);
             get(FakeCluster.texts(client).blocking(), 30);
 
             assertThat(gets(n1)).isBetween(8, 12);
@@ -218,12 +218,12 @@ class RoutingTest {
     }
 
     @Test
-    void aNodeThatHasLeftTheRingAnswersWhatItWasAskedAndIsLetGo() {
+    void drainsAndDisconnectsNodeThatLeftRing() {
         try (MurmurClient client = MurmurClient.builder().seed(n1.address()).build()) {
             FakeCluster.await(() -> client.connectedNodes() == 3);
             Cache<String, String> cache = FakeCluster.texts(client);
-            cluster.own(1, n3);
-            cluster.own(2, n3);
+            cluster.assignOwners(1, n3);
+            cluster.assignOwners(2, n3);
             cache.get("k").join();
             FakeCluster.await(() -> client.ring().epoch() == 2);
             n3.when(ClientRequest.Put.class, n3.hold());
@@ -231,7 +231,7 @@ class RoutingTest {
             FakeCluster.await(() -> n3.held() == 1);
 
             Ring without = new Ring(3, 1, 1, List.of(n1.member(), n2.member()), List.of(List.of(n1.id())));
-            cluster.nodes().forEach(node -> node.know(without));
+            cluster.nodes().forEach(node -> node.setRing(without));
             cache.get("k").join();
             FakeCluster.await(() -> client.ring().epoch() == 3);
             assertThat(n3.connections()).isEqualTo(1);

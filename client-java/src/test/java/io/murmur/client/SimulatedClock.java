@@ -7,17 +7,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
 /**
- * Simulated time for the clients of a {@link FakeCluster}, so that no test waits for a timeout and no pause of the
- * machine causes one. Thread-safe.
+ * Simulated time for the clients of a {@link FakeCluster}, so that no test waits for a timeout and no machine stall
+ * causes one. Thread-safe.
  *
- * <p>Time passes by itself only while a client can do nothing but wait: all its connections are up, and each of its
- * calls is either in a backoff or has met {@link FakeNode#silence}. Time stands still while a request is on its way or
- * {@linkplain FakeNode#hold held}, unless the test calls {@link #advance}. Only one client should have calls in flight
+ * <p>Time advances automatically only while a client is idle: all its connections are up, and each request is either in
+ * a backoff or was dropped by {@link FakeNode#silence}. While a request is in flight or
+ * {@linkplain FakeNode#hold held}, only {@link #advance} moves the time. Only one client should have requests in flight
  * at a time.
  */
 final class SimulatedClock implements Clock {
 
-    /** The interval at which a client looks for calls that are late. */
+    /** The interval at which a client checks for late replies. */
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final FakeCluster cluster;
@@ -39,7 +39,7 @@ final class SimulatedClock implements Clock {
         return client(builder -> builder);
     }
 
-    /** Lets time pass for a client, after it has sent the calls that were made before. */
+    /** Advances the time, after the client has sent all requests submitted so far. */
     void advance(MurmurClient client, Duration by) {
         Router router = client.router();
         router.loop()
@@ -72,7 +72,7 @@ final class SimulatedClock implements Clock {
                 if (!cluster.nodeAt(link.address()).hasIgnored(call.id())) {
                     return false;
                 }
-                isWaiting |= !call.isOver();
+                isWaiting |= !call.isDone();
             }
         }
         return isWaiting;

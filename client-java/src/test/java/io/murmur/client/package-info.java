@@ -1,13 +1,13 @@
 /**
- * The client against fake nodes on loopback.
+ * Tests the client against fake nodes on the loopback interface.
  *
  * <ul>
- *   <li>{@link io.murmur.client.FakeNode}, {@link io.murmur.client.FakeCluster}: nodes that do what a test tells them to.
- *   <li>{@link io.murmur.client.CallsTest}, {@link io.murmur.client.BatchTest}: what calls answer.
- *   <li>{@link io.murmur.client.RoutingTest}: who is asked.
- *   <li>{@link io.murmur.client.OutcomesTest}: done, not done, unknown, and what is sent again.
- *   <li>{@link io.murmur.client.LifecycleTest}: connecting, coming back, closing.
- *   <li>{@link io.murmur.client.PublicApiTest}, {@link io.murmur.client.ExampleTest}: what users see and read.
+ *   <li>{@link io.murmur.client.FakeNode}, {@link io.murmur.client.FakeCluster}: scriptable nodes.
+ *   <li>{@link io.murmur.client.CallsTest}, {@link io.murmur.client.BatchTest}: the results of operations.
+ *   <li>{@link io.murmur.client.RoutingTest}: node selection.
+ *   <li>{@link io.murmur.client.OutcomesTest}: retries, and the outcomes of failed operations.
+ *   <li>{@link io.murmur.client.LifecycleTest}: connecting, reconnecting and closing.
+ *   <li>{@link io.murmur.client.PublicApiTest}, {@link io.murmur.client.ExampleTest}: the public API and its examples.
  * </ul>
  */
 @NullMarked

@@ -4,26 +4,26 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits on conditions. */
+/** Polls conditions in tests. */
 public final class Await {
 
-    private static final long LOOK_EVERY_NANOS = 50_000_000;
+    private static final long POLL_INTERVAL_NANOS = 50_000_000;
 
     private Await() {}
 
-    /** Returns as soon as the condition holds; fails, naming it, when it does not within the time. */
-    static void until(String what, Duration patience, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    /** Waits until the condition holds. On timeout, fails with the given description. */
+    static void until(String description, Duration timeout, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("not within " + patience.toSeconds() + " s: " + what);
+                throw new AssertionError("condition not met within " + timeout.toSeconds() + " s: " + description);
             }
-            LockSupport.parkNanos(LOOK_EVERY_NANOS);
+            LockSupport.parkNanos(POLL_INTERVAL_NANOS);
         }
     }
 
-    /** For faults that are to last. */
-    static void pass(Duration time) {
+    /** Waits for a fixed time, for faults that must have a minimum duration. */
+    static void elapse(Duration time) {
         long end = System.nanoTime() + time.toNanos();
         until("the time passes", time.plusSeconds(10), () -> System.nanoTime() - end >= 0);
     }

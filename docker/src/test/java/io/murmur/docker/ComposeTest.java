@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.junit.jupiter.Testcontainers;
 
-/** The cluster of {@code compose.yaml} by its script, as an operator has it. */
+/** Runs the cluster in {@code compose.yaml} through its script, as an operator would. */
 @Tag("docker")
 @Tag("soak")
 @Testcontainers(disabledWithoutDocker = true)
@@ -24,10 +24,10 @@ class ComposeTest {
 
     private static final Path FOLDER = Path.of("").toAbsolutePath();
 
-    /** Not the name that the script has for it, lest a cluster in use be taken down. */
+    /** Differs from the script's default, so that the test cannot stop a cluster that is in use. */
     private static final String PROJECT = "murmur-test";
 
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     @AfterEach
     void down() {
@@ -52,18 +52,18 @@ class ComposeTest {
         assertThat(members()).hasSize(6);
 
         compose("down");
-        assertThat(ofTheProject("ps", "--all")).isEmpty();
-        assertThat(ofTheProject("network", "ls")).isEmpty();
-        assertThat(ofTheProject("volume", "ls")).hasSize(7);
+        assertThat(listProjectResources("ps", "--all")).isEmpty();
+        assertThat(listProjectResources("network", "ls")).isEmpty();
+        assertThat(listProjectResources("volume", "ls")).hasSize(7);
 
         compose("down", "--volumes");
-        assertThat(ofTheProject("volume", "ls")).isEmpty();
+        assertThat(listProjectResources("volume", "ls")).isEmpty();
     }
 
     private static String compose(String... arguments) {
         return Shell.run(
                         FOLDER,
-                        PATIENCE,
+                        TIMEOUT,
                         Stream.concat(
                                         Stream.of("env", "COMPOSE_PROJECT_NAME=" + PROJECT, "./compose"),
                                         Stream.of(arguments))
@@ -71,20 +71,20 @@ class ComposeTest {
                 .orFail();
     }
 
-    /** What the engine has of it. */
-    private static List<String> ofTheProject(String... list) {
+    /** Lists the project's Docker containers, networks or volumes. */
+    private static List<String> listProjectResources(String... list) {
         List<String> command = new ArrayList<>(List.of("docker"));
         command.addAll(List.of(list));
         command.addAll(List.of("--quiet", "--filter", "label=com.docker.compose.project=" + PROJECT));
         return Shell.run(command).lines().toList();
     }
 
-    /** Members of the ring as a1 says by the port that it has on this machine. */
+    /** Returns the ring's members, as reported on the published HTTP port of a1. */
     private static List<String> members() throws IOException {
-        JsonNode page = new ObjectMapper()
+        JsonNode ring = new ObjectMapper()
                 .readTree(URI.create("http://127.0.0.1:8101/ring").toURL().openStream());
         List<String> members = new ArrayList<>();
-        page.path("members")
+        ring.path("members")
                 .forEach(member -> members.add(
                         member.path("name").asText() + " " + member.path("zone").asText()));
         return members;

@@ -14,9 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Packets that one node loses, and sends late, on their way from and to others. Loss is iptables' {@code statistic} on what arrives; delay is
- * a hop through a TUN device ({@code late_packets.py}), because not every kernel has netem. As root, and on the engine's machine, for both
- * are done within the node's network namespace. Closing ends both.
+ * Injects packet loss and delay between one node and others, until it is closed. Inbound packets are dropped by the
+ * {@code statistic} module of iptables. Outbound packets are delayed through a TUN device ({@code late_packets.py}),
+ * because not every kernel has netem. Both run in the node's network namespace, which requires root on the Docker host.
  */
 final class LinkFaults implements AutoCloseable {
 
@@ -26,12 +26,12 @@ final class LinkFaults implements AutoCloseable {
     private final NodeContainer node;
     private final List<String> others;
     private final Process relay;
-    private final BufferedReader relaySays;
+    private final BufferedReader relayOutput;
 
     /**
-     * Begins at once.
+     * Starts the faults immediately.
      *
-     * @param others with which the node's packets are lost and late, those of one direction each: what it receives, and what it sends
+     * @param others the peers from which packets are dropped, and to which packets are delayed
      */
     LinkFaults(NodeContainer node, Collection<NodeContainer> others, double loss, Duration delay) {
         this.node = node;
@@ -53,7 +53,7 @@ final class LinkFaults implements AutoCloseable {
                     "--jump",
                     "DROP");
         }
-        List<String> command = new ArrayList<>(node.inItsNetwork(
+        List<String> command = new ArrayList<>(node.inNetworkNamespace(
                 "python3",
                 RELAY.toString(),
                 String.valueOf(delay.toMillis()),
@@ -63,9 +63,10 @@ final class LinkFaults implements AutoCloseable {
             relay = new ProcessBuilder(command)
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
-            relaySays = relay.inputReader(StandardCharsets.UTF_8);
-            if (!"relaying".equals(relaySays.readLine())) {
-                throw new AssertionError("the relay of " + node.name() + " does not start: is there /dev/net/tun?");
+            relayOutput = relay.inputReader(StandardCharsets.UTF_8);
+            if (!"relaying".equals(relayOutput.readLine())) {
+                throw new AssertionError(
+                        "the relay of " + node.name() + " did not start; check that /dev/net/tun exists");
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -75,10 +76,10 @@ final class LinkFaults implements AutoCloseable {
     private String iptables(String... arguments) {
         List<String> command = new ArrayList<>(List.of("iptables", "--wait"));
         command.addAll(List.of(arguments));
-        return Shell.run(node.inItsNetwork(command.toArray(new String[0])));
+        return Shell.run(node.inNetworkNamespace(command.toArray(new String[0])));
     }
 
-    /** Packets lost until now, by the kernel's count. */
+    /** Returns the kernel's count of dropped packets. */
     long lost() {
         return iptables("--list", "INPUT", "--verbose", "--exact", "--numeric")
                 .lines()
@@ -87,7 +88,9 @@ final class LinkFaults implements AutoCloseable {
                 .sum();
     }
 
-    /** The longest smoothed round trip of the node's own connections to the others, by the kernel's measure. */
+    /**
+     * Returns the highest smoothed round-trip time of the node's connections to the peers, as measured by the kernel.
+     */
     Duration roundTrip() {
         List<String> command =
                 new ArrayList<>(List.of("ss", "--no-header", "--tcp", "--info", "--numeric", "state", "established"));
@@ -95,7 +98,7 @@ final class LinkFaults implements AutoCloseable {
             command.addAll(List.of(command.contains("dst") ? "or" : "(", "dst", other));
         }
         command.add(")");
-        Matcher matcher = ROUND_TRIP.matcher(Shell.run(node.inItsNetwork(command.toArray(new String[0]))));
+        Matcher matcher = ROUND_TRIP.matcher(Shell.run(node.inNetworkNamespace(command.toArray(new String[0]))));
         double longest = 0;
         while (matcher.find()) {
             longest = Math.max(longest, Double.parseDouble(matcher.group(1)));
@@ -103,13 +106,13 @@ final class LinkFaults implements AutoCloseable {
         return Duration.ofNanos((long) (longest * 1e6));
     }
 
-    /** Packets that were sent late; ends the faults. */
+    /** Stops the faults, and returns the number of delayed packets. */
     long end() {
         iptables("--flush", "INPUT");
-        // By its handle, which leaves its output open to be read to the end.
+        // Unlike Process.destroy(), this leaves the output stream open for reading.
         relay.toHandle().destroy();
         try {
-            String last = relaySays.readLine();
+            String last = relayOutput.readLine();
             relay.waitFor();
             if (last == null) {
                 throw new AssertionError("the relay of " + node.name() + " has died");

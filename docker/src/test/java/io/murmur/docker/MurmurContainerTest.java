@@ -12,15 +12,15 @@ import org.testcontainers.junit.jupiter.Testcontainers;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClusterClient;
 
-/** The container of applications' tests, used by clients that know no names of containers. */
+/** Tests the Testcontainers module with clients that cannot resolve container names. */
 @Tag("docker")
 @Testcontainers(disabledWithoutDocker = true)
 class MurmurContainerTest {
 
     @Test
-    void clientsOnTheHostReachTheNodeAtTheAddressThatItTellsThem() {
-        // Of all names this JVM knows localhost alone.
-        var unused = new Hosts();
+    void hostClientsReachAdvertisedAddress() {
+        // Makes localhost the only name that this JVM can resolve.
+        var unused = new HostsFile();
         try (MurmurContainer murmur = new MurmurContainer("murmur:local")) {
             murmur.start();
             try (MurmurClient client = murmur.client();

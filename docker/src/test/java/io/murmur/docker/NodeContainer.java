@@ -19,17 +19,17 @@ import org.testcontainers.containers.Container;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 
-/** One node in its container, on its zone's network and on the one between the zones, known by its name on both. */
+/** A node's container, attached to its zone's network and to the inter-zone network. Its name resolves on both. */
 final class NodeContainer extends GenericContainer<NodeContainer> {
 
     static final int PORT = 7101;
     static final int HTTP_PORT = 8101;
 
     private static final long MEMORY_BYTES = 768L << 20;
-    private static final Duration HTTP_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(3);
     private static final int STOP_SECONDS = 30;
     private static final HttpClient HTTP =
-            HttpClient.newBuilder().connectTimeout(HTTP_PATIENCE).build();
+            HttpClient.newBuilder().connectTimeout(HTTP_TIMEOUT).build();
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String name;
@@ -65,7 +65,7 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
         return name;
     }
 
-    /** Takes it off the network between the zones. */
+    /** Disconnects the node from the inter-zone network. */
     void cutOff() {
         dockerClient
                 .disconnectFromNetworkCmd()
@@ -74,17 +74,17 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
                 .exec();
     }
 
-    /** Puts it back, at whatever address is free. */
-    void connectAgain() {
+    /** Reconnects the node to the inter-zone network, possibly with a new address. */
+    void reconnect() {
         connect(getContainerId(), interzone);
     }
 
-    /** SIGKILL. */
+    /** Kills the node with SIGKILL. */
     void killNow() {
         dockerClient.killContainerCmd(getContainerId()).exec();
     }
 
-    /** SIGTERM, and waits for the end. */
+    /** Sends SIGTERM and waits for the node to exit. */
     void stopGracefully() {
         dockerClient
                 .stopContainerCmd(getContainerId())
@@ -96,7 +96,7 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
         dockerClient.startContainerCmd(getContainerId()).exec();
     }
 
-    /** Takes all its processes from the scheduler, as SIGSTOP would. */
+    /** Freezes the container's processes, like SIGSTOP. */
     void pause() {
         dockerClient.pauseContainerCmd(getContainerId()).exec();
     }
@@ -109,13 +109,13 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
         return getCurrentContainerInfo().getState();
     }
 
-    /** Its address between the zones, or null while it has none. */
+    /** Returns the address on the inter-zone network, or null while disconnected. */
     @Nullable
     String interzoneAddress() {
         return address(interzone);
     }
 
-    /** Its address on its zone's network. */
+    /** Returns the address on the zone's network. */
     String zoneAddress() {
         return Objects.requireNonNull(address(zone), () -> name + " is not running");
     }
@@ -136,54 +136,54 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
         try {
             return execInContainer(command.toArray(new String[0]));
         } catch (IOException e) {
-            throw new AssertionError(name + " does not run " + command, e);
+            throw new AssertionError(name + " cannot run " + command, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError(e);
         }
     }
 
-    /** Runs a command of this machine in this container's network. */
-    List<String> inItsNetwork(String... command) {
+    /** Returns a command line that runs a host command in this container's network namespace. */
+    List<String> inNetworkNamespace(String... command) {
         List<String> whole = new ArrayList<>(List.of("nsenter", "--net=/proc/" + state().getPidLong() + "/ns/net"));
         whole.addAll(List.of(command));
         return whole;
     }
 
-    /** Asks one of its pages, by its zone's network, which stays when the others are gone. */
-    Answer get(String path) throws IOException {
+    /** Sends an HTTP GET over the zone's network, which stays up during a network partition. */
+    Response get(String path) throws IOException {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + zoneAddress() + ":" + HTTP_PORT + path))
-                .timeout(HTTP_PATIENCE)
+                .timeout(HTTP_TIMEOUT)
                 .build();
         try {
             HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
-            return new Answer(response.statusCode(), response.body());
+            return new Response(response.statusCode(), response.body());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError(e);
         }
     }
 
-    record Answer(int status, String body) {}
+    record Response(int status, String body) {}
 
-    /** A page of JSON; missing while there is none. */
-    JsonNode page(String path) {
+    /** Fetches a JSON endpoint. Returns Jackson's missing node if the request fails. */
+    JsonNode getJson(String path) {
         try {
-            Answer answer = get(path);
-            return answer.status() == 200 ? JSON.readTree(answer.body()) : JSON.missingNode();
+            Response response = get(path);
+            return response.status() == 200 ? JSON.readTree(response.body()) : JSON.missingNode();
         } catch (IOException | RuntimeException e) {
             return JSON.missingNode();
         }
     }
 
     boolean isReady() {
-        return page("/health/ready").path("status").asText().equals("ready");
+        return getJson("/health/ready").path("status").asText().equals("ready");
     }
 
-    /** How this node sees another: {@code alive}, {@code suspect}, {@code dead}, ..., or empty. */
-    String standing(String of) {
-        for (JsonNode line : page("/cluster").path("nodes")) {
-            if (line.path("name").asText().equals(of)) {
+    /** Returns another node's state as this node sees it, such as {@code alive} or {@code dead}; empty if unknown. */
+    String stateOf(String nodeName) {
+        for (JsonNode line : getJson("/cluster").path("nodes")) {
+            if (line.path("name").asText().equals(nodeName)) {
                 return line.path("state").asText();
             }
         }

@@ -8,15 +8,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Commands of this machine, as the user who runs the tests. */
+/** Runs commands on the host, as the user who runs the tests. */
 final class Shell {
 
     private Shell() {}
 
-    /** What a command left behind; output and errors in one. */
+    /** A command's exit code, and its combined standard output and error. */
     record Outcome(int exitCode, String output) {
 
-        /** What it said, if it went well. */
+        /** Returns the output, or fails the test if the exit code is not 0. */
         String orFail() {
             if (exitCode != 0) {
                 throw new AssertionError("exit code " + exitCode + ": " + output);
@@ -25,8 +25,8 @@ final class Shell {
         }
     }
 
-    /** Runs a command to its end. */
-    static Outcome run(Path folder, Duration patience, List<String> command) {
+    /** Runs a command until it exits, and kills it on timeout. */
+    static Outcome run(Path folder, Duration timeout, List<String> command) {
         try {
             Process process = new ProcessBuilder(command)
                     .directory(folder.toFile())
@@ -34,7 +34,7 @@ final class Shell {
                     .start();
             process.getOutputStream().close();
             process.onExit()
-                    .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
+                    .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                     .exceptionally(late -> {
                         process.destroyForcibly();
                         return process;
@@ -49,7 +49,7 @@ final class Shell {
         }
     }
 
-    /** A short command, which must go well. */
+    /** Runs a command that must succeed within 30 s, and returns its output. */
     static String run(List<String> command) {
         return run(Path.of("."), Duration.ofSeconds(30), command).orFail();
     }

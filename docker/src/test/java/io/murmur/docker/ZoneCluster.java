@@ -17,14 +17,17 @@ import java.util.TreeMap;
 import org.testcontainers.containers.Network;
 import org.testcontainers.lifecycle.Startables;
 
-/** Six nodes, two in each of three zones; each zone has a network, and all share another. As in {@code compose.yaml}. */
+/**
+ * A cluster of six containers, two in each of three zones, as in {@code compose.yaml}. Each zone has its own network,
+ * and all nodes share an inter-zone network.
+ */
 final class ZoneCluster implements AutoCloseable {
 
     static final String IMAGE = System.getProperty("murmur.image", "murmur:local");
     static final List<String> ZONES = List.of("zone-a", "zone-b", "zone-c");
 
-    /** For what takes a healthy cluster seconds, on a machine that has other things to do. */
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    /** A generous timeout for steps that take seconds on an idle machine. */
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static final Path LOGS = Path.of("target", "node-logs");
     private static final String SEEDS = "a1:7101,b1:7101,c1:7101";
@@ -32,7 +35,7 @@ final class ZoneCluster implements AutoCloseable {
     private final Network interzone = Network.newNetwork();
     private final Map<String, Network> zones = new LinkedHashMap<>();
     private final Map<String, NodeContainer> nodes = new TreeMap<>();
-    private final Hosts hosts = new Hosts();
+    private final HostsFile hosts = new HostsFile();
 
     private ZoneCluster() {
         ZONES.forEach(zone -> zones.put(zone, Network.newNetwork()));
@@ -41,16 +44,16 @@ final class ZoneCluster implements AutoCloseable {
     static ZoneCluster start() {
         ZoneCluster cluster = new ZoneCluster();
         ZONES.forEach(zone -> {
-            cluster.make(zone, 1, Map.of());
-            cluster.make(zone, 2, Map.of());
+            cluster.createNode(zone, 1, Map.of());
+            cluster.createNode(zone, 2, Map.of());
         });
         Startables.deepStart(cluster.nodes.values()).join();
-        cluster.awaitCalm();
+        cluster.awaitStable();
         return cluster;
     }
 
-    /** A node that has yet to be started, named after its zone: a1, a2, ... */
-    NodeContainer make(String zone, int number, Map<String, String> settings) {
+    /** Creates a node without starting it. It is named after its zone: a1, a2, ... */
+    NodeContainer createNode(String zone, int number, Map<String, String> settings) {
         Map<String, String> environment = new TreeMap<>(Map.of(
                 "MURMUR_ZONE",
                 zone,
@@ -66,7 +69,7 @@ final class ZoneCluster implements AutoCloseable {
                 "1",
                 "MURMUR_JAVA_OPTIONS",
                 "-XX:TieredStopAtLevel=1",
-                // All nodes share two cores: that they wait for one another is no fault.
+                // All nodes share two cores, so allow for CPU contention.
                 "MURMUR_TIMEOUTS_READ",
                 "4s",
                 "MURMUR_TIMEOUTS_WRITE",
@@ -82,11 +85,11 @@ final class ZoneCluster implements AutoCloseable {
     /** Stops a node's container, if it runs, and removes it with its data. Its log is kept. */
     void destroy(NodeContainer node) {
         nodes.remove(node.name());
-        keepLog(node);
+        saveLog(node);
         node.stop();
     }
 
-    private static void keepLog(NodeContainer node) {
+    private static void saveLog(NodeContainer node) {
         try {
             Files.createDirectories(LOGS);
             Files.writeString(LOGS.resolve(node.name() + ".log"), node.getLogs());
@@ -119,8 +122,8 @@ final class ZoneCluster implements AutoCloseable {
         return zone.equals("zone-" + node.name().charAt(0));
     }
 
-    /** Tells the client of this JVM where the nodes are now. Those that have no address stay where they were. */
-    void learnAddresses() {
+    /** Updates this JVM's hosts file. A disconnected node keeps its last address. */
+    void updateHostsFile() {
         for (NodeContainer node : nodes.values()) {
             String address = node.interzoneAddress();
             if (address != null) {
@@ -129,25 +132,25 @@ final class ZoneCluster implements AutoCloseable {
         }
     }
 
-    /** A client in zone-a that reaches nodes by the network between the zones alone. */
+    /** Returns a client in zone-a that uses only the inter-zone network. */
     MurmurClient client() {
-        learnAddresses();
-        MurmurClient.Builder builder = MurmurClient.builder().zone("zone-a").startTimeout(PATIENCE);
+        updateHostsFile();
+        MurmurClient.Builder builder = MurmurClient.builder().zone("zone-a").startTimeout(TIMEOUT);
         nodes.keySet().forEach(name -> builder.seed(name + ":" + NodeContainer.PORT));
         return builder.build();
     }
 
-    /** Waits until all nodes are ready, each sees all alive, and the ring is at rest with just these members. */
-    void awaitCalm() {
-        learnAddresses();
+    /** Waits until all nodes are ready and see exactly these members alive, with no ring change in progress. */
+    void awaitStable() {
+        updateHostsFile();
         Await.until(
-                "all nodes see a calm cluster: " + nodes.keySet(),
-                PATIENCE,
+                "all nodes see a stable cluster: " + nodes.keySet(),
+                TIMEOUT,
                 () -> nodes.values().stream().allMatch(node -> node.isReady() && seesAll(node)));
     }
 
     private boolean seesAll(NodeContainer viewer) {
-        JsonNode page = viewer.page("/cluster");
+        JsonNode page = viewer.getJson("/cluster");
         if (!page.path("change").isNull()) {
             return false;
         }
@@ -165,20 +168,20 @@ final class ZoneCluster implements AutoCloseable {
 
     long epoch() {
         return nodes.values().stream()
-                .mapToLong(node -> node.page("/ring").path("epoch").asLong())
+                .mapToLong(node -> node.getJson("/ring").path("epoch").asLong())
                 .max()
                 .orElse(0);
     }
 
-    /** Waits until all owners of each partition hold the same, without asking for a repair. */
-    void awaitEqualOwners(Duration patience) {
-        Await.until("all owners of each partition are equal", patience, this::areOwnersEqual);
+    /** Waits until the replicas of every partition have converged, without triggering a repair. */
+    void awaitConvergence(Duration timeout) {
+        Await.until("the replicas of every partition have converged", timeout, this::haveReplicasConverged);
     }
 
-    private boolean areOwnersEqual() {
+    private boolean haveReplicasConverged() {
         Map<String, List<String>> digests = new TreeMap<>();
         for (NodeContainer node : nodes.values()) {
-            node.page("/anti-entropy/digests")
+            node.getJson("/anti-entropy/digests")
                     .path("digests")
                     .properties()
                     .forEach(entry -> digests.computeIfAbsent(entry.getKey(), partition -> new ArrayList<>())

@@ -34,8 +34,8 @@ import org.testcontainers.junit.jupiter.Testcontainers;
 import org.testcontainers.lifecycle.Startables;
 
 /**
- * Faults of nodes and networks under a load, on one cluster, one after the other. The client is in zone-a and reaches nodes by the network
- * between the zones. Each test shows first that the fault is there, and leaves a cluster that is whole.
+ * Injects node and network faults under load, in sequence, into one shared cluster. The client is in zone-a and uses
+ * the inter-zone network. Each test first verifies that its fault took effect, and leaves the cluster healthy.
  */
 @Tag("docker")
 @Testcontainers(disabledWithoutDocker = true)
@@ -43,18 +43,18 @@ import org.testcontainers.lifecycle.Startables;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ZonesTest {
 
-    private static final Duration HEALING = Duration.ofMinutes(2);
+    private static final Duration CONVERGENCE_TIMEOUT = Duration.ofMinutes(2);
 
-    /** A line of a page of metrics, up to its labels or its value. */
+    /** Matches the metric name in a line of Prometheus output. */
     private static final Pattern SAMPLE = Pattern.compile("(?m)^([a-z_]+)[ {]");
 
-    /** In an expression of PromQL. */
+    /** Matches a metric name in a PromQL expression. */
     private static final Pattern METRIC = Pattern.compile("\\b(murmur|jvm|process)_[a-z_]+");
 
     private static final Path DASHBOARD = Path.of("grafana", "murmur.json");
 
     private ZoneCluster cluster;
-    private boolean isWhole = true;
+    private boolean isHealthy = true;
 
     @BeforeAll
     void start() {
@@ -62,13 +62,11 @@ class ZonesTest {
     }
 
     @BeforeEach
-    void calm() {
-        assertThat(isWhole)
-                .as("a test before has left a cluster that is not whole")
-                .isTrue();
-        isWhole = false;
-        cluster.awaitCalm();
-        isWhole = true;
+    void awaitHealthyCluster() {
+        assertThat(isHealthy).as("an earlier test left the cluster unhealthy").isTrue();
+        isHealthy = false;
+        cluster.awaitStable();
+        isHealthy = true;
     }
 
     @AfterAll
@@ -78,7 +76,7 @@ class ZonesTest {
 
     @Test
     @Order(1)
-    void theExampleOfTheReadmeWorks() {
+    void readmeExampleWorks() {
         try (MurmurClient client = MurmurClient.builder().seed("a1:7101").build()) {
             BlockingCache<String, String> cache =
                     client.cache("default", Codec.string(), Codec.string()).blocking();
@@ -94,12 +92,12 @@ class ZonesTest {
 
     @Test
     @Order(2)
-    void theMajorityGoesOnWhenAZoneIsCutOffAndTheMinorityRefusesQuorumAndServesOne() {
+    void isolatedZoneServesOnlyLevelOneWhileMajorityServesQuorum() {
         NodeContainer inMajority = cluster.node("a1");
         NodeContainer inMinority = cluster.node("c1");
-        try (Load load = load("cut")) {
+        try (VerifyingLoad load = load("cut")) {
             load.awaitWrites(200);
-            Map.Entry<String, String> known = load.anAcknowledged();
+            Map.Entry<String, String> known = load.firstAcknowledged();
             List<NodeContainer> minority = new ArrayList<>(cluster.nodesOf("zone-c"));
             minority.sort(Comparator.comparing(NodeContainer::interzoneAddress).reversed());
             List<String> addresses =
@@ -111,86 +109,87 @@ class ZonesTest {
             assertThat(reaches(inMajority, "c1")).isFalse();
             assertThat(reaches(inMinority, "a1")).isFalse();
             assertThat(reaches(inMinority, "c2")).isTrue();
-            awaitStanding(inMajority, "c1", "dead");
-            awaitStanding(inMinority, "a1", "dead");
+            awaitState(inMajority, "c1", "dead");
+            awaitState(inMinority, "a1", "dead");
 
-            long settled = System.nanoTime();
+            long detectedNanos = System.nanoTime();
             load.awaitWrites(500);
-            assertThat(Load.failures(load.since(settled))).isEmpty();
+            assertThat(VerifyingLoad.failures(load.since(detectedNanos))).isEmpty();
 
-            String unavailable = "unavailable: the level needs 2 owners and only 1 are alive";
-            assertThat(refusal(inMinority, "put", "minority", "quorum", "--level", "QUORUM"))
+            String unavailable = "unavailable: the consistency level needs 2 replicas and only 1 are alive";
+            assertThat(errorOf(inMinority, "put", "minority", "quorum", "--level", "QUORUM"))
                     .contains(unavailable);
-            assertThat(refusal(inMinority, "get", known.getKey(), "--level", "QUORUM"))
+            assertThat(errorOf(inMinority, "get", known.getKey(), "--level", "QUORUM"))
                     .contains(unavailable);
-            assertThat(said(inMinority, "get", known.getKey(), "--level", "ONE"))
+            assertThat(outputOf(inMinority, "get", known.getKey(), "--level", "ONE"))
                     .isEqualTo(known.getValue());
-            said(inMinority, "put", "minority", "one", "--level", "ONE");
+            outputOf(inMinority, "put", "minority", "one", "--level", "ONE");
 
-            // In this order each gets an address that it did not have before.
-            minority.forEach(NodeContainer::connectAgain);
+            // Reconnecting in this order gives each node a different address than before.
+            minority.forEach(NodeContainer::reconnect);
             assertThat(minority).extracting(NodeContainer::interzoneAddress).doesNotContainNull();
             for (int i = 0; i < addresses.size(); i++) {
                 assertThat(minority.get(i).interzoneAddress()).isNotEqualTo(addresses.get(i));
             }
-            cluster.awaitCalm();
-            assertThatAllIsFoundAndEqual(load);
-            assertThat(said(inMajority, "get", "minority", "--level", "QUORUM")).isEqualTo("one");
+            cluster.awaitStable();
+            assertNoLossAndConvergence(load);
+            assertThat(outputOf(inMajority, "get", "minority", "--level", "QUORUM"))
+                    .isEqualTo("one");
         }
     }
 
     @Test
     @Order(3)
-    void aKilledNodeCostsNoAcknowledgedWrite() {
+    void killingNodeLosesNoAcknowledgedWrite() {
         NodeContainer victim = cluster.node("b1");
-        try (Load load = load("kill")) {
+        try (VerifyingLoad load = load("kill")) {
             load.awaitWrites(200);
 
             victim.killNow();
 
             assertThat(victim.state().getExitCodeLong()).isEqualTo(128 + 9);
-            awaitStanding(cluster.node("a1"), "b1", "dead");
-            long settled = System.nanoTime();
+            awaitState(cluster.node("a1"), "b1", "dead");
+            long detectedNanos = System.nanoTime();
             load.awaitWrites(300);
-            assertThat(Load.failures(load.since(settled))).isEmpty();
+            assertThat(VerifyingLoad.failures(load.since(detectedNanos))).isEmpty();
 
             victim.startAgain();
-            cluster.awaitCalm();
-            assertThatAllIsFoundAndEqual(load);
+            cluster.awaitStable();
+            assertNoLossAndConvergence(load);
         }
     }
 
     @Test
     @Order(4)
     @Tag("soak")
-    void aNodePausedForHalfAMinuteCostsNoAcknowledgedWrite() {
+    void pausingNodeLosesNoAcknowledgedWrite() {
         NodeContainer victim = cluster.node("b2");
         Duration pause = Duration.ofSeconds(30);
-        try (Load load = load("pause")) {
+        try (VerifyingLoad load = load("pause")) {
             load.awaitWrites(200);
 
             long paused = System.nanoTime();
             victim.pause();
 
             assertThat(victim.state().getPaused()).isTrue();
-            assertThat(answers(victim)).isFalse();
-            awaitStanding(cluster.node("a1"), "b2", "dead");
-            long settled = System.nanoTime();
+            assertThat(responds(victim)).isFalse();
+            awaitState(cluster.node("a1"), "b2", "dead");
+            long detectedNanos = System.nanoTime();
             load.awaitWrites(300);
-            Await.pass(pause.minusNanos(System.nanoTime() - paused));
-            assertThat(Load.failures(load.since(settled))).isEmpty();
+            Await.elapse(pause.minusNanos(System.nanoTime() - paused));
+            assertThat(VerifyingLoad.failures(load.since(detectedNanos))).isEmpty();
 
             victim.unpause();
-            cluster.awaitCalm();
-            assertThatAllIsFoundAndEqual(load);
+            cluster.awaitStable();
+            assertNoLossAndConvergence(load);
         }
     }
 
     @Test
     @Order(5)
     @Tag("soak")
-    void aRollingRestartFailsNoRequest() {
-        try (Load load = load("restart")) {
+    void rollingRestartFailsNoRequest() {
+        try (VerifyingLoad load = load("restart")) {
             load.awaitWrites(200);
             for (NodeContainer node : cluster.nodes()) {
                 String startedBefore = node.state().getStartedAt();
@@ -201,10 +200,10 @@ class ZonesTest {
                 load.awaitWrites(50);
                 node.startAgain();
                 assertThat(node.state().getStartedAt()).isNotEqualTo(startedBefore);
-                cluster.awaitCalm();
+                cluster.awaitStable();
                 load.awaitWrites(50);
             }
-            assertThatAllIsFoundAndEqual(load);
+            assertNoLossAndConvergence(load);
             assertThat(load.failures()).isEmpty();
         }
     }
@@ -212,34 +211,35 @@ class ZonesTest {
     @Test
     @Order(6)
     @Tag("soak")
-    void lossAndDelayBetweenZonesSlowWritesAndLoseNone() {
+    void writesSurvivePacketLossAndDelay() {
         double loss = 0.02;
         Duration delay = Duration.ofMillis(25);
         List<LinkFaults> faults = new ArrayList<>();
-        try (Load load = load("slow")) {
+        try (VerifyingLoad load = load("slow")) {
             load.awaitWrites(200);
-            long begun = System.nanoTime();
+            long startNanos = System.nanoTime();
             for (String zone : ZoneCluster.ZONES) {
                 for (NodeContainer node : cluster.nodesOf(zone)) {
                     faults.add(new LinkFaults(node, cluster.nodesNotOf(zone), loss, delay));
                 }
             }
-            long there = System.nanoTime();
+            long injectedNanos = System.nanoTime();
             load.awaitWrites(1_000);
 
-            // There and back is late by twice the delay, and a majority needs another zone.
+            // A quorum needs a round trip to another zone, which is delayed in both directions.
             assertThat(faults).allSatisfy(fault -> {
                 assertThat(fault.lost()).isPositive();
                 assertThat(fault.roundTrip()).isGreaterThanOrEqualTo(delay.multipliedBy(2));
             });
-            assertThat(Load.medianWrite(load.since(there))).isGreaterThanOrEqualTo(delay.multipliedBy(2));
+            assertThat(VerifyingLoad.medianWrite(load.since(injectedNanos)))
+                    .isGreaterThanOrEqualTo(delay.multipliedBy(2));
             for (LinkFaults fault : faults) {
                 assertThat(fault.end()).isGreaterThan(100);
             }
-            assertThat(Load.failures(load.since(begun))).isEmpty();
+            assertThat(VerifyingLoad.failures(load.since(startNanos))).isEmpty();
 
-            cluster.awaitCalm();
-            assertThatAllIsFoundAndEqual(load);
+            cluster.awaitStable();
+            assertNoLossAndConvergence(load);
         } finally {
             faults.forEach(LinkFaults::close);
         }
@@ -248,18 +248,18 @@ class ZonesTest {
     @Test
     @Order(7)
     @Tag("soak")
-    void aFreshNodeJoinsAndFailsNoRequest() {
-        try (Load load = load("join")) {
+    void addingNodeFailsNoRequest() {
+        try (VerifyingLoad load = load("join")) {
             load.awaitWrites(200);
             long epoch = cluster.epoch();
 
-            NodeContainer fresh = cluster.make("zone-a", 3, Map.of());
+            NodeContainer fresh = cluster.createNode("zone-a", 3, Map.of());
             fresh.start();
 
-            cluster.awaitCalm();
+            cluster.awaitStable();
             assertThat(cluster.epoch()).isGreaterThan(epoch);
-            assertThat(fresh.page("/anti-entropy/digests").path("digests")).isNotEmpty();
-            assertThatAllIsFoundAndEqual(load);
+            assertThat(fresh.getJson("/anti-entropy/digests").path("digests")).isNotEmpty();
+            assertNoLossAndConvergence(load);
             assertThat(load.failures()).isEmpty();
         }
     }
@@ -267,9 +267,9 @@ class ZonesTest {
     @Test
     @Order(8)
     @Tag("soak")
-    void aZoneThatIsLostForGoodIsReplaced() {
+    void replacesPermanentlyLostZone() {
         NodeContainer survivor = cluster.node("a1");
-        try (Load load = load("replace")) {
+        try (VerifyingLoad load = load("replace")) {
             load.awaitWrites(200);
             long epoch = cluster.epoch();
 
@@ -278,27 +278,27 @@ class ZonesTest {
             lost.forEach(cluster::destroy);
 
             assertThat(lost).noneMatch(NodeContainer::isRunning);
-            awaitStanding(survivor, "c1", "dead");
-            awaitStanding(survivor, "c2", "dead");
-            long settled = System.nanoTime();
+            awaitState(survivor, "c1", "dead");
+            awaitState(survivor, "c2", "dead");
+            long detectedNanos = System.nanoTime();
             load.awaitWrites(200);
 
             Startables.deepStart(
-                            cluster.make("zone-c", 3, Map.of("MURMUR_REPLACE", "c1")),
-                            cluster.make("zone-c", 4, Map.of("MURMUR_REPLACE", "c2")))
+                            cluster.createNode("zone-c", 3, Map.of("MURMUR_REPLACE", "c1")),
+                            cluster.createNode("zone-c", 4, Map.of("MURMUR_REPLACE", "c2")))
                     .join();
 
-            cluster.awaitCalm();
+            cluster.awaitStable();
             assertThat(cluster.epoch()).isGreaterThan(epoch);
-            assertThatAllIsFoundAndEqual(load);
-            assertThat(Load.failures(load.since(settled))).isEmpty();
+            assertNoLossAndConvergence(load);
+            assertThat(VerifyingLoad.failures(load.since(detectedNanos))).isEmpty();
         }
     }
 
-    /** Last, so that what is counted has happened. */
+    /** Runs last, so that the earlier tests have populated the metrics. */
     @Test
     @Order(9)
-    void theDashboardAsksForMetricsThatThereAre() throws IOException {
+    void grafanaDashboardQueriesOnlyExistingMetrics() throws IOException {
         Set<String> exposed = new TreeSet<>();
         for (NodeContainer node : cluster.nodes()) {
             Matcher sample = SAMPLE.matcher(node.get("/metrics").body());
@@ -306,37 +306,37 @@ class ZonesTest {
                 exposed.add(sample.group(1));
             }
         }
-        Set<String> asked = new TreeSet<>();
+        Set<String> queried = new TreeSet<>();
         for (JsonNode expression :
                 new ObjectMapper().readTree(DASHBOARD.toFile()).findValues("expr")) {
             Matcher metric = METRIC.matcher(expression.asText());
             while (metric.find()) {
-                asked.add(metric.group());
+                queried.add(metric.group());
             }
         }
 
-        assertThat(asked).hasSizeGreaterThan(20);
-        assertThat(exposed).containsAll(asked);
+        assertThat(queried).hasSizeGreaterThan(20);
+        assertThat(exposed).containsAll(queried);
     }
 
-    private Load load(String name) {
-        return new Load(name, cluster.client());
+    private VerifyingLoad load(String name) {
+        return new VerifyingLoad(name, cluster.client());
     }
 
-    private void assertThatAllIsFoundAndEqual(Load load) {
+    private void assertNoLossAndConvergence(VerifyingLoad load) {
         load.stop();
         load.assertNothingLost();
-        cluster.awaitEqualOwners(HEALING);
+        cluster.awaitConvergence(CONVERGENCE_TIMEOUT);
     }
 
-    private static void awaitStanding(NodeContainer viewer, String of, String standing) {
+    private static void awaitState(NodeContainer viewer, String of, String state) {
         Await.until(
-                viewer.name() + " sees that " + of + " is " + standing,
-                ZoneCluster.PATIENCE,
-                () -> viewer.standing(of).equals(standing));
+                viewer.name() + " sees that " + of + " is " + state,
+                ZoneCluster.TIMEOUT,
+                () -> viewer.stateOf(of).equals(state));
     }
 
-    /** Whether a connection can be made from one node's container to another, by its name. */
+    /** Returns whether one container can open a TCP connection to another by name. */
     private static boolean reaches(NodeContainer from, String to) {
         try {
             return from.execInContainer(
@@ -351,15 +351,18 @@ class ZonesTest {
         }
     }
 
-    /** What a command in a node's container printed, which has to go well. */
-    private static String said(NodeContainer node, String... command) {
+    /** Runs a command that must succeed in a node's container, and returns its output. */
+    private static String outputOf(NodeContainer node, String... command) {
         Container.ExecResult result = call(node, Duration.ofSeconds(20), command);
         assertThat(result.getExitCode()).as(result.getStderr()).isZero();
         return result.getStdout().strip();
     }
 
-    /** Runs a command that must fail, and returns its error output. The client retries until its timeout, so that is short. */
-    private static String refusal(NodeContainer node, String... command) {
+    /**
+     * Runs a command that must fail, and returns its error output. The client retries until its timeout, so that is
+     * short.
+     */
+    private static String errorOf(NodeContainer node, String... command) {
         Container.ExecResult result = call(node, Duration.ofSeconds(5), command);
         assertThat(result.getExitCode()).as(result.getStdout()).isEqualTo(1);
         return result.getStderr();
@@ -371,7 +374,7 @@ class ZonesTest {
         return node.murmur(arguments);
     }
 
-    private static boolean answers(NodeContainer node) {
+    private static boolean responds(NodeContainer node) {
         try {
             return node.get("/health/live").status() == 200;
         } catch (IOException e) {

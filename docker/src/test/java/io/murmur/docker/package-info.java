@@ -1,17 +1,17 @@
 /**
- * A cluster of six nodes in three zones on real networks, and what can happen to those.
+ * Fault tests with six containerized nodes in three zones, on real networks.
  *
  * <ul>
- *   <li>{@link io.murmur.docker.ZonesTest}: the tests, each of which shows that its fault was there.
- *   <li>{@link io.murmur.docker.ComposeTest}: the cluster of {@code compose.yaml}, started, scaled and stopped.
- *   <li>{@link io.murmur.docker.MurmurContainerTest}: the container that applications start in their tests.
- *   <li>{@link io.murmur.docker.ZoneCluster}: networks and nodes, and when all is well with them.
- *   <li>{@link io.murmur.docker.NodeContainer}: one node in its container, its addresses and pages.
- *   <li>{@link io.murmur.docker.LinkFaults}: packets that are lost or late between nodes.
- *   <li>{@link io.murmur.docker.Load}: a client's calls at a rate, with every acknowledged write kept and looked for again.
- *   <li>{@link io.murmur.docker.Hosts}: the containers' names for the client on this machine.
- *   <li>{@link io.murmur.docker.Shell}: commands of this machine.
- *   <li>{@link io.murmur.docker.Await}: waits on conditions.
+ *   <li>{@link io.murmur.docker.ZonesTest}: the fault tests.
+ *   <li>{@link io.murmur.docker.ComposeTest}: starts, scales and stops the cluster in {@code compose.yaml}.
+ *   <li>{@link io.murmur.docker.MurmurContainerTest}: tests the Testcontainers module.
+ *   <li>{@link io.murmur.docker.ZoneCluster}: manages the networks and nodes, and checks their health.
+ *   <li>{@link io.murmur.docker.NodeContainer}: controls one node's container.
+ *   <li>{@link io.murmur.docker.LinkFaults}: injects packet loss and delay.
+ *   <li>{@link io.murmur.docker.Load}: generates load and verifies every acknowledged write.
+ *   <li>{@link io.murmur.docker.Hosts}: resolves container names on the host.
+ *   <li>{@link io.murmur.docker.Shell}: runs host commands.
+ *   <li>{@link io.murmur.docker.Await}: polls conditions.
  * </ul>
  */
 @NullMarked

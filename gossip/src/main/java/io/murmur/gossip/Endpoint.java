@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The entry of another node in the {@link EndpointTable}: the newest state received about it, and its place in the
  * table's list, which is ordered by the time of the last update. It also carries the failure detector's opinion of the
- * node, which only {@link Detection} can change.
+ * node, which only {@link FailureDetector} can change.
  */
 final class Endpoint {
 
     private final NodeId node;
-    private final Detection.Belief belief;
+    private final FailureDetector.NodeHealth health;
     private EndpointDigest digest;
     private EndpointAttributes attributes;
-    private boolean isForgotten;
+    private boolean isRemoved;
     private @Nullable Endpoint newer;
     private @Nullable Endpoint older;
 
@@ -26,11 +26,11 @@ final class Endpoint {
 
     private @Nullable EndpointDigest mentioned;
 
-    Endpoint(EndpointState state, Detection.Belief belief) {
+    Endpoint(EndpointState state, FailureDetector.NodeHealth health) {
         this.node = state.digest().node();
         this.digest = state.digest();
         this.attributes = state.attributes();
-        this.belief = belief;
+        this.health = health;
     }
 
     NodeId node() {
@@ -45,8 +45,8 @@ final class Endpoint {
         return attributes;
     }
 
-    Detection.Belief belief() {
-        return belief;
+    FailureDetector.NodeHealth health() {
+        return health;
     }
 
     EndpointState state() {
@@ -54,57 +54,61 @@ final class Endpoint {
     }
 
     /** Returns false if the node has announced that it is stopping. */
-    boolean serves() {
-        return attributes.status().serves();
+    boolean isServing() {
+        return attributes.status().acceptsRequests();
     }
 
     /** Returns whether the node counts as alive. */
     boolean isAlive() {
-        return belief.isAlive();
+        return health.isAlive();
     }
 
-    LivenessState standing() {
-        return serves() ? belief.standing() : LivenessState.DEAD;
+    LivenessState liveness() {
+        return isServing() ? health.liveness() : LivenessState.DEAD;
     }
 
-    /** Takes a newer heartbeat of the same generation. The version stays that of the attributes known here. */
-    void updateHeartbeat(EndpointDigest said) {
-        digest = said.version() == digest.version()
-                ? said
+    /** Applies a newer heartbeat of the same generation. The attribute version is unchanged. */
+    void updateHeartbeat(EndpointDigest reported) {
+        digest = reported.version() == digest.version()
+                ? reported
                 : new EndpointDigest(
-                        said.node(), said.generation(), said.heartbeat(), digest.version(), said.ringEpoch());
+                        reported.node(),
+                        reported.generation(),
+                        reported.heartbeat(),
+                        digest.version(),
+                        reported.ringEpoch());
     }
 
-    /** Takes newer attributes of the same generation. */
-    void updateAttributes(EndpointState said) {
-        attributes = said.attributes();
+    /** Applies newer attributes of the same generation. */
+    void updateAttributes(EndpointState reported) {
+        attributes = reported.attributes();
         digest = new EndpointDigest(
                 digest.node(),
                 digest.generation(),
                 digest.heartbeat(),
-                said.digest().version(),
+                reported.digest().version(),
                 digest.ringEpoch());
     }
 
-    /** Takes the state of a newer generation. */
-    void restart(EndpointState said) {
-        attributes = said.attributes();
-        digest = said.digest();
+    /** Replaces the state with that of a newer generation. */
+    void restart(EndpointState reported) {
+        attributes = reported.attributes();
+        digest = reported.digest();
     }
 
     /** Marks this entry as removed from the table. */
-    void forget() {
-        isForgotten = true;
+    void markRemoved() {
+        isRemoved = true;
     }
 
-    boolean isForgotten() {
-        return isForgotten;
+    boolean isRemoved() {
+        return isRemoved;
     }
 
     /** Records that a digest of this node was sent or received in the given exchange. */
-    void mention(long exchange, EndpointDigest said) {
+    void mention(long exchange, EndpointDigest reported) {
         mentionedIn = exchange;
-        mentioned = said;
+        mentioned = reported;
     }
 
     /** Returns the digest of this node that was sent or received in the given exchange, or null if there was none. */

@@ -13,11 +13,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Table of what is known of every node: the own state, and of the others the newest that was heard, in the order in which it was heard. A state is
- * newer by its generation, then by its heartbeat and version; so, whatever is lost, doubled or overtaken on the way, knowledge only grows.
+ * Holds the local gossip state and the newest known state of every other node, ordered by update time. States are
+ * compared by generation, then by heartbeat and version, so lost, duplicated or reordered messages never revert the
+ * table.
  *
- * <p>Not heard are: generations from the future, which nobody could ever outdo; removed nodes, for the time of their quarantine; and more
- * nodes than a message can name.
+ * <p>Ignores generations too high to be superseded, removed nodes during their quarantine, and nodes beyond the maximum
+ * that a message can list.
  */
 final class EndpointTable {
 
@@ -28,46 +29,49 @@ final class EndpointTable {
     static final long MAX_GENERATION = Long.MAX_VALUE / 2;
 
     private final Map<NodeId, Endpoint> endpoints = new HashMap<>();
-    /** The same in the order of acquaintance. */
-    private final List<Endpoint> acquaintances = new ArrayList<>();
+    /** The same endpoints, in order of discovery. */
+    private final List<Endpoint> peers = new ArrayList<>();
 
     private final RemovedNodes quarantine;
 
-    private final Function<EndpointState, Endpoint> acquaint;
-    private final Findings findings;
+    private final Function<EndpointState, Endpoint> endpointFactory;
+    private final EndpointTableListener listener;
 
-    private EndpointDigest ownDigest;
-    private EndpointAttributes ownAttributes;
+    private EndpointDigest localDigest;
+    private EndpointAttributes localAttributes;
     private @Nullable Endpoint newest;
     private @Nullable Endpoint oldest;
 
-    /** The time as of the message that is being listened to. */
+    /** The arrival time of the message being processed. */
     private long nowNanos;
 
     private long wallMillis;
 
     private @Nullable EndpointDigest newerRing;
 
-    /** @param acquaint makes what is believed of a node that was never heard of before */
+    /** @param endpointFactory creates the entry for a newly discovered node */
     EndpointTable(
-            EndpointState own, GossipSettings settings, Function<EndpointState, Endpoint> acquaint, Findings findings) {
-        this.ownDigest = own.digest();
-        this.ownAttributes = own.attributes();
+            EndpointState localState,
+            GossipSettings settings,
+            Function<EndpointState, Endpoint> endpointFactory,
+            EndpointTableListener listener) {
+        this.localDigest = localState.digest();
+        this.localAttributes = localState.attributes();
         this.quarantine = new RemovedNodes(settings.quarantine().toNanos());
-        this.acquaint = acquaint;
-        this.findings = findings;
+        this.endpointFactory = endpointFactory;
+        this.listener = listener;
     }
 
     NodeId self() {
-        return ownDigest.node();
+        return localDigest.node();
     }
 
-    EndpointDigest ownDigest() {
-        return ownDigest;
+    EndpointDigest localDigest() {
+        return localDigest;
     }
 
-    EndpointState own() {
-        return new EndpointState(ownDigest, ownAttributes);
+    EndpointState localState() {
+        return new EndpointState(localDigest, localAttributes);
     }
 
     @Nullable
@@ -75,171 +79,176 @@ final class EndpointTable {
         return endpoints.get(node);
     }
 
-    /** Everyone but the own node. */
-    List<Endpoint> acquaintances() {
-        return acquaintances;
+    /** Returns all known nodes except the local one. */
+    List<Endpoint> peers() {
+        return peers;
     }
 
-    /** Of whom the newest was heard; from there on by {@link Endpoint#older}. */
+    /** Returns the most recently updated endpoint, or null. Iterate with {@link Endpoint#older}. */
     @Nullable
     Endpoint newest() {
         return newest;
     }
 
-    /** Of whom nothing was heard for the longest time; from there on by {@link Endpoint#newer}. */
+    /** Returns the least recently updated endpoint, or null. Iterate with {@link Endpoint#newer}. */
     @Nullable
     Endpoint oldest() {
         return oldest;
     }
 
-    // ---- the own state
+    // ---- local state
 
-    void beat() {
-        own(ownDigest.version(), ownDigest.ringEpoch());
+    void incrementHeartbeat() {
+        updateLocalDigest(localDigest.version(), localDigest.ringEpoch());
     }
 
     void ringEpoch(long epoch) {
-        if (epoch > ownDigest.ringEpoch()) {
-            own(ownDigest.version(), epoch);
+        if (epoch > localDigest.ringEpoch()) {
+            updateLocalDigest(localDigest.version(), epoch);
         }
     }
 
     void attributes(EndpointAttributes next) {
         if (!next.member().id().equals(self())) {
-            throw new IllegalArgumentException("not the own node: " + next.member());
+            throw new IllegalArgumentException("attributes do not belong to the local node: " + next.member());
         }
-        ownAttributes = next;
-        own(ownDigest.version() + 1, ownDigest.ringEpoch());
+        localAttributes = next;
+        updateLocalDigest(localDigest.version() + 1, localDigest.ringEpoch());
     }
 
-    EndpointAttributes ownAttributes() {
-        return ownAttributes;
+    EndpointAttributes localAttributes() {
+        return localAttributes;
     }
 
-    /** Every change moves the heartbeat too, so that the order of news is the order of heartbeats. */
-    private void own(long version, long ringEpoch) {
-        ownDigest = new EndpointDigest(self(), ownDigest.generation(), ownDigest.heartbeat() + 1, version, ringEpoch);
+    /** Updates the local digest. Every change also increments the heartbeat, so that heartbeats order all updates. */
+    private void updateLocalDigest(long version, long ringEpoch) {
+        localDigest =
+                new EndpointDigest(self(), localDigest.generation(), localDigest.heartbeat() + 1, version, ringEpoch);
     }
 
-    // ---- listening
+    // ---- merging remote state
 
-    /** Says when the messages arrive that are heard from now on. */
-    void now(long monotonicNanos, long nowMillis) {
+    /** Sets the current time for subsequent merges, and expires old quarantine entries. */
+    void setTime(long monotonicNanos, long nowMillis) {
         nowNanos = monotonicNanos;
         wallMillis = nowMillis;
         quarantine.expire(monotonicNanos);
     }
 
-    /** Takes over what a digest tells by itself. Answers whether the state behind it should be asked for. */
-    boolean hear(EndpointDigest said, NodeId from) {
-        if (isRefused(said)) {
+    /** Merges a digest, and returns whether the node's full state should be requested. */
+    boolean merge(EndpointDigest reported, NodeId from) {
+        if (isIgnored(reported)) {
             return false;
         }
-        if (said.node().equals(self())) {
-            hearOfSelf(said);
+        if (reported.node().equals(self())) {
+            mergeLocalDigest(reported);
             return false;
         }
-        noteRing(said);
-        Endpoint endpoint = endpoints.get(said.node());
+        recordRingEpoch(reported);
+        Endpoint endpoint = endpoints.get(reported.node());
         if (endpoint == null) {
-            return acquaintances.size() < GossipMessage.MAX_ENTRIES;
+            return peers.size() < GossipMessage.MAX_ENTRIES;
         }
         EndpointDigest known = endpoint.digest();
-        if (said.generation() != known.generation()) {
-            return said.generation() > known.generation();
+        if (reported.generation() != known.generation()) {
+            return reported.generation() > known.generation();
         }
-        if (said.heartbeat() > known.heartbeat()) {
-            endpoint.updateHeartbeat(said);
+        if (reported.heartbeat() > known.heartbeat()) {
+            endpoint.updateHeartbeat(reported);
             moveToNewest(endpoint);
-            findings.lives(endpoint, from.equals(said.node()));
+            listener.onHeartbeat(endpoint, from.equals(reported.node()));
         }
-        return said.version() > known.version();
+        return reported.version() > known.version();
     }
 
-    /** Takes over a state, unless what is known is as new. */
-    void hear(EndpointState said, NodeId from) {
-        EndpointDigest digest = said.digest();
+    /** Merges a full state if it is newer than the known one. */
+    void merge(EndpointState reported, NodeId from) {
+        EndpointDigest digest = reported.digest();
         Endpoint endpoint = endpoints.get(digest.node());
-        boolean wanted = hear(digest, from);
+        boolean wanted = merge(digest, from);
         if (!wanted) {
             return;
         }
         boolean direct = from.equals(digest.node());
         if (endpoint == null) {
-            Endpoint met = acquaint.apply(said);
-            endpoints.put(met.node(), met);
-            acquaintances.add(met);
-            moveToNewest(met);
-            findings.met(met, direct);
+            Endpoint discovered = endpointFactory.apply(reported);
+            endpoints.put(discovered.node(), discovered);
+            peers.add(discovered);
+            moveToNewest(discovered);
+            listener.onDiscovered(discovered, direct);
             return;
         }
-        boolean reborn = digest.generation() > endpoint.digest().generation();
-        if (reborn) {
-            endpoint.restart(said);
+        boolean hasRestarted = digest.generation() > endpoint.digest().generation();
+        if (hasRestarted) {
+            endpoint.restart(reported);
             moveToNewest(endpoint);
-            findings.reborn(endpoint, direct);
+            listener.onRestarted(endpoint, direct);
         } else {
-            endpoint.updateAttributes(said);
+            endpoint.updateAttributes(reported);
         }
-        findings.changed(endpoint);
+        listener.onAttributesChanged(endpoint);
     }
 
-    private boolean isRefused(EndpointDigest said) {
-        return said.generation() > MAX_GENERATION || quarantine.holds(said.node(), said.generation(), nowNanos);
+    private boolean isIgnored(EndpointDigest reported) {
+        return reported.generation() > MAX_GENERATION
+                || quarantine.isQuarantined(reported.node(), reported.generation(), nowNanos);
     }
 
     /**
-     * Somebody knows the own node better than it does itself: it has come back without its memory or with a clock that was set back, and
-     * without this nobody would listen to it until it had caught up.
+     * Advances the local state past any newer state that a peer reports for this node. This happens after data loss or
+     * a backward clock step; otherwise peers would ignore this node's updates.
      */
-    private void hearOfSelf(EndpointDigest said) {
-        if (said.generation() > ownDigest.generation()) {
-            ownDigest = new EndpointDigest(self(), said.generation() + 1, 1, 1, ownDigest.ringEpoch());
-            findings.generationRaised(ownDigest.generation());
-        } else if (said.generation() == ownDigest.generation()
-                && (said.heartbeat() > ownDigest.heartbeat() || said.version() > ownDigest.version())) {
-            ownDigest = new EndpointDigest(
+    private void mergeLocalDigest(EndpointDigest reported) {
+        if (reported.generation() > localDigest.generation()) {
+            localDigest = new EndpointDigest(self(), reported.generation() + 1, 1, 1, localDigest.ringEpoch());
+            listener.onGenerationRaised(localDigest.generation());
+        } else if (reported.generation() == localDigest.generation()
+                && (reported.heartbeat() > localDigest.heartbeat() || reported.version() > localDigest.version())) {
+            localDigest = new EndpointDigest(
                     self(),
-                    said.generation(),
-                    Math.max(said.heartbeat(), ownDigest.heartbeat()) + 1,
-                    Math.max(said.version(), ownDigest.version()) + 1,
-                    ownDigest.ringEpoch());
+                    reported.generation(),
+                    Math.max(reported.heartbeat(), localDigest.heartbeat()) + 1,
+                    Math.max(reported.version(), localDigest.version()) + 1,
+                    localDigest.ringEpoch());
         }
     }
 
-    private void noteRing(EndpointDigest said) {
-        long known = newerRing == null ? ownDigest.ringEpoch() : newerRing.ringEpoch();
-        if (said.ringEpoch() > known) {
-            newerRing = said;
+    private void recordRingEpoch(EndpointDigest reported) {
+        long known = newerRing == null ? localDigest.ringEpoch() : newerRing.ringEpoch();
+        if (reported.ringEpoch() > known) {
+            newerRing = reported;
         }
     }
 
-    /** Who has a newer ring than the own one, by what was heard since the last call; of equal ones the one named first. */
+    /**
+     * Returns the first digest with the highest ring epoch seen since the last call, or null if none is newer than the
+     * local ring.
+     */
     @Nullable
     EndpointDigest takeNewerRing() {
         EndpointDigest taken = newerRing;
         newerRing = null;
-        return taken != null && taken.ringEpoch() > ownDigest.ringEpoch() ? taken : null;
+        return taken != null && taken.ringEpoch() > localDigest.ringEpoch() ? taken : null;
     }
 
-    // ---- forgetting
+    // ---- removal
 
-    /** Nothing of this life of the node is known any more, nor heard for a while. Answers what was known of it. */
+    /** Removes a node and quarantines its current generation. Returns its entry, or null if it was unknown. */
     @Nullable
-    Endpoint forget(NodeId node) {
+    Endpoint remove(NodeId node) {
         Endpoint endpoint = endpoints.remove(node);
-        // Of one that was never heard of, no life that others may still talk of can have begun later than now.
+        // Generations are start times, so the current time is an upper bound for an unknown node.
         long generation = endpoint == null ? wallMillis : endpoint.digest().generation();
         quarantine.remove(node, generation, nowNanos);
         if (endpoint != null) {
-            acquaintances.remove(endpoint);
+            peers.remove(endpoint);
             unlink(endpoint);
-            endpoint.forget();
+            endpoint.markRemoved();
         }
         return endpoint;
     }
 
-    // ---- the order of news
+    // ---- update order
 
     private void moveToNewest(Endpoint endpoint) {
         if (endpoint == newest) {

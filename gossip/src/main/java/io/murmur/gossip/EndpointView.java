@@ -3,11 +3,11 @@ package io.murmur.gossip;
 import io.murmur.cluster.message.EndpointState;
 
 /**
- * View of a node, known and believed, for people.
+ * A snapshot of a node's gossip state and liveness, for monitoring.
  *
- * @param state what it last said, as far as it has reached this observer
- * @param standing what this observer believes
- * @param phi how suspicious its silence is; 0 for the own node
- * @param sinceMillis for how many milliseconds it has counted as alive, or not; pauses of this observer left out
+ * @param state the latest state received
+ * @param liveness the local failure detector's verdict
+ * @param phi the suspicion level; 0 for the local node
+ * @param sinceMillis milliseconds since the node last changed between up and down, excluding local pauses
  */
-public record EndpointView(EndpointState state, LivenessState standing, double phi, long sinceMillis) {}
+public record EndpointView(EndpointState state, LivenessState liveness, double phi, long sinceMillis) {}

@@ -9,13 +9,13 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Environment of a {@link Gossiper}: all that it may touch.
+ * The external dependencies of a {@link Gossiper}.
  *
- * @param clock measures, and names the moment that generations are compared with
- * @param timers the control loop's
- * @param network the control loop's
- * @param random chooses whom to talk to
- * @param seeds the ids of the seeds that are known so far; they are talked to even when nothing was heard of them
+ * @param clock provides elapsed time, and the wall time that generations are compared with
+ * @param timers the control loop's timers
+ * @param network the control loop's network
+ * @param random used to choose peers
+ * @param seeds supplies the seed ids known so far; seeds are contacted even if their state is unknown
  */
 public record GossipEnvironment(
         Clock clock, Timers timers, Network network, RandomGenerator random, Supplier<List<NodeId>> seeds) {}

@@ -4,32 +4,32 @@ import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.model.NodeId;
 
 /**
- * Listener to what gossip brings. Called on the control loop's thread, after the round or the message that brought the news has been dealt with, so it
- * may call the {@link Gossiper} in turn. Must not block and must not throw.
+ * Receives gossip events. Called on the control loop after the round or message has been processed, so it may call back
+ * into the {@link Gossiper}. Must not block or throw.
  */
 public interface GossipListener {
 
-    /** A node became known, or its attributes changed. Whether it lives is another matter. */
+    /** Called when a node is discovered or its attributes change. The node is not necessarily alive. */
     void learned(NodeId node, EndpointAttributes attributes);
 
-    /** A node counts as alive from now on. Told before any {@link #dead} of it. */
+    /** Called when a node becomes alive. Always precedes {@link #dead} for that node. */
     void alive(NodeId node);
 
-    /** A node that counted as alive does not any more: dead, unreachable from here, or stopping. */
+    /** Called when a live node is marked dead or unreachable, or announces its shutdown. */
     void dead(NodeId node);
 
-    /** A node is in a new life: whatever it was told in the one before may be forgotten, but for what it keeps on disk. */
+    /** Called when a node has restarted, and so has lost its in-memory state. */
     void restarted(NodeId node, long generation);
 
     /**
-     * A node has a ring of a greater epoch than the own one ({@link Gossiper#ringEpoch}), and can be asked for it. Told again with each
-     * message that says so, until the own epoch has caught up.
+     * Called when a node advertises a ring epoch above the local one ({@link Gossiper#ringEpoch}). Repeats for every
+     * such message until the local epoch catches up.
      */
     void newerRing(NodeId holder, long epoch);
 
     /**
-     * The others knew the own node in a later life than it believed to be in (a clock that was set back, a lost disk), so it has taken this
-     * generation now; to be kept on disk, as the least that the next one must exceed.
+     * Called when the local node raises its generation because peers knew a higher one, for example after a backward
+     * clock step or data loss. Persist the value: the next start must use a higher generation.
      */
     void generationRaised(long generation);
 }

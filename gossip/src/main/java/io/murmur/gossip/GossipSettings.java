@@ -3,15 +3,15 @@ package io.murmur.gossip;
 import java.time.Duration;
 
 /**
- * Settings of gossip.
+ * Settings of the gossip protocol.
  *
- * @param interval between two rounds
- * @param messageBytes what the lists of one message may take on the wire, 1 KiB to 1 MiB; what does not fit waits for the next
- * @param quarantine how long nothing is heard of a removed node
- * @param loadInterval how often a changed load is told at most; in a cluster of more than {@code loadsAtOnce} nodes so much less often, as it has
- *     more
- * @param loadsAtOnce how many nodes may tell theirs within an interval
- * @param detection how the dead are found
+ * @param interval the time between rounds
+ * @param messageBytes the payload limit of a message, 1 KiB to 1 MiB; remaining entries go in later messages
+ * @param quarantine how long gossip about a removed node is ignored
+ * @param loadInterval the minimum time between load updates; grows proportionally in clusters of more than
+ *     {@code loadUpdatesPerInterval} nodes
+ * @param loadUpdatesPerInterval the target number of load updates per interval, across the cluster
+ * @param detection the failure detector settings
  */
 public record GossipSettings(
         Duration interval,
@@ -19,8 +19,8 @@ public record GossipSettings(
         Duration quarantine,
 
         Duration loadInterval,
-        int loadsAtOnce,
-        DetectionSettings detection) {
+        int loadUpdatesPerInterval,
+        FailureDetectorSettings detection) {
 
     public static final GossipSettings DEFAULT = new GossipSettings(
             Duration.ofSeconds(1),
@@ -28,17 +28,18 @@ public record GossipSettings(
             Duration.ofSeconds(60),
             Duration.ofSeconds(5),
             100,
-            DetectionSettings.DEFAULT);
+            FailureDetectorSettings.DEFAULT);
 
     public GossipSettings {
         if (interval.toMillis() < 1) {
             throw new IllegalArgumentException("the gossip interval must be at least 1 ms: " + interval);
         }
-        if (loadsAtOnce < 1) {
-            throw new IllegalArgumentException("at least one node tells its load within an interval: " + loadsAtOnce);
+        if (loadUpdatesPerInterval < 1) {
+            throw new IllegalArgumentException(
+                    "load updates per interval must be at least 1: " + loadUpdatesPerInterval);
         }
         if (messageBytes < 1 << 10 || messageBytes > 1 << 20) {
-            throw new IllegalArgumentException("gossip messages must have 1 KiB to 1 MiB: " + messageBytes);
+            throw new IllegalArgumentException("the gossip message size must be 1 KiB to 1 MiB: " + messageBytes);
         }
     }
 }

@@ -29,11 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's part in the gossip: each second it compares what it knows with a random live node, sometimes with one that is away and with a
- * seed; so everybody comes to know everybody's state, and whose heartbeat has stopped.
+ * Runs the gossip protocol for one node. Each round it exchanges state with a random live node, and sometimes with a
+ * down node and a seed, so that all nodes learn each other's state and detect failures.
  *
- * <p>All on the control loop's thread, except {@link #isAlive}, which may be called on any. A node that leaves its control loop waiting
- * for long is taken for dead by the others, and rightly so.
+ * <p>Use only on the control loop; {@link #isAlive} is thread-safe. If the control loop is blocked for long, peers mark
+ * this node dead, by design.
  */
 public final class Gossiper implements Liveness {
 
@@ -42,65 +42,71 @@ public final class Gossiper implements Liveness {
     private final GossipEnvironment environment;
     private final GossipSettings settings;
     private final GossipListener listener;
-    private final ObserverTime time;
-    private final EndpointTable hearsay;
-    private final Exchange exchange;
-    private final Detection detection;
-    private final Rotation rotation;
-    private final IndirectPings errands = new IndirectPings();
-    /** What the listener is to be told when the work at hand is done: it may call back. */
-    private final Queue<Runnable> news = new ArrayDeque<>();
+    private final PauseAwareClock time;
+    private final EndpointTable table;
+    private final GossipExchange exchange;
+    private final FailureDetector detector;
+    private final GossipPeerSelector rotation;
+    private final IndirectPings indirectPings = new IndirectPings();
+    /**
+     * Listener notifications, deferred until the current round or message is done because the listener may call back.
+     */
+    private final Queue<Runnable> notifications = new ArrayDeque<>();
 
-    /** Who counts as alive, for those who ask on other threads. */
+    /** The live nodes, readable by other threads. */
     private final Set<NodeId> alive = ConcurrentHashMap.newKeySet();
 
     private final NodeId self;
     private long lastId;
     private EndpointLoad load;
-    private long loadToldNanos;
-    private boolean telling;
+    private long loadPublishedNanos;
+    private boolean isNotifying;
     private @Nullable Timer nextRound;
 
-    /**
-     * @param own the first state: its generation must be greater than that of any life before
-     */
+    /** @param localState the initial local state; its generation must be higher than that of any earlier start */
     public Gossiper(
-            GossipEnvironment environment, GossipSettings settings, EndpointState own, GossipListener listener) {
+            GossipEnvironment environment, GossipSettings settings, EndpointState localState, GossipListener listener) {
         this.environment = environment;
         this.settings = settings;
         this.listener = listener;
-        this.self = own.digest().node();
+        this.self = localState.digest().node();
         long now = environment.clock().monotonicNanos();
-        this.time = new ObserverTime(
-                settings.interval().plus(settings.detection().ownPause()).toNanos(), now);
-        this.hearsay = new EndpointTable(own, settings, state -> detection().acquaint(state), new Heard());
-        this.exchange = new Exchange(hearsay, settings.messageBytes());
-        this.detection = new Detection(
+        this.time = new PauseAwareClock(
+                settings.interval()
+                        .plus(settings.detection().localPauseThreshold())
+                        .toNanos(),
+                now);
+        this.table =
+                new EndpointTable(localState, settings, state -> detector().createEndpoint(state), new TableEvents());
+        this.exchange = new GossipExchange(table, settings.messageBytes());
+        this.detector = new FailureDetector(
                 settings,
-                hearsay,
+                table,
                 environment.network(),
                 environment.random(),
                 this::nextId,
                 this::millis,
-                new Believed());
-        this.rotation = new Rotation(environment.random());
+                new LivenessEvents());
+        this.rotation = new GossipPeerSelector(environment.random());
         this.lastId = environment.random().nextLong() >>> 2;
-        this.load = own.attributes().load();
-        this.loadToldNanos = now;
-        hearsay.now(now, environment.clock().wallMillis());
+        this.load = localState.attributes().load();
+        this.loadPublishedNanos = now;
+        table.setTime(now, environment.clock().wallMillis());
     }
 
-    private Detection detection() {
-        return detection;
+    private FailureDetector detector() {
+        return detector;
     }
 
-    /** Begins, with the first round at a random moment within the interval, so that nodes started together do not gossip in step. */
+    /**
+     * Starts gossiping after a random part of the interval, so that nodes started together do not gossip in lockstep.
+     */
     public void start() {
-        long within = environment.random().nextLong(settings.interval().toNanos());
-        nextRound = environment.timers().after(Duration.ofNanos(within), this::round);
+        long delayNanos = environment.random().nextLong(settings.interval().toNanos());
+        nextRound = environment.timers().after(Duration.ofNanos(delayNanos), this::round);
     }
 
-    /** Ends the rounds. Messages that still come are answered nevertheless. */
+    /** Stops the periodic rounds. Incoming messages still get replies. */
     public void stop() {
         if (nextRound != null) {
             nextRound.cancel();
@@ -109,164 +115,169 @@ public final class Gossiper implements Liveness {
     }
 
     /**
-     * Tells everybody who is alive that this node is {@link EndpointStatus#STOPPING}, so that nobody waits for it, and stops. Its next life
-     * says that it is up.
+     * Stops gossiping and announces {@link EndpointStatus#STOPPING} to all live nodes, so that they do not wait for
+     * this node.
      */
-    public void farewell() {
+    public void announceShutdown() {
         stop();
         update(attributes -> attributes.withStatus(EndpointStatus.STOPPING));
-        Ack2 goodbye = new Ack2(nextId(), List.of(), List.of(hearsay.own()));
-        for (Endpoint endpoint : detection.live()) {
-            environment.network().send(endpoint.node(), goodbye);
+        Ack2 announcement = new Ack2(nextId(), List.of(), List.of(table.localState()));
+        for (Endpoint endpoint : detector.live()) {
+            environment.network().send(endpoint.node(), announcement);
         }
     }
 
-    // ---- the own state
+    // ---- local state
 
-    /** What is told of this node. */
-    public EndpointState own() {
-        return hearsay.own();
+    /** Returns the state that this node advertises. */
+    public EndpointState localState() {
+        return table.localState();
     }
 
-    /** This node's ring has this epoch from now on. Without effect unless it is greater than the last. */
+    /** Advertises a new local ring epoch. Does nothing unless it is higher than the current one. */
     public void ringEpoch(long epoch) {
-        hearsay.ringEpoch(epoch);
+        table.ringEpoch(epoch);
     }
 
-    /** Changes the own attributes; each change is told to the whole cluster, at about 150 bytes for each node. */
+    /** Updates the local attributes. Each change is gossiped to the whole cluster, at about 150 bytes per node. */
     public void update(UnaryOperator<EndpointAttributes> change) {
-        EndpointAttributes next = change.apply(hearsay.ownAttributes());
-        if (!next.equals(hearsay.ownAttributes())) {
-            hearsay.attributes(next);
+        EndpointAttributes next = change.apply(table.localAttributes());
+        if (!next.equals(table.localAttributes())) {
+            table.attributes(next);
         }
     }
 
-    /** How much this node stores and does just now; told at most once in {@link GossipSettings#loadInterval}. */
+    /** Sets this node's current load, which is published at most once per {@link GossipSettings#loadInterval}. */
     public void load(EndpointLoad now) {
         load = now;
     }
 
-    // ---- the others
+    // ---- peers
 
-    /** Whether the node is believed to be alive; the own node is. Callable from any thread, and then as of a moment ago. */
+    /**
+     * Returns whether the node is considered alive; always true for the local node. Thread-safe, but may be slightly
+     * stale.
+     */
     @Override
     public boolean isAlive(NodeId node) {
         return node.equals(self) || alive.contains(node);
     }
 
-    /** All that is known and believed, by node, the own node included. */
+    /** Returns a snapshot of all known nodes, including the local one, sorted by id. */
     public List<EndpointView> endpoints() {
         long now = millis();
         List<EndpointView> views = new ArrayList<>();
-        views.add(new EndpointView(hearsay.own(), LivenessState.ALIVE, 0, now));
-        for (Endpoint endpoint : hearsay.acquaintances()) {
+        views.add(new EndpointView(table.localState(), LivenessState.ALIVE, 0, now));
+        for (Endpoint endpoint : table.peers()) {
             views.add(new EndpointView(
                     endpoint.state(),
-                    endpoint.standing(),
-                    detection.phi(endpoint),
-                    endpoint.belief().millisSinceChange(now)));
+                    endpoint.liveness(),
+                    detector.phi(endpoint),
+                    endpoint.health().millisSinceChange(now)));
         }
         views.sort(Comparator.comparing(view -> view.state().digest().node()));
         return List.copyOf(views);
     }
 
-    /** What the node last said of itself, or null when it is not known. */
+    /** Returns the latest known state of the node, or null if it is unknown. */
     public @Nullable EndpointState endpoint(NodeId node) {
         if (node.equals(self)) {
-            return hearsay.own();
+            return table.localState();
         }
-        Endpoint endpoint = hearsay.get(node);
+        Endpoint endpoint = table.get(node);
         return endpoint == null ? null : endpoint.state();
     }
 
-    /** How often any node has become a suspect here. */
+    /** Returns how many times this node has suspected another node. */
     public long suspicions() {
-        return detection.suspicions();
+        return detector.suspicions();
     }
 
     /**
-     * The node was removed from the ring: it is not known any more, and in quarantine, so that rumour does not bring it back. Only a newer
-     * life of it is heard of before that is over. The listener is not told that it is dead.
+     * Removes a node that has left the ring, and quarantines it so that stale gossip cannot add it again. A newer
+     * generation bypasses the quarantine. The listener is not notified.
      */
-    public void forget(NodeId node) {
-        hearsay.now(environment.clock().monotonicNanos(), environment.clock().wallMillis());
-        Endpoint endpoint = hearsay.forget(node);
+    public void remove(NodeId node) {
+        table.setTime(environment.clock().monotonicNanos(), environment.clock().wallMillis());
+        Endpoint endpoint = table.remove(node);
         if (endpoint != null) {
-            detection.forget(endpoint);
+            detector.remove(endpoint);
             alive.remove(node);
         }
     }
 
-    /** A connection to this node has been made: when it counts as dead it is spoken to at once, and is alive again when it answers. */
+    /**
+     * Handles a new connection. A node that is marked down is contacted immediately, and becomes alive when it replies.
+     */
     public void connected(NodeId node) {
-        Endpoint endpoint = hearsay.get(node);
+        Endpoint endpoint = table.get(node);
         if (endpoint != null && !endpoint.isAlive()) {
             contact(node);
         }
     }
 
-    /** Requests to this node go unanswered: it is asked in the next round, rather than when its turn comes. */
-    public void doubt(NodeId node) {
-        Endpoint endpoint = hearsay.get(node);
+    /** Schedules a ping in the next round for a node that is not replying to requests. */
+    public void reportUnresponsive(NodeId node) {
+        Endpoint endpoint = table.get(node);
         if (endpoint != null) {
-            detection.doubt(endpoint);
+            detector.reportUnresponsive(endpoint);
         }
     }
 
     // ---- messages
 
-    /** A message has come from another node. */
+    /** Handles a gossip message from another node. */
     public void receive(NodeId from, GossipMessage message) {
-        hearsay.now(environment.clock().monotonicNanos(), environment.clock().wallMillis());
+        table.setTime(environment.clock().monotonicNanos(), environment.clock().wallMillis());
         switch (message) {
-            case Syn syn -> send(from, exchange.answer(syn, from));
+            case Syn syn -> send(from, exchange.replyTo(syn, from));
             case Ack ack -> {
-                send(from, exchange.answer(ack, from));
-                answered(from, ack.id());
+                send(from, exchange.replyTo(ack, from));
+                onReply(from, ack.id());
             }
-            case Ack2 ack2 -> send(from, exchange.answer(ack2, from));
+            case Ack2 ack2 -> send(from, exchange.replyTo(ack2, from));
             case Ping ping -> send(from, pong(ping.id()));
-            case PingRequest request -> ask(from, request);
+            case PingRequest request -> relayPing(from, request);
             case Pong pong -> {
-                hearsay.hear(pong.digest(), from);
-                answered(from, pong.id());
-                IndirectPings.Errand errand = errands.take(pong.id(), from);
-                if (errand != null) {
-                    send(errand.client(), new Pong(errand.id(), pong.digest()));
+                table.merge(pong.digest(), from);
+                onReply(from, pong.id());
+                IndirectPings.Relay relay = indirectPings.take(pong.id(), from);
+                if (relay != null) {
+                    send(relay.requester(), new Pong(relay.id(), pong.digest()));
                 }
             }
         }
-        EndpointDigest newer = hearsay.takeNewerRing();
+        EndpointDigest newer = table.takeNewerRing();
         if (newer != null) {
-            news.add(() -> listener.newerRing(newer.node(), newer.ringEpoch()));
+            notifications.add(() -> listener.newerRing(newer.node(), newer.ringEpoch()));
         }
-        tellNews();
+        notifyListener();
     }
 
-    /** Each answer moves the heartbeat: it proves that the node lives now, and not when it last had its round. */
+    /** Creates a pong with an incremented heartbeat, which proves that this node is alive now. */
     private Pong pong(long id) {
-        hearsay.beat();
-        return new Pong(id, hearsay.ownDigest());
+        table.incrementHeartbeat();
+        return new Pong(id, table.localDigest());
     }
 
-    private void ask(NodeId client, PingRequest request) {
+    private void relayPing(NodeId client, PingRequest request) {
         if (request.target().equals(self)) {
             send(client, pong(request.id()));
             return;
         }
         long id = nextId();
-        errands.add(id, new IndirectPings.Errand(client, request.id(), request.target()));
-        Endpoint endpoint = hearsay.get(request.target());
+        indirectPings.add(id, new IndirectPings.Relay(client, request.id(), request.target()));
+        Endpoint endpoint = table.get(request.target());
         if (endpoint != null) {
-            detection.askedForAnother(endpoint, id);
+            detector.onIndirectPingSent(endpoint, id);
         }
         send(request.target(), new Ping(id));
     }
 
-    private void answered(NodeId from, long id) {
-        Endpoint endpoint = hearsay.get(from);
+    private void onReply(NodeId from, long id) {
+        Endpoint endpoint = table.get(from);
         if (endpoint != null) {
-            detection.answered(endpoint, id);
+            detector.onReply(endpoint, id);
         }
     }
 
@@ -281,53 +292,57 @@ public final class Gossiper implements Liveness {
     private void round() {
         nextRound = environment.timers().after(settings.interval(), this::round);
         long now = environment.clock().monotonicNanos();
-        hearsay.now(now, environment.clock().wallMillis());
+        table.setTime(now, environment.clock().wallMillis());
         boolean paused = time.round(now);
-        hearsay.beat();
-        tellLoad(now);
-        detection.round(paused);
-        contactSome();
-        tellNews();
+        table.incrementHeartbeat();
+        publishLoad(now);
+        detector.round(paused);
+        contactPeers();
+        notifyListener();
     }
 
-    /** Everybody hears of everybody's, so that in a large cluster each tells its own less often. */
-    private void tellLoad(long now) {
-        long intervals = 1L + hearsay.acquaintances().size() / settings.loadsAtOnce();
-        if (!load.equals(hearsay.ownAttributes().load())
-                && now - loadToldNanos >= intervals * settings.loadInterval().toNanos()) {
-            loadToldNanos = now;
+    /** Publishes a changed load. Each update reaches every node, so larger clusters publish less often. */
+    private void publishLoad(long now) {
+        long intervals = 1L + table.peers().size() / settings.loadUpdatesPerInterval();
+        if (!load.equals(table.localAttributes().load())
+                && now - loadPublishedNanos
+                        >= intervals * settings.loadInterval().toNanos()) {
+            loadPublishedNanos = now;
             update(attributes -> attributes.withLoad(load));
         }
     }
 
-    /** As Cassandra does it: a live one, now and then one that is away, and a seed often enough that no two islands last. */
-    private void contactSome() {
-        int live = detection.live().size();
-        int absent = detection.absent().size();
-        Endpoint peer = rotation.next(detection.live());
+    /**
+     * Chooses peers as Cassandra does: one live node, sometimes a down node, and a seed often enough to merge isolated
+     * groups.
+     */
+    private void contactPeers() {
+        int live = detector.live().size();
+        int down = detector.down().size();
+        Endpoint peer = rotation.next(detector.live());
         if (peer != null) {
             contact(peer.node());
         }
-        if (environment.random().nextInt(live + 1) < absent) {
-            contact(detection.absent().get(environment.random().nextInt(absent)).node());
+        if (environment.random().nextInt(live + 1) < down) {
+            contact(detector.down().get(environment.random().nextInt(down)).node());
         }
         List<NodeId> seeds = environment.seeds().get().stream()
                 .filter(seed -> !seed.equals(self))
                 .toList();
-        boolean metSeed = peer != null && seeds.contains(peer.node());
-        if (!seeds.isEmpty() && (!metSeed || live < seeds.size())) {
-            if (live == 0 || environment.random().nextInt(live + absent) < seeds.size()) {
+        boolean hasContactedSeed = peer != null && seeds.contains(peer.node());
+        if (!seeds.isEmpty() && (!hasContactedSeed || live < seeds.size())) {
+            if (live == 0 || environment.random().nextInt(live + down) < seeds.size()) {
                 contact(seeds.get(environment.random().nextInt(seeds.size())));
             }
         }
     }
 
-    /** Gossips with a node now; the rounds do so with each in turn. */
+    /** Starts a gossip exchange with {@code node} immediately. */
     public void contact(NodeId node) {
         long id = nextId();
-        Endpoint endpoint = hearsay.get(node);
+        Endpoint endpoint = table.get(node);
         if (endpoint != null) {
-            detection.asked(endpoint, id);
+            detector.onRequestSent(endpoint, id);
         }
         environment.network().send(node, exchange.syn(id));
     }
@@ -340,19 +355,19 @@ public final class Gossiper implements Liveness {
         return time.millis(environment.clock().monotonicNanos());
     }
 
-    // ---- news
+    // ---- notifications
 
-    private void tellNews() {
-        if (telling) {
+    private void notifyListener() {
+        if (isNotifying) {
             return;
         }
-        telling = true;
+        isNotifying = true;
         try {
-            for (Runnable next = news.poll(); next != null; next = news.poll()) {
+            for (Runnable next = notifications.poll(); next != null; next = notifications.poll()) {
                 next.run();
             }
         } finally {
-            telling = false;
+            isNotifying = false;
         }
     }
 
@@ -360,55 +375,55 @@ public final class Gossiper implements Liveness {
         return endpoint.attributes().member().name() + " (" + endpoint.node().abbreviated() + ")";
     }
 
-    /** What is heard goes to the detection, and what the listener wants to know to the news. */
-    private final class Heard implements Findings {
+    /** Forwards table changes to the failure detector and queues listener notifications. */
+    private final class TableEvents implements EndpointTableListener {
         @Override
-        public void met(Endpoint endpoint, boolean direct) {
-            detection.met(endpoint, direct);
-            changed(endpoint);
+        public void onDiscovered(Endpoint endpoint, boolean direct) {
+            detector.onDiscovered(endpoint, direct);
+            onAttributesChanged(endpoint);
         }
 
         @Override
-        public void lives(Endpoint endpoint, boolean direct) {
-            detection.lives(endpoint, direct);
+        public void onHeartbeat(Endpoint endpoint, boolean direct) {
+            detector.onHeartbeat(endpoint, direct);
         }
 
         @Override
-        public void reborn(Endpoint endpoint, boolean direct) {
+        public void onRestarted(Endpoint endpoint, boolean direct) {
             long generation = endpoint.digest().generation();
-            news.add(() -> listener.restarted(endpoint.node(), generation));
-            detection.reborn(endpoint, direct);
+            notifications.add(() -> listener.restarted(endpoint.node(), generation));
+            detector.onRestarted(endpoint, direct);
         }
 
         @Override
-        public void changed(Endpoint endpoint) {
+        public void onAttributesChanged(Endpoint endpoint) {
             EndpointAttributes attributes = endpoint.attributes();
-            news.add(() -> listener.learned(endpoint.node(), attributes));
-            detection.changed(endpoint);
+            notifications.add(() -> listener.learned(endpoint.node(), attributes));
+            detector.onAttributesChanged(endpoint);
         }
 
         @Override
-        public void generationRaised(long generation) {
+        public void onGenerationRaised(long generation) {
             LOG.warn(
-                    "others know this node in a later life; its generation is {} now. Was its clock set back?",
+                    "peers know a higher generation of this node; raised it to {}. Was the clock set back?",
                     generation);
-            news.add(() -> listener.generationRaised(generation));
+            notifications.add(() -> listener.generationRaised(generation));
         }
     }
 
-    private final class Believed implements Detection.News {
+    private final class LivenessEvents implements FailureDetector.Listener {
         @Override
         public void alive(Endpoint endpoint) {
             LOG.info("{} is alive", name(endpoint));
             alive.add(endpoint.node());
-            news.add(() -> listener.alive(endpoint.node()));
+            notifications.add(() -> listener.alive(endpoint.node()));
         }
 
         @Override
         public void dead(Endpoint endpoint) {
-            LOG.info("{} is away: {}", name(endpoint), endpoint.standing());
+            LOG.info("{} is down: {}", name(endpoint), endpoint.liveness());
             alive.remove(endpoint.node());
-            news.add(() -> listener.dead(endpoint.node()));
+            notifications.add(() -> listener.dead(endpoint.node()));
         }
     }
 }

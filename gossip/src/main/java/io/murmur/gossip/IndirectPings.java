@@ -5,34 +5,36 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Pings sent on behalf of others: whom to tell when the answer comes. What is never answered is forgotten when there is much else. */
+/**
+ * Tracks pings sent on behalf of other nodes, so that their replies can be relayed. Evicts the oldest entry when full.
+ */
 final class IndirectPings {
 
     /**
-     * @param client who asked
-     * @param id how the client calls it
+     * @param requester the node that requested the ping
+     * @param id the id of that node's request
      */
-    record Errand(NodeId client, long id, NodeId target) {}
+    record Relay(NodeId requester, long id, NodeId target) {}
 
-    private static final int MOST = 1024;
+    private static final int MAX_PENDING = 1024;
 
-    private final Map<Long, Errand> errands = new LinkedHashMap<>();
+    private final Map<Long, Relay> relays = new LinkedHashMap<>();
 
-    void add(long pingId, Errand errand) {
-        if (errands.size() >= MOST) {
-            errands.remove(errands.keySet().iterator().next());
+    void add(long pingId, Relay relay) {
+        if (relays.size() >= MAX_PENDING) {
+            relays.remove(relays.keySet().iterator().next());
         }
-        errands.put(pingId, errand);
+        relays.put(pingId, relay);
     }
 
-    /** The errand that this answer of this node ends, or null. */
+    /** Removes and returns the entry that matches a reply, or returns null if there is none. */
     @Nullable
-    Errand take(long pingId, NodeId from) {
-        Errand errand = errands.get(pingId);
-        if (errand == null || !errand.target.equals(from)) {
+    Relay take(long pingId, NodeId from) {
+        Relay relay = relays.get(pingId);
+        if (relay == null || !relay.target.equals(from)) {
             return null;
         }
-        errands.remove(pingId);
-        return errand;
+        relays.remove(pingId);
+        return relay;
     }
 }

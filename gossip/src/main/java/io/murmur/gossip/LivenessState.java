@@ -1,16 +1,16 @@
 package io.murmur.gossip;
 
-/** Belief of this observer about a node. Others may believe otherwise. */
+/** The local failure detector's view of a node. Other nodes may disagree. */
 public enum LivenessState {
-    /** It is heard of and it answers. */
+    /** The node's heartbeat advances, and it replies to direct messages. */
     ALIVE,
-    /** It is not heard of any more, and others are being asked; it still counts as alive. */
+    /** The node's heartbeat is overdue, and it is being pinged indirectly. It still counts as alive. */
     SUSPECT,
     /**
-     * It is heard of but does not count: it does not answer this observer (a cut, perhaps one way only), has not answered yet, or came
-     * back too often to be trusted at once.
+     * The node is known through gossip but does not count as alive: it has not replied to this node yet, or has stopped
+     * replying, as in a one-way network partition.
      */
     UNREACHABLE,
-    /** Nobody asked hears of it, or it has said that it stops. */
+    /** Indirect pings to the node failed, or it announced its shutdown. */
     DEAD
 }

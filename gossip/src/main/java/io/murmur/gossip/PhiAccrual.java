@@ -3,61 +3,62 @@ package io.murmur.gossip;
 import java.util.Arrays;
 
 /**
- * Measure of how suspicious a silence is, by the silences before it (Hayashibara, Défago, Yared and Katayama, "The phi accrual failure detector", 2004). Phi is -log10 of the chance that the next heartbeat is later than now, if the gaps between heartbeats are distributed normally with
- * the mean and the deviation of the last ones: at phi 8 one gap in 10^8 would be as long.
+ * Computes a node's suspicion level from its heartbeat history (Hayashibara, Défago, Yared and Katayama, "The phi
+ * accrual failure detector", 2004). Phi is -log10 of the probability that a heartbeat arrives even later than now,
+ * assuming normally distributed intervals. At phi 8, one interval in 10^8 would be this long.
  *
- * <p>Cassandra takes the exponential distribution of the same mean, which knows nothing of how regular the gaps are: phi 8 then takes 18 mean
- * gaps, whatever they were. The normal one is sharper, with steady gaps of 1 s some 4 s, and its tail is too thin for rumours, whose gaps
- * are irregular. It may be wrong here, since a suspicion is only the question to others whether they hear the suspect.
+ * <p>Cassandra uses an exponential distribution, which ignores variance and reaches phi 8 after 18 mean intervals. The
+ * normal distribution reacts faster, in about 4 s with steady 1 s intervals, but underestimates the tail for relayed
+ * heartbeats. False positives are cheap here, because a suspicion only triggers indirect pings.
  *
- * <p>Times are the observer's own, pauses left out ({@link ObserverTime}). Pure.
+ * <p>Times exclude local pauses ({@link PauseAwareClock}). Not thread-safe.
  */
 final class PhiAccrual {
 
     private static final double LOG10_E = Math.log10(Math.E);
 
-    /** Below, the approximation divides by next to nothing. */
+    /** Below this value, the approximation would divide by almost zero. */
     private static final double MIN_DEVIATIONS = 1e-6;
 
-    private static final int FIRST_CAPACITY = 8;
+    private static final int INITIAL_CAPACITY = 8;
 
     private final int window;
-    private final int leastDeviationMillis;
+    private final int minDeviationMillis;
     private int[] gapsMillis;
     private int count;
     private int oldest;
     private long sumMillis;
     private long sumSquares;
-    private long heardAtMillis;
+    private long lastHeartbeatMillis;
 
     /**
-     * @param window how many gaps count, at least 2
-     * @param expectedMillis the gap that is expected before any was seen
-     * @param leastDeviationMillis the least deviation of gaps that is believed
-     * @param nowMillis from when on a heartbeat is expected
+     * @param window the number of intervals in the sliding window, at least 2
+     * @param expectedMillis the interval assumed before any is measured
+     * @param minDeviationMillis the lower bound of the standard deviation
+     * @param nowMillis the start of the first interval
      */
-    PhiAccrual(int window, int expectedMillis, int leastDeviationMillis, long nowMillis) {
+    PhiAccrual(int window, int expectedMillis, int minDeviationMillis, long nowMillis) {
         this.window = window;
-        this.leastDeviationMillis = leastDeviationMillis;
-        this.gapsMillis = new int[Math.min(window, FIRST_CAPACITY)];
-        this.heardAtMillis = nowMillis;
+        this.minDeviationMillis = minDeviationMillis;
+        this.gapsMillis = new int[Math.min(window, INITIAL_CAPACITY)];
+        this.lastHeartbeatMillis = nowMillis;
         add(expectedMillis / 2);
         add(expectedMillis + expectedMillis / 2);
     }
 
-    /** A heartbeat has arrived. */
-    void heard(long nowMillis) {
-        add(Math.clamp(nowMillis - heardAtMillis, 0, Integer.MAX_VALUE));
-        heardAtMillis = nowMillis;
+    /** Records a heartbeat and the interval since the previous one. */
+    void recordHeartbeat(long nowMillis) {
+        add(Math.clamp(nowMillis - lastHeartbeatMillis, 0, Integer.MAX_VALUE));
+        lastHeartbeatMillis = nowMillis;
     }
 
-    /** The first heartbeat after an absence, whose length says nothing of the gaps in life. */
-    void returned(long nowMillis) {
-        heardAtMillis = nowMillis;
+    /** Records the first heartbeat after downtime, without counting the downtime as an interval. */
+    void recordRecovery(long nowMillis) {
+        lastHeartbeatMillis = nowMillis;
     }
 
     long silenceMillis(long nowMillis) {
-        return nowMillis - heardAtMillis;
+        return nowMillis - lastHeartbeatMillis;
     }
 
     double meanMillis() {
@@ -67,13 +68,14 @@ final class PhiAccrual {
     double phi(long nowMillis) {
         double mean = meanMillis();
         double deviation =
-                Math.max(leastDeviationMillis, Math.sqrt(Math.max(0, (double) sumSquares / count - mean * mean)));
+                Math.max(minDeviationMillis, Math.sqrt(Math.max(0, (double) sumSquares / count - mean * mean)));
         return phiOfDeviations((silenceMillis(nowMillis) - mean) / deviation);
     }
 
     /**
-     * -log10 of the normal distribution's tail beyond so many deviations, within 0.06 (Karagiannidis and Lioumpas, "An improved approximation
-     * for the Gaussian Q-function", 2007). In logarithms, since the tail itself is soon too small for a number.
+     * Returns -log10 of the normal tail probability beyond the given number of standard deviations, within 0.06
+     * (Karagiannidis and Lioumpas, "An improved approximation for the Gaussian Q-function", 2007). Uses logarithms to
+     * avoid underflow.
      */
     private static double phiOfDeviations(double deviations) {
         if (deviations <= MIN_DEVIATIONS) {
@@ -91,9 +93,9 @@ final class PhiAccrual {
             }
             gapsMillis[count++] = gapMillis;
         } else {
-            long gone = gapsMillis[oldest];
-            sumMillis -= gone;
-            sumSquares -= gone * gone;
+            long evicted = gapsMillis[oldest];
+            sumMillis -= evicted;
+            sumSquares -= evicted * evicted;
             gapsMillis[oldest] = gapMillis;
             oldest = (oldest + 1) % window;
         }

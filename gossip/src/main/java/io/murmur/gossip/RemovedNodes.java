@@ -5,27 +5,27 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Nodes that were removed a short while ago. Others who have not removed it yet still talk of it, and whoever listened would bring it back to
- * everybody, for ever; so for a while nothing is heard of it, except that it lives anew, with a newer generation. Pure.
+ * Quarantines recently removed nodes. Peers that have not removed a node yet still gossip about it, which would add it
+ * again indefinitely. Such gossip is ignored for a fixed time, unless it has a newer generation.
  */
 final class RemovedNodes {
 
     private record Removal(long generation, long untilNanos) {}
 
-    private final long lengthNanos;
+    private final long durationNanos;
     private final Map<NodeId, Removal> removals = new LinkedHashMap<>();
 
-    RemovedNodes(long lengthNanos) {
-        this.lengthNanos = lengthNanos;
+    RemovedNodes(long durationNanos) {
+        this.durationNanos = durationNanos;
     }
 
     void remove(NodeId node, long generation, long nowNanos) {
         removals.remove(node);
-        removals.put(node, new Removal(generation, nowNanos + lengthNanos));
+        removals.put(node, new Removal(generation, nowNanos + durationNanos));
     }
 
-    /** Whether nothing may be heard of this life of the node. */
-    boolean holds(NodeId node, long generation, long nowNanos) {
+    /** Returns whether gossip about this generation of the node must be ignored. */
+    boolean isQuarantined(NodeId node, long generation, long nowNanos) {
         if (removals.isEmpty()) {
             return false;
         }
@@ -33,7 +33,7 @@ final class RemovedNodes {
         return removal != null && removal.untilNanos - nowNanos > 0 && generation <= removal.generation;
     }
 
-    /** Lets go of those whose time is over. */
+    /** Drops the entries whose quarantine has ended. */
     void expire(long nowNanos) {
         removals.values().removeIf(removal -> removal.untilNanos - nowNanos <= 0);
     }

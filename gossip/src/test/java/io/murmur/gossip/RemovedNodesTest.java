@@ -12,37 +12,37 @@ class RemovedNodesTest {
     private final RemovedNodes quarantine = new RemovedNodes(60);
 
     @Test
-    void holdsTheRemovedLifeAndThoseBeforeUntilItsTimeIsOver() {
+    void quarantinesRemovedAndOlderGenerationsUntilExpiry() {
         quarantine.remove(REMOVED, 7, 1000);
 
-        assertThat(quarantine.holds(REMOVED, 7, 1059)).isTrue();
-        assertThat(quarantine.holds(REMOVED, 6, 1059)).isTrue();
-        assertThat(quarantine.holds(REMOVED, 7, 1060)).isFalse();
+        assertThat(quarantine.isQuarantined(REMOVED, 7, 1059)).isTrue();
+        assertThat(quarantine.isQuarantined(REMOVED, 6, 1059)).isTrue();
+        assertThat(quarantine.isQuarantined(REMOVED, 7, 1060)).isFalse();
     }
 
     @Test
-    void letsANewLifeAndOthersPass() {
+    void allowsNewerGenerationAndOtherNodes() {
         quarantine.remove(REMOVED, 7, 1000);
 
-        assertThat(quarantine.holds(REMOVED, 8, 1001)).isFalse();
-        assertThat(quarantine.holds(new NodeId(1, 2), 7, 1001)).isFalse();
+        assertThat(quarantine.isQuarantined(REMOVED, 8, 1001)).isFalse();
+        assertThat(quarantine.isQuarantined(new NodeId(1, 2), 7, 1001)).isFalse();
     }
 
     @Test
-    void expiringLetsGoOfNobodyEarly() {
+    void doesNotExpireEntriesEarly() {
         quarantine.remove(REMOVED, 7, 1000);
 
         quarantine.expire(1059);
-        assertThat(quarantine.holds(REMOVED, 7, 1059)).isTrue();
+        assertThat(quarantine.isQuarantined(REMOVED, 7, 1059)).isTrue();
         quarantine.expire(1060);
-        assertThat(quarantine.holds(REMOVED, 7, 1059)).isFalse();
+        assertThat(quarantine.isQuarantined(REMOVED, 7, 1059)).isFalse();
     }
 
     @Test
-    void removedAgainStaysForTheWholeTimeAgain() {
+    void secondRemovalRestartsQuarantine() {
         quarantine.remove(REMOVED, 7, 1000);
         quarantine.remove(REMOVED, 9, 1050);
 
-        assertThat(quarantine.holds(REMOVED, 9, 1109)).isTrue();
+        assertThat(quarantine.isQuarantined(REMOVED, 9, 1109)).isTrue();
     }
 }

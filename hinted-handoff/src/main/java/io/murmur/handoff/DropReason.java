@@ -1,26 +1,26 @@
 package io.murmur.handoff;
 
-/** Reason why a hint is not, or no longer, kept though it was not delivered. Each time its partition is owed to anti-entropy. */
+/** The reason why a hint was dropped without delivery. Each drop marks the key's partition for anti-entropy repair. */
 public enum DropReason {
-    /** It is older than the window. */
+    /** The hint is older than the hint window. */
     EXPIRED,
-    /** Its node has been away for longer than the window: anti-entropy has to go over it anyway. */
+    /** The target has been down for longer than the hint window, so it needs a repair anyway. */
     AWAY_TOO_LONG,
-    /** Its node is alive and has been given enough. */
+    /** The target is alive, and the hint exceeds the rate or size limit for live nodes. */
     TARGET_IS_ALIVE,
-    /** There are too many bytes for its node. */
+    /** The size limit for this target's hints is reached. */
     TARGET_IS_FULL,
-    /** There are too many bytes in all. */
+    /** The shard's total disk or memory limit for hints is reached. */
     ALL_IS_FULL,
-    /** Too much waits to be written. */
+    /** Too many bytes are waiting to be written. */
     OVERLOADED,
-    /** The disk has no room. */
+    /** The disk has too little free space. */
     DISK_IS_FULL,
-    /** Its node refused it for good. */
+    /** The target rejected the hint repeatedly. */
     REFUSED,
-    /** It could not be read back. */
+    /** The hint could not be read from disk. */
     DAMAGED,
-    /** Another cell of the very same version is held: which is the greater is not known without reading it. */
+    /** A different cell with the same version is already stored, and ordering the two would require a disk read. */
     AMBIGUOUS,
     /** This node is stopping. */
     STOPPED

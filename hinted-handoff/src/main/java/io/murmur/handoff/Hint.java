@@ -3,40 +3,40 @@ package io.murmur.handoff;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 
-/** A cell kept for a node: where it is on disk, and what must be known of it without reading it. */
+/** The in-memory index entry of a hint: its key, version and position on disk. */
 final class Hint {
 
-    /** About what a hint takes in memory, its key's bytes aside. */
-    private static final int BYTES = 200;
+    /** Approximate heap size of an entry, excluding the key bytes. */
+    private static final int OVERHEAD_BYTES = 200;
 
     private final Key key;
     private final Version version;
-    private final Segment segment;
-    /** Of its record in the segment. */
+    private final HintSegment segment;
+    /** Byte offset of the record in its segment. */
     private final long position;
 
     private final int length;
-    /** Of the ring, when the hint was made. */
+    /** The ring epoch when the hint was created. */
     private final long epoch;
-    /** Whether it came to this node from another's hints. */
+    /** Whether the hint was originally stored for a different target. */
     private final boolean isRedirected;
 
-    /** Tells apart two cells of one version. */
+    /** Distinguishes two cells with the same version. */
     private final int cellHash;
-    /** Whether it is known to survive a power cut; if it is not, no other is left out for its sake. */
-    private final boolean isSure;
-    /** How often it was refused for what it is. */
-    private int refusals;
+    /** Whether the hint is known to be fsynced. If not, it never supersedes another hint. */
+    private final boolean isDurable;
+    /** Number of times the target rejected this hint as invalid. */
+    private int rejections;
 
-    Hint(HintFormat.Kept kept, Segment segment, long position, int length, boolean isSure, int cellHash) {
-        this.key = kept.key();
-        this.version = kept.cell().version();
+    Hint(HintFormat.Payload payload, HintSegment segment, long position, int length, boolean isDurable, int cellHash) {
+        this.key = payload.key();
+        this.version = payload.cell().version();
         this.segment = segment;
         this.position = position;
         this.length = length;
-        this.epoch = kept.epoch();
-        this.isRedirected = kept.isRedirected();
-        this.isSure = isSure;
+        this.epoch = payload.epoch();
+        this.isRedirected = payload.isRedirected();
+        this.isDurable = isDurable;
         this.cellHash = cellHash;
     }
 
@@ -48,7 +48,7 @@ final class Hint {
         return version;
     }
 
-    Segment segment() {
+    HintSegment segment() {
         return segment;
     }
 
@@ -68,18 +68,18 @@ final class Hint {
         return isRedirected;
     }
 
-    boolean isSure() {
-        return isSure;
+    boolean isDurable() {
+        return isDurable;
     }
 
     /** Returns how a cell for the same key compares with this hint. A hint that may not be durable covers nothing. */
-    HintQueue.Standing standingOf(Version otherVersion, int otherCellHash) {
-        if (!isSure || otherVersion.isAfter(version)) {
-            return HintQueue.Standing.NEWER;
+    HintQueue.Comparison compare(Version otherVersion, int otherCellHash) {
+        if (!isDurable || otherVersion.isAfter(version)) {
+            return HintQueue.Comparison.NEWER;
         }
         return version.equals(otherVersion) && cellHash != otherCellHash
-                ? HintQueue.Standing.AMBIGUOUS
-                : HintQueue.Standing.COVERED;
+                ? HintQueue.Comparison.AMBIGUOUS
+                : HintQueue.Comparison.COVERED;
     }
 
     /** Returns whether delivering this hint makes the other one, of the same key, unnecessary. */
@@ -92,11 +92,11 @@ final class Hint {
     }
 
     /** Counts a rejection by the target, and returns the number of rejections so far. */
-    int countRefusal() {
-        return ++refusals;
+    int countRejection() {
+        return ++rejections;
     }
 
     int indexBytes() {
-        return BYTES + key.bytes().length;
+        return OVERHEAD_BYTES + key.bytes().length;
     }
 }

@@ -4,10 +4,10 @@ import io.murmur.cluster.Backoff;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Parts that the hints for all nodes of a shard share.
+ * The components shared by all hint targets of a shard.
  *
- * @param lastNumber of the shard's files. One for all nodes, so that who is forgotten and comes again gets no number twice; files are begun on
- *     any thread
+ * @param lastFileNumber the last file number used. It is shared, so that a target that is removed and added again never
+ *     reuses a number, and atomic, because I/O threads create the files
  */
 record HintContext(
         HintEnvironment environment,
@@ -15,20 +15,20 @@ record HintContext(
         HintWindow window,
         Backoff backoff,
         HintCounters counters,
-        Usage usage,
-        PartitionsToRepair owed,
-        AtomicLong lastNumber) {
+        HintUsage usage,
+        PartitionsToRepair toRepair,
+        AtomicLong lastFileNumber) {
 
-    static HintContext of(HintEnvironment environment, HintSettings settings, PartitionsToRepair owed) {
-        HintDeliverySettings handover = settings.handover();
+    static HintContext of(HintEnvironment environment, HintSettings settings, PartitionsToRepair toRepair) {
+        HintDeliverySettings delivery = settings.delivery();
         return new HintContext(
                 environment,
                 settings,
                 new HintWindow(settings.window().toMillis()),
-                new Backoff(handover.shortestRetry(), handover.longestRetry(), environment.random()),
+                new Backoff(delivery.minBackoff(), delivery.maxBackoff(), environment.random()),
                 new HintCounters(),
-                new Usage(),
-                owed,
+                new HintUsage(),
+                toRepair,
                 new AtomicLong());
     }
 
@@ -40,9 +40,9 @@ record HintContext(
         return environment.clock().wallMillis();
     }
 
-    /** A hint is not, or no longer, kept. */
-    void lost(int partition, DropReason why) {
-        counters.lost(why);
-        owed.add(partition);
+    /** Counts a dropped hint and marks its partition for repair. */
+    void recordDrop(int partition, DropReason reason) {
+        counters.dropped(reason);
+        toRepair.add(partition);
     }
 }

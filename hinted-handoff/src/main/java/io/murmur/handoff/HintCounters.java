@@ -3,26 +3,26 @@ package io.murmur.handoff;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** Counters of what a shard's hints have come to. */
+/** Mutable counters for a shard's hints. */
 final class HintCounters {
 
-    private final Map<DropReason, Long> lost = new EnumMap<>(DropReason.class);
-    private long kept;
+    private final Map<DropReason, Long> dropped = new EnumMap<>(DropReason.class);
+    private long stored;
     private long superseded;
     private long delivered;
     private long redirected;
-    private long refusals;
+    private long rejections;
     private long timeouts;
     private long damagedFiles;
     private long inFlight;
     private boolean diskIsFull;
 
-    void lost(DropReason why) {
-        lost.merge(why, 1L, Long::sum);
+    void dropped(DropReason reason) {
+        dropped.merge(reason, 1L, Long::sum);
     }
 
-    void recordKept() {
-        kept++;
+    void recordStored() {
+        stored++;
     }
 
     void recordSuperseded() {
@@ -37,8 +37,8 @@ final class HintCounters {
         redirected++;
     }
 
-    void recordRefusal() {
-        refusals++;
+    void recordRejection() {
+        rejections++;
     }
 
     void recordTimeout() {
@@ -53,7 +53,7 @@ final class HintCounters {
         inFlight++;
     }
 
-    /** Counts requests that were answered or given up. */
+    /** Counts requests that completed or were abandoned. */
     void requestsEnded(int count) {
         inFlight -= count;
     }
@@ -66,20 +66,20 @@ final class HintCounters {
     }
 
     /** Returns these counts together with the given gauges. */
-    HintStatistics snapshot(long held, long heldBytes, long diskBytes, int owedPartitions) {
+    HintStatistics snapshot(long held, long heldBytes, long diskBytes, int partitionsToRepair) {
         return new HintStatistics(
                 held,
                 heldBytes,
                 diskBytes,
-                kept,
+                stored,
                 superseded,
                 delivered,
                 redirected,
-                refusals,
+                rejections,
                 timeouts,
                 damagedFiles,
-                Map.copyOf(lost),
+                Map.copyOf(dropped),
                 inFlight,
-                owedPartitions);
+                partitionsToRepair);
     }
 }

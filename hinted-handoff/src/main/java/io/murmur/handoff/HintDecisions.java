@@ -5,82 +5,83 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Failure;
 
-/** Decisions about one hint: what to do with it, and what to make of the answer. Pure. */
+/** Decides the next action for a hint, and classifies the target's reply. Stateless. */
 final class HintDecisions {
 
     private HintDecisions() {}
 
-    /** What to do with a hint now. */
-    enum Step {
-        /** Send it to its node. */
-        HAND_OVER,
-        /** Its node does not own the key any more: keep it for all who do. */
+    /** The next action for a queued hint. */
+    enum Action {
+        /** Send the hint to its target. */
+        DELIVER,
+        /** The target is no longer a replica of the key: store the hint for each current replica. */
         REDIRECT,
-        /** Its node is away. */
+        /** Keep the hint, because its target is down. */
         WAIT,
-        /** It is too old to be given to anybody. */
+        /** Drop the hint, because it is older than the hint window. */
         EXPIRE
     }
 
-    /** What to do with a hint after an answer. */
-    enum Fate {
-        /** The node holds the cell, or a greater one: forget the hint. */
-        HELD,
-        /** The node has no time: try this one and all others later, and more slowly. */
+    /** The result of a delivery attempt. */
+    enum DeliveryResult {
+        /** The target has the cell or a newer one: remove the hint. */
+        DELIVERED,
+        /** The target is overloaded: back off and lower the send rate. */
         BUSY,
-        /** The node cannot take this one just now, or goes by a newer ring, which this node will hear of: try it later. */
-        LATER,
-        /** The node does not take this one for what it is: try it a few times. */
-        DOUBTFUL,
-        /** The node goes by our ring, or an older one that is the same for this key, and is no owner for the key's cache. */
-        NO_OWNER
+        /** The target has a storage failure or a newer ring: retry this hint later. */
+        RETRY_LATER,
+        /** The target rejected the hint as invalid: retry a limited number of times. */
+        REJECTED,
+        /** The target has no newer ring and is not a replica for the key's cache. */
+        NOT_A_REPLICA
     }
 
     /**
-     * @param hintEpoch the ring's epoch when the hint was made. A node that was no owner by that ring already was one by the ring of who
-     *     asked for the hint, which this node has yet to hear of: that is no reason to give the hint to others
-     * @param isWithinWindow whether it is now, and will be when the request has ended
+     * Returns the next action for a hint.
+     *
+     * @param hintEpoch the local ring epoch when the hint was created. The hint is redirected only under a later ring,
+     *     because its coordinator may have used a ring that this node has not received yet
+     * @param isWithinWindow whether the hint stays within the hint window until the request times out
      */
-    static Step step(Ring ring, NodeId target, boolean isAlive, int partition, long hintEpoch, boolean isWithinWindow) {
+    static Action nextAction(
+            Ring ring, NodeId target, boolean isAlive, int partition, long hintEpoch, boolean isWithinWindow) {
         if (!isWithinWindow) {
-            return Step.EXPIRE;
+            return Action.EXPIRE;
         }
         if (!ring.isOwner(target, partition, ring.replicas()) && ring.epoch() > hintEpoch) {
-            return Step.REDIRECT;
+            return Action.REDIRECT;
         }
-        return isAlive ? Step.HAND_OVER : Step.WAIT;
+        return isAlive ? Action.DELIVER : Action.WAIT;
     }
 
-    /**
-     * @param epoch of the ring by which the hint was sent
-     */
-    static Fate fate(PeerReply reply, long epoch) {
+    /** @param epoch the ring epoch when the hint was sent */
+    static DeliveryResult classify(PeerReply reply, long epoch) {
         return switch (reply) {
-            // A greater cell is as good: the hint's has lost against it, and will wherever they meet.
-            case PeerReply.WriteReply ignored -> Fate.HELD;
-            // It is held as well; that it does not count is nothing to a hint.
-            case PeerReply.BallotRejected ignored -> Fate.HELD;
-            case PeerReply.Recalled ignored -> Fate.HELD;
-            case PeerReply.Refused refused -> fate(refused.failure(), refused.epoch() > epoch);
-            case PeerReply.ReadReply ignored -> Fate.DOUBTFUL;
-            case PeerReply.DigestReply ignored -> Fate.DOUBTFUL;
-            case PeerReply.HintStored ignored -> Fate.DOUBTFUL;
-            case PeerReply.Promised ignored -> Fate.DOUBTFUL;
-            case PeerReply.Accepted ignored -> Fate.DOUBTFUL;
+            // A newer cell on the target also counts, because it wins every merge with the hint.
+            case PeerReply.WriteReply ignored -> DeliveryResult.DELIVERED;
+            // The cell is stored anyway; the ballot is irrelevant for a hint.
+            case PeerReply.BallotRejected ignored -> DeliveryResult.DELIVERED;
+            case PeerReply.DuplicateWrite ignored -> DeliveryResult.DELIVERED;
+            case PeerReply.Refused refused -> classify(refused.failure(), refused.epoch() > epoch);
+            case PeerReply.ReadReply ignored -> DeliveryResult.REJECTED;
+            case PeerReply.DigestReply ignored -> DeliveryResult.REJECTED;
+            case PeerReply.HintStored ignored -> DeliveryResult.REJECTED;
+            case PeerReply.Promised ignored -> DeliveryResult.REJECTED;
+            case PeerReply.Accepted ignored -> DeliveryResult.REJECTED;
         };
     }
 
-    private static Fate fate(Failure failure, boolean hasNewerRing) {
+    private static DeliveryResult classify(Failure failure, boolean hasNewerRing) {
         return switch (failure) {
-            case Failure.StaleRing ignored -> hasNewerRing ? Fate.LATER : Fate.NO_OWNER;
-            case Failure.Overloaded ignored -> Fate.BUSY;
-            case Failure.Timeout ignored -> Fate.BUSY;
-            case Failure.Unavailable ignored -> Fate.BUSY;
-            case Failure.StorageFailed ignored -> Fate.LATER;
-            case Failure.ClockDrift ignored -> Fate.DOUBTFUL;
-            case Failure.BadRequest ignored -> Fate.DOUBTFUL;
-            case Failure.Forbidden ignored -> Fate.DOUBTFUL;
-            case Failure.CacheFull ignored -> Fate.DOUBTFUL;
+            case Failure.StaleRing ignored -> hasNewerRing ? DeliveryResult.RETRY_LATER : DeliveryResult.NOT_A_REPLICA;
+            case Failure.Overloaded ignored -> DeliveryResult.BUSY;
+            case Failure.Timeout ignored -> DeliveryResult.BUSY;
+            case Failure.Unavailable ignored -> DeliveryResult.BUSY;
+            case Failure.StorageFailed ignored -> DeliveryResult.RETRY_LATER;
+            case Failure.ClockDrift ignored -> DeliveryResult.REJECTED;
+            case Failure.BadRequest ignored -> DeliveryResult.REJECTED;
+            case Failure.Forbidden ignored -> DeliveryResult.REJECTED;
+            case Failure.CacheFull ignored -> DeliveryResult.REJECTED;
         };
     }
 }

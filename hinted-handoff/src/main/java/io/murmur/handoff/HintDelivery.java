@@ -3,8 +3,8 @@ package io.murmur.handoff;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.handoff.HintDecisions.Fate;
-import io.murmur.handoff.HintDecisions.Step;
+import io.murmur.handoff.HintDecisions.Action;
+import io.murmur.handoff.HintDecisions.DeliveryResult;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -22,75 +22,76 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivery of one node's hints. A pass goes over all that wait, some at a time: read back from disk, sent when the rate allows it, and
- * forgotten one by one as the node says that it holds them, and for no other reason than those in {@link DropReason}. A node that is busy, or does
- * not answer, ends the pass, and the next begins after a while. A hint that the node refuses goes behind the others, so that it holds up
- * none.
+ * Delivers the hints for one target node. A pass reads the queued hints from disk in batches and sends them at a
+ * limited rate. A hint is removed when the target acknowledges it, or for a {@link DropReason}. An overload or timeout
+ * ends the pass, and the next starts after a backoff. A rejected hint moves to the back of the queue, so that it blocks
+ * no others.
  *
- * <p>While the node is away there is a pass for each new ring: what the node does not own any more goes to those who do.
+ * <p>While the target is down, each ring change triggers a pass that redirects hints for partitions that it no longer
+ * owns.
  */
 final class HintDelivery {
 
     private static final Logger LOG = LoggerFactory.getLogger(HintDelivery.class);
 
-    /** So many hints are looked at in one task. */
-    private static final int LOOKED_AT_ONCE = 1_000;
+    /** Maximum number of hints examined before yielding to the event loop. */
+    private static final int MAX_CHECKS_PER_TASK = 1_000;
 
     private final HintContext context;
     private final NodeId target;
     private final HintLog log;
     private final HintQueue queue;
     private final Redirection redirection;
-    private final SendRate rate;
+    private final HintSendRate rate;
 
     private Phase phase = Phase.IDLE;
     private @Nullable Timer timer;
-    private boolean hasEnded;
+    private boolean isStopped;
     private int failures;
     private long delivered;
-    private boolean hasGivenUp;
+    private boolean hasLoggedDrop;
 
-    /** The newest ring by which all hints have been looked at while the node was away. */
-    private long lookedAtEpoch;
+    /** The newest ring epoch against which all hints have been checked. */
+    private long checkedEpoch;
 
     private long passEpoch;
-    private int leftToLookAt;
+    private int remainingInPass;
     private boolean passFailed;
 
     private @Nullable Batch batch;
 
     private enum Phase {
         IDLE,
-        /** The node has been seen alive, and is given a moment. */
-        SOON,
-        PASSING,
-        /** The node was busy, or could not take something. */
+        /** The target is alive, and delivery starts after a random delay. */
+        SCHEDULED,
+        DELIVERING,
+        /** Waiting to retry after an overload, timeout or rejection. */
         BACKING_OFF
     }
 
-    /** Keeps a cell for another node. */
+    /** Stores a hint for a different target. */
     @FunctionalInterface
     interface Redirection {
-        void keep(NodeId owner, Key key, Cell cell, Consumer<Boolean> then);
+        void store(NodeId owner, Key key, Cell cell, Consumer<Boolean> callback);
     }
 
-    /** Hints that are dealt with together. */
+    /** Hints that are read and sent together. */
     private static final class Batch {
-        /** Read once: all that is decided of these hints is decided by one ring, and answers are judged by it. */
+        /** The ring snapshot used to route this batch and to interpret its replies. */
         final Ring ring;
 
         final long sentAtNanos;
         final Map<Long, Hint> sent = new LinkedHashMap<>();
         long sentBytes;
-        int unsettled;
-        boolean wasTooMuch;
-        boolean hasPutOff;
-        int held;
+        int pending;
+        boolean wasOverloaded;
+        boolean hasDeferred;
+        int acknowledged;
 
         Batch(Ring ring, long sentAtNanos, int hints) {
             this.ring = ring;
             this.sentAtNanos = sentAtNanos;
-            this.unsettled = hints;
+            this.pending = hints;
         }
     }
 
@@ -100,7 +101,7 @@ final class HintDelivery {
         this.log = log;
         this.queue = log.queue();
         this.redirection = redirection;
-        this.rate = new SendRate(context.settings().handover(), context.nowNanos());
+        this.rate = new HintSendRate(context.settings().delivery(), context.nowNanos());
     }
 
     boolean isIdle() {
@@ -111,31 +112,33 @@ final class HintDelivery {
         return rate.bytesPerSecond();
     }
 
-    /** Begins when there is anything to do. */
-    void look() {
-        if (phase != Phase.IDLE || hasEnded || queue.isEmpty()) {
+    /** Starts a pass if there are hints to deliver or redirect. */
+    void startIfNeeded() {
+        if (phase != Phase.IDLE || isStopped || queue.isEmpty()) {
             return;
         }
         if (isAlive()) {
-            long most = context.settings().handover().longestWait().toNanos();
-            later(Phase.SOON, Duration.ofNanos(context.environment().random().nextLong(most + 1)));
-        } else if (isToBeLookedAt()) {
-            begin();
+            long maxDelayNanos = context.settings().delivery().maxStartDelay().toNanos();
+            schedulePass(
+                    Phase.SCHEDULED,
+                    Duration.ofNanos(context.environment().random().nextLong(maxDelayNanos + 1)));
+        } else if (needsRingCheck()) {
+            startPass();
         }
     }
 
     void ringChanged() {
         if (phase == Phase.BACKING_OFF && timer != null) {
             timer.cancel();
-            begin();
+            startPass();
         } else {
-            look();
+            startIfNeeded();
         }
     }
 
-    /** Nothing is sent from now on. */
-    void end() {
-        hasEnded = true;
+    /** Stops delivery permanently. */
+    void stop() {
+        isStopped = true;
         if (timer != null) {
             timer.cancel();
         }
@@ -144,66 +147,66 @@ final class HintDelivery {
         }
     }
 
-    private void later(Phase until, Duration delay) {
-        phase = until;
-        timer = context.environment().timers().after(delay, this::begin);
+    private void schedulePass(Phase waitPhase, Duration delay) {
+        phase = waitPhase;
+        timer = context.environment().timers().after(delay, this::startPass);
     }
 
-    /** Whether there is a ring, or a hint made by an older one, that came after all hints were looked at. */
-    private boolean isToBeLookedAt() {
-        lookedAtEpoch = Math.min(lookedAtEpoch, queue.leastEpochSince());
-        return ring().epoch() > lookedAtEpoch;
+    /** Returns whether any hint has not been checked against the current ring. */
+    private boolean needsRingCheck() {
+        checkedEpoch = Math.min(checkedEpoch, queue.takeMinEpoch());
+        return ring().epoch() > checkedEpoch;
     }
 
-    private void begin() {
-        if (!isToBeLookedAt() && !isAlive()) {
+    private void startPass() {
+        if (!needsRingCheck() && !isAlive()) {
             phase = Phase.IDLE;
             return;
         }
         passEpoch = ring().epoch();
-        lookedAtEpoch = 0;
-        phase = Phase.PASSING;
-        leftToLookAt = queue.waiting();
+        checkedEpoch = 0;
+        phase = Phase.DELIVERING;
+        remainingInPass = queue.waiting();
         passFailed = false;
         next();
     }
 
     private void next() {
-        if (hasEnded) {
+        if (isStopped) {
             return;
         }
-        List<Hint> hints = pick();
+        List<Hint> hints = selectBatch();
         if (!hints.isEmpty()) {
             long bytes = hints.stream().mapToLong(Hint::length).sum();
             Duration wait = rate.reserve(bytes, context.nowNanos());
-            timer = context.environment().timers().after(wait, () -> log.read(hints, cells -> deal(hints, cells)));
-        } else if (leftToLookAt > 0 && queue.waiting() > 0) {
+            timer = context.environment().timers().after(wait, () -> log.read(hints, cells -> dispatch(hints, cells)));
+        } else if (remainingInPass > 0 && queue.waiting() > 0) {
             timer = context.environment().timers().after(Duration.ZERO, this::next);
         } else {
             passEnded();
         }
     }
 
-    private List<Hint> pick() {
-        HintDeliverySettings settings = context.settings().handover();
+    private List<Hint> selectBatch() {
+        HintDeliverySettings settings = context.settings().delivery();
         List<Hint> picked = new ArrayList<>();
         long bytes = 0;
         boolean isAlive = isAlive();
         Ring ring = ring();
-        for (int looked = 0; looked < LOOKED_AT_ONCE && leftToLookAt > 0; looked++, leftToLookAt--) {
+        for (int checked = 0; checked < MAX_CHECKS_PER_TASK && remainingInPass > 0; checked++, remainingInPass--) {
             Hint hint = queue.first();
-            if (hint == null || picked.size() == settings.hintsAtOnce()) {
+            if (hint == null || picked.size() == settings.maxBatchHints()) {
                 break;
             }
-            switch (step(hint, ring, isAlive)) {
-                case EXPIRE -> lost(hint, DropReason.EXPIRED);
-                case WAIT -> queue.putFirstLast();
-                case HAND_OVER, REDIRECT -> {
-                    if (!picked.isEmpty() && bytes + hint.length() > settings.bytesAtOnce()) {
+            switch (nextAction(hint, ring, isAlive)) {
+                case EXPIRE -> drop(hint, DropReason.EXPIRED);
+                case WAIT -> queue.rotate();
+                case DELIVER, REDIRECT -> {
+                    if (!picked.isEmpty() && bytes + hint.length() > settings.maxBatchBytes()) {
                         return picked;
                     }
                     bytes += hint.length();
-                    queue.sendOff(hint);
+                    queue.markInFlight(hint);
                     picked.add(hint);
                 }
             }
@@ -211,231 +214,235 @@ final class HintDelivery {
         return picked;
     }
 
-    private Step step(Hint hint, Ring ring, boolean isAlive) {
-        long takes = context.settings().handover().requestTimeout().toMillis();
-        return HintDecisions.step(
+    private Action nextAction(Hint hint, Ring ring, boolean isAlive) {
+        long timeoutMillis = context.settings().delivery().requestTimeout().toMillis();
+        return HintDecisions.nextAction(
                 ring,
                 target,
                 isAlive,
                 partition(hint),
                 hint.epoch(),
-                context.window().admits(hint.version(), context.wallMillis(), takes));
+                context.window().admits(hint.version(), context.wallMillis(), timeoutMillis));
     }
 
-    // ---- a batch
+    // ---- batches
 
-    private void deal(List<Hint> hints, List<@Nullable Cell> cells) {
-        if (hasEnded) {
+    private void dispatch(List<Hint> hints, List<@Nullable Cell> cells) {
+        if (isStopped) {
             return;
         }
-        // One more than there are, so that it does not end while it begins.
-        Batch now = new Batch(ring(), context.nowNanos(), hints.size() + 1);
-        batch = now;
+        // The extra count keeps the batch from completing before this method has dispatched all hints.
+        Batch current = new Batch(ring(), context.nowNanos(), hints.size() + 1);
+        batch = current;
         boolean isAlive = isAlive();
         for (int i = 0; i < hints.size(); i++) {
             Hint hint = hints.get(i);
             Cell cell = cells.get(i);
             if (cell == null) {
-                lost(hint, DropReason.DAMAGED);
-                settled(now);
+                drop(hint, DropReason.DAMAGED);
+                countDown(current);
                 continue;
             }
-            // Much may have happened while the hint was read.
-            switch (step(hint, now.ring, isAlive)) {
+            // Check again: the ring, liveness or time may have changed during the disk read.
+            switch (nextAction(hint, current.ring, isAlive)) {
                 case EXPIRE -> {
-                    lost(hint, DropReason.EXPIRED);
-                    settled(now);
+                    drop(hint, DropReason.EXPIRED);
+                    countDown(current);
                 }
                 case WAIT -> {
-                    queue.takeBack(hint, false);
-                    settled(now);
+                    queue.requeue(hint, false);
+                    countDown(current);
                 }
-                case HAND_OVER -> send(now, hint, cell);
-                case REDIRECT -> redirect(now, hint, cell);
+                case DELIVER -> send(current, hint, cell);
+                case REDIRECT -> redirect(current, hint, cell);
             }
         }
-        if (!now.sent.isEmpty()) {
+        if (!current.sent.isEmpty()) {
             timer = context.environment()
                     .timers()
-                    .after(context.settings().handover().requestTimeout(), () -> timedOut(now));
+                    .after(context.settings().delivery().requestTimeout(), () -> timedOut(current));
         }
-        settled(now);
+        countDown(current);
     }
 
-    private void send(Batch now, Hint hint, Cell cell) {
+    private void send(Batch current, Hint hint, Cell cell) {
         int partition = partition(hint);
-        long id = context.environment().calls().open((from, answer) -> {
-            if (from.equals(target) && answer instanceof PeerReply reply) {
+        long id = context.environment().calls().open((from, response) -> {
+            if (from.equals(target) && response instanceof PeerReply reply) {
                 context.environment().calls().close(reply.id());
-                answered(now, hint, cell, reply);
+                onReply(current, hint, cell, reply);
             }
         });
         context.counters().requestSent();
-        long deadline =
-                now.sentAtNanos + context.settings().handover().requestTimeout().toNanos();
-        now.sent.put(id, hint);
-        now.sentBytes += hint.length();
+        long deadline = current.sentAtNanos
+                + context.settings().delivery().requestTimeout().toNanos();
+        current.sent.put(id, hint);
+        current.sentBytes += hint.length();
         context.environment()
                 .network()
-                .send(target, new PeerRequest.Write(id, now.ring.since(partition), deadline, hint.key(), cell));
+                .send(
+                        target,
+                        new PeerRequest.Write(id, current.ring.ownershipEpoch(partition), deadline, hint.key(), cell));
     }
 
-    private void answered(Batch of, Hint hint, Cell cell, PeerReply reply) {
-        of.sent.remove(reply.id());
+    private void onReply(Batch hintBatch, Hint hint, Cell cell, PeerReply reply) {
+        hintBatch.sent.remove(reply.id());
         context.counters().requestsEnded(1);
-        Fate fate = HintDecisions.fate(reply, of.ring.epoch());
-        if (fate != Fate.HELD) {
-            context.counters().recordRefusal();
+        DeliveryResult result = HintDecisions.classify(reply, hintBatch.ring.epoch());
+        if (result != DeliveryResult.DELIVERED) {
+            context.counters().recordRejection();
         }
-        switch (fate) {
-            case HELD -> {
+        switch (result) {
+            case DELIVERED -> {
                 context.counters().recordDelivered();
                 delivered++;
                 failures = 0;
-                of.held++;
-                queue.forget(hint);
-                settled(of);
+                hintBatch.acknowledged++;
+                queue.remove(hint);
+                countDown(hintBatch);
             }
             case BUSY -> {
-                of.wasTooMuch = true;
-                queue.takeBack(hint, true);
-                settled(of);
+                hintBatch.wasOverloaded = true;
+                queue.requeue(hint, true);
+                countDown(hintBatch);
             }
-            case LATER -> {
-                putOff(of, hint);
-                settled(of);
+            case RETRY_LATER -> {
+                defer(hintBatch, hint);
+                countDown(hintBatch);
             }
-            case DOUBTFUL -> {
-                if (hint.countRefusal() < context.settings().handover().tries()) {
-                    putOff(of, hint);
+            case REJECTED -> {
+                if (hint.countRejection() < context.settings().delivery().maxAttempts()) {
+                    defer(hintBatch, hint);
                 } else {
-                    givenUp(reply);
-                    lost(hint, DropReason.REFUSED);
+                    logDrop(reply);
+                    drop(hint, DropReason.REFUSED);
                 }
-                settled(of);
+                countDown(hintBatch);
             }
-            case NO_OWNER -> noOwner(of, hint, cell);
+            case NOT_A_REPLICA -> onNotAReplica(hintBatch, hint, cell);
         }
     }
 
-    private void givenUp(PeerReply reply) {
-        String line = "{}: {} does not take a hint, which is given up: {}";
+    private void logDrop(PeerReply reply) {
+        String line = "{}: dropped a hint after repeated rejections by {}: {}";
         String self = context.environment().self().abbreviated();
-        if (hasGivenUp) {
+        if (hasLoggedDrop) {
             LOG.debug(line, self, target.abbreviated(), reply);
         } else {
-            // One line for what may go on for all hints.
-            hasGivenUp = true;
+            // Warn only once, because every hint may fail the same way.
+            hasLoggedDrop = true;
             LOG.warn(line, self, target.abbreviated(), reply);
         }
     }
 
-    /** A hint goes behind the others. */
-    private void putOff(Batch of, Hint hint) {
-        of.hasPutOff = true;
+    /** Moves a hint to the back of the queue for a later retry. */
+    private void defer(Batch hintBatch, Hint hint) {
+        hintBatch.hasDeferred = true;
         passFailed = true;
-        queue.takeBack(hint, false);
+        queue.requeue(hint, false);
     }
 
-    private void timedOut(Batch of) {
-        List<Hint> unanswered = new ArrayList<>(of.sent.values());
+    private void timedOut(Batch hintBatch) {
+        List<Hint> unanswered = new ArrayList<>(hintBatch.sent.values());
         if (unanswered.isEmpty()) {
             return;
         }
-        closeAll(of);
-        of.wasTooMuch = true;
+        closeAll(hintBatch);
+        hintBatch.wasOverloaded = true;
         for (Hint hint : unanswered.reversed()) {
-            // It may have arrived: then it is handed over twice, which changes nothing.
+            // The hint may have arrived, but delivery is idempotent.
             context.counters().recordTimeout();
-            queue.takeBack(hint, true);
+            queue.requeue(hint, true);
         }
-        unanswered.forEach(hint -> settled(of));
+        unanswered.forEach(hint -> countDown(hintBatch));
     }
 
-    private void closeAll(Batch of) {
-        of.sent.keySet().forEach(context.environment().calls()::close);
-        context.counters().requestsEnded(of.sent.size());
-        of.sent.clear();
+    private void closeAll(Batch hintBatch) {
+        hintBatch.sent.keySet().forEach(context.environment().calls()::close);
+        context.counters().requestsEnded(hintBatch.sent.size());
+        hintBatch.sent.clear();
     }
 
-    /** The last one ends the batch. */
-    private void settled(Batch of) {
-        if (--of.unsettled > 0) {
+    /** Counts one hint as processed, and completes the batch after the last one. */
+    private void countDown(Batch hintBatch) {
+        if (--hintBatch.pending > 0) {
             return;
         }
         batch = null;
         if (timer != null) {
             timer.cancel();
         }
-        if (hasEnded) {
+        if (isStopped) {
             return;
         }
-        if (of.wasTooMuch) {
-            rate.wasTooMuch();
+        if (hintBatch.wasOverloaded) {
+            rate.onOverload();
             backOff();
-        } else if (of.hasPutOff && of.held == 0) {
+        } else if (hintBatch.hasDeferred && hintBatch.acknowledged == 0) {
             backOff();
         } else {
-            if (of.sentBytes > 0) {
-                rate.answered(of.sentBytes, context.nowNanos() - of.sentAtNanos);
+            if (hintBatch.sentBytes > 0) {
+                rate.onAcknowledged(hintBatch.sentBytes, context.nowNanos() - hintBatch.sentAtNanos);
             }
             next();
         }
     }
 
     private void backOff() {
-        later(Phase.BACKING_OFF, context.backoff().after(failures++));
+        schedulePass(Phase.BACKING_OFF, context.backoff().after(failures++));
     }
 
-    // ---- hints that go to others
+    // ---- redirection
 
-    private void noOwner(Batch of, Hint hint, Cell cell) {
+    private void onNotAReplica(Batch hintBatch, Hint hint, Cell cell) {
         if (hint.isRedirected()) {
-            // All others have been given it, too: nothing is owed to this one.
-            queue.forget(hint);
-            settled(of);
+            // The other owners already have their own copy of this hint.
+            queue.remove(hint);
+            countDown(hintBatch);
         } else {
-            redirect(of, hint, cell);
+            redirect(hintBatch, hint, cell);
         }
     }
 
-    /** All owners are given the cell: who has it, is told nothing new. The hint is forgotten once it is kept for each of them. */
-    private void redirect(Batch of, Hint hint, Cell cell) {
+    /**
+     * Stores the hint for every other current and next owner, and then removes the original. Duplicates are harmless.
+     */
+    private void redirect(Batch hintBatch, Hint hint, Cell cell) {
         int partition = partition(hint);
         Set<NodeId> owners = new LinkedHashSet<>(ring().owners(partition));
         owners.addAll(ring().nextOwners(partition));
         owners.remove(target);
-        Redirecting redirecting = new Redirecting(of, hint, owners.size() + 1);
+        Redirecting redirecting = new Redirecting(hintBatch, hint, owners.size() + 1);
         for (NodeId owner : owners) {
-            redirection.keep(owner, hint.key(), cell, redirecting::kept);
+            redirection.store(owner, hint.key(), cell, redirecting::onStored);
         }
-        redirecting.kept(true);
+        redirecting.onStored(true);
     }
 
     private final class Redirecting {
-        private final Batch of;
+        private final Batch hintBatch;
         private final Hint hint;
-        private int left;
-        private boolean areAllKept = true;
+        private int remaining;
+        private boolean areAllStored = true;
 
-        Redirecting(Batch of, Hint hint, int left) {
-            this.of = of;
+        Redirecting(Batch hintBatch, Hint hint, int remaining) {
+            this.hintBatch = hintBatch;
             this.hint = hint;
-            this.left = left;
+            this.remaining = remaining;
         }
 
-        void kept(boolean isKept) {
-            areAllKept &= isKept;
-            if (--left > 0) {
+        void onStored(boolean isStored) {
+            areAllStored &= isStored;
+            if (--remaining > 0) {
                 return;
             }
-            if (areAllKept) {
+            if (areAllStored) {
                 context.counters().recordRedirected();
-                queue.forget(hint);
+                queue.remove(hint);
             } else {
-                putOff(of, hint);
+                defer(hintBatch, hint);
             }
-            settled(of);
+            countDown(hintBatch);
         }
     }
 
@@ -443,15 +450,15 @@ final class HintDelivery {
 
     private void passEnded() {
         if (passEpoch == ring().epoch() && !passFailed) {
-            lookedAtEpoch = passEpoch;
+            checkedEpoch = passEpoch;
         }
         if (queue.isEmpty() || !(isAlive() || passFailed)) {
             phase = Phase.IDLE;
             failures = 0;
-            hasGivenUp = false;
+            hasLoggedDrop = false;
             if (delivered > 0) {
                 LOG.info(
-                        "{}: has handed {} hints over to {}",
+                        "{}: delivered {} hints to {}",
                         context.environment().self().abbreviated(),
                         delivered,
                         target.abbreviated());
@@ -460,13 +467,13 @@ final class HintDelivery {
         } else if (passFailed) {
             backOff();
         } else {
-            later(Phase.PASSING, Duration.ZERO);
+            schedulePass(Phase.DELIVERING, Duration.ZERO);
         }
     }
 
-    private void lost(Hint hint, DropReason why) {
-        queue.forget(hint);
-        context.lost(partition(hint), why);
+    private void drop(Hint hint, DropReason reason) {
+        queue.remove(hint);
+        context.recordDrop(partition(hint), reason);
     }
 
     private int partition(Hint hint) {

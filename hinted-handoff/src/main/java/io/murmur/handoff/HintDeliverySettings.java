@@ -3,49 +3,49 @@ package io.murmur.handoff;
 import java.time.Duration;
 
 /**
- * Settings of the delivery of hints to one node.
+ * Settings for delivering hints to one node.
  *
- * @param firstBytesPerSecond the rate at first
- * @param leastBytesPerSecond what it never falls below
- * @param mostBytesPerSecond what it never rises above
- * @param hintsAtOnce hints on the way at a time, at most
- * @param bytesAtOnce bytes on the way at a time, about; one hint may be larger
- * @param requestTimeout how long the node may take to answer
- * @param longestWait at most so long after the node has been seen alive the first hint is sent; how long, is left to chance, since all who
- *     hold hints for it have seen it at about the same moment
- * @param shortestRetry about how long to wait before what has failed is tried again, at first
- * @param longestRetry and at most
- * @param tries so often a hint is tried that the node refuses for what it is
+ * @param initialBytesPerSecond the initial send rate
+ * @param minBytesPerSecond the minimum send rate
+ * @param maxBytesPerSecond the maximum send rate
+ * @param maxBatchHints the maximum number of hints in flight
+ * @param maxBatchBytes the maximum bytes in flight; a single hint may exceed it
+ * @param requestTimeout the timeout for the target's reply
+ * @param maxStartDelay the maximum random delay before delivery starts, so that not all nodes send to a recovered node
+ *     simultaneously
+ * @param minBackoff the initial retry backoff
+ * @param maxBackoff the maximum retry backoff
+ * @param maxAttempts the maximum number of attempts for a hint that the target rejects as invalid
  */
 public record HintDeliverySettings(
-        long firstBytesPerSecond,
-        long leastBytesPerSecond,
-        long mostBytesPerSecond,
-        int hintsAtOnce,
-        int bytesAtOnce,
+        long initialBytesPerSecond,
+        long minBytesPerSecond,
+        long maxBytesPerSecond,
+        int maxBatchHints,
+        int maxBatchBytes,
         Duration requestTimeout,
-        Duration longestWait,
-        Duration shortestRetry,
-        Duration longestRetry,
-        int tries) {
+        Duration maxStartDelay,
+        Duration minBackoff,
+        Duration maxBackoff,
+        int maxAttempts) {
 
     public HintDeliverySettings {
-        if (leastBytesPerSecond < 1
-                || firstBytesPerSecond < leastBytesPerSecond
-                || mostBytesPerSecond < firstBytesPerSecond) {
-            throw new IllegalArgumentException("rates must not decrease from least to first to most: "
-                    + leastBytesPerSecond + ", " + firstBytesPerSecond + ", " + mostBytesPerSecond);
+        if (minBytesPerSecond < 1
+                || initialBytesPerSecond < minBytesPerSecond
+                || maxBytesPerSecond < initialBytesPerSecond) {
+            throw new IllegalArgumentException("rates must satisfy 1 <= minimum <= initial <= maximum: "
+                    + minBytesPerSecond + ", " + initialBytesPerSecond + ", " + maxBytesPerSecond);
         }
-        if (hintsAtOnce < 1 || bytesAtOnce < 1 || tries < 1) {
-            throw new IllegalArgumentException(
-                    "at least one hint must be tried once: " + hintsAtOnce + ", " + bytesAtOnce + ", " + tries);
+        if (maxBatchHints < 1 || maxBatchBytes < 1 || maxAttempts < 1) {
+            throw new IllegalArgumentException("batch limits and attempts must be at least 1: " + maxBatchHints + ", "
+                    + maxBatchBytes + ", " + maxAttempts);
         }
         if (!isPositive(requestTimeout)
-                || longestWait.isNegative()
-                || !isPositive(shortestRetry)
-                || longestRetry.compareTo(shortestRetry) < 0) {
-            throw new IllegalArgumentException("times must be positive, and the longest retry no shorter than the"
-                    + " shortest: " + requestTimeout + ", " + longestWait + ", " + shortestRetry + ", " + longestRetry);
+                || maxStartDelay.isNegative()
+                || !isPositive(minBackoff)
+                || maxBackoff.compareTo(minBackoff) < 0) {
+            throw new IllegalArgumentException("durations must be positive, and the maximum backoff at least the"
+                    + " minimum: " + requestTimeout + ", " + maxStartDelay + ", " + minBackoff + ", " + maxBackoff);
         }
     }
 

@@ -13,10 +13,10 @@ import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 /**
- * The world as one shard's hints see it.
+ * The external dependencies of a shard's hinted handoff.
  *
- * @param blocking where disk calls are made; its tasks may overtake one another, and are never interrupted
- * @param shard the shard's own thread
+ * @param blocking the executor for disk I/O; it may reorder tasks but never interrupts them
+ * @param shard the shard's event loop
  */
 public record HintEnvironment(
         NodeId self,
@@ -32,7 +32,7 @@ public record HintEnvironment(
         Executor shard,
         Fatal fatal) {
 
-    /** Nobody is away from itself. */
+    /** Returns whether the node is alive; always true for the local node. */
     boolean isAlive(NodeId node) {
         return node.equals(self) || liveness.isAlive(node);
     }

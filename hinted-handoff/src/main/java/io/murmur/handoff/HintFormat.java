@@ -15,17 +15,17 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of hints in bytes: a header and then records, one for each hint, and perhaps a seal behind them.
- *
+ * The binary format of a hint file: a header, one record per hint, and an optional closing seal. Sizes are in bytes.
  * <pre>
- *   header: magic 8 | number 8 | the node the hints are for 16 | CRC32C of these 4
- *   record: magic 4 | length of the hint 4 | number 8 | synced length 8 | CRC32C of length, number, synced length and hint 4
+ *   header: magic 8 | file number 8 | target node id 16 | CRC32C of the preceding fields 4
+ *   record: magic 4 | hint length 4 | file number 8 | synced length 8 | CRC32C of all but the magic 4
  *           | hint: redirected 1 | epoch varint | key | cell
- *   seal:   a record of a hint of no bytes
+ *   seal:   a record with an empty hint
  * </pre>
  *
- * <p>As in the commit log, each record tells how much of its file had been synced before it was written, so that a tail torn by a crash,
- * which nobody was told of, is distinguished from damage to what had been acknowledged. The seal says so of the last records.
+ * <p>As in the commit log, each record stores how much of the file was fsynced before it was written. This
+ * distinguishes a torn, unacknowledged tail from corruption of acknowledged records. The seal does the same for the
+ * last records.
  */
 final class HintFormat {
 
@@ -42,10 +42,11 @@ final class HintFormat {
     private HintFormat() {}
 
     /**
-     * What a file's name says.
+     * The parts of a hint file's name.
      *
-     * @param shard the index of the shard that made it, in a life in which there may have been another number of shards
-     * @param number from 1, distinct among the files of one shard: it tells a file's records from what was at its place on the disk before
+     * @param shard the index of the shard that created the file, possibly under a different shard count
+     * @param number the file number, from 1 and unique per shard; distinguishes the file's records from stale disk
+     *     blocks
      */
     record Name(NodeId target, int shard, long number) {
 
@@ -53,7 +54,7 @@ final class HintFormat {
             return String.format(Locale.ROOT, "%s/%s.%d.%012d.log", FOLDER, target, shard, number);
         }
 
-        /** Null when it is not the name of a file of hints. */
+        /** Parses a file name, or returns null if it is not the name of a hint file. */
         static @Nullable Name parse(String text) {
             Matcher matcher = NAME.matcher(text);
             if (!matcher.matches()) {
@@ -72,12 +73,12 @@ final class HintFormat {
     }
 
     /**
-     * A hint.
+     * The content of a hint record.
      *
-     * @param epoch of this node's ring when it was made
-     * @param isRedirected whether it came to its node from another's hints
+     * @param epoch the local ring epoch when the hint was created
+     * @param isRedirected whether the hint was originally stored for a different target
      */
-    record Kept(Key key, Cell cell, long epoch, boolean isRedirected) {
+    record Payload(Key key, Cell cell, long epoch, boolean isRedirected) {
 
         byte[] toBytes() {
             WireWriter out = new WireWriter();
@@ -106,7 +107,7 @@ final class HintFormat {
         return RECORD_HEADER_BYTES + hintBytes;
     }
 
-    /** Puts a record; of a hint of no bytes, the seal. */
+    /** Writes a record to {@code buffer}. An empty hint produces a seal. */
     static void putRecord(ByteBuffer buffer, byte[] hint, long number, long syncedLength) {
         int from = buffer.position();
         buffer.putInt(RECORD_MAGIC).putInt(hint.length).putLong(number).putLong(syncedLength);
@@ -123,52 +124,54 @@ final class HintFormat {
     }
 
     /**
-     * A record found whole.
+     * A valid record read from a file.
      *
-     * @param end where the next one begins
-     * @param kept null when it is the seal
+     * @param end the offset of the next record
+     * @param payload the hint, or null for the seal
      */
-    record Found(
-            int from, int end, long syncedLength, @Nullable Kept kept) {}
+    record ParsedRecord(
+            int from, int end, long syncedLength, @Nullable Payload payload) {}
 
-    /** The record at this position, or null when there is no whole one. */
-    static @Nullable Found recordAt(byte[] bytes, int at, long number) {
-        if (at > bytes.length - RECORD_HEADER_BYTES) {
+    /** Returns the record at the given offset, or null if it is incomplete or corrupt. */
+    static @Nullable ParsedRecord recordAt(byte[] bytes, int offset, long number) {
+        if (offset > bytes.length - RECORD_HEADER_BYTES) {
             return null;
         }
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
-        int length = buffer.getInt(at + 4);
-        if (buffer.getInt(at) != RECORD_MAGIC
+        int length = buffer.getInt(offset + 4);
+        if (buffer.getInt(offset) != RECORD_MAGIC
                 || length < 0
-                || length > bytes.length - RECORD_HEADER_BYTES - at
-                || buffer.getLong(at + 8) != number) {
+                || length > bytes.length - RECORD_HEADER_BYTES - offset
+                || buffer.getLong(offset + 8) != number) {
             return null;
         }
         CRC32C crc = new CRC32C();
-        crc.update(bytes, at + 4, 20);
-        crc.update(bytes, at + RECORD_HEADER_BYTES, length);
-        if ((int) crc.getValue() != buffer.getInt(at + 24)) {
+        crc.update(bytes, offset + 4, 20);
+        crc.update(bytes, offset + RECORD_HEADER_BYTES, length);
+        if ((int) crc.getValue() != buffer.getInt(offset + 24)) {
             return null;
         }
-        int end = at + RECORD_HEADER_BYTES + length;
+        int end = offset + RECORD_HEADER_BYTES + length;
         try {
-            return new Found(
-                    at, end, buffer.getLong(at + 16), length == 0 ? null : kept(bytes, at + RECORD_HEADER_BYTES, end));
+            return new ParsedRecord(
+                    offset,
+                    end,
+                    buffer.getLong(offset + 16),
+                    length == 0 ? null : payload(bytes, offset + RECORD_HEADER_BYTES, end));
         } catch (MalformedException e) {
-            // The checksum is right and the content is not: written by another version of this code. As good as
-            // damaged.
+            // A valid checksum with malformed content means another software version wrote it. Treat it as damaged.
             return null;
         }
     }
 
-    private static Kept kept(byte[] bytes, int from, int to) {
+    private static Payload payload(byte[] bytes, int from, int to) {
         WireReader in = new WireReader(bytes, from, to);
         boolean isRedirected = in.readBoolean();
         long epoch = in.readVarint();
         Key key = CellCodec.readKey(in);
         Cell cell = CellCodec.readCell(in);
         in.expectEnd();
-        return new Kept(key, cell, epoch, isRedirected);
+        return new Payload(key, cell, epoch, isRedirected);
     }
 
     private static int checksum(byte[] bytes, int from, int to) {

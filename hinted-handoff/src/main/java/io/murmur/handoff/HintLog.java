@@ -1,7 +1,7 @@
 package io.murmur.handoff;
 
 import io.murmur.cluster.Disk;
-import io.murmur.handoff.HintQueue.Standing;
+import io.murmur.handoff.HintQueue.Comparison;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import java.io.IOException;
@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of one node's hints, as the shard's thread sees them: what is to be kept is written in groups, one at a time, and told once it
- * is durable (invariant 1); a file of which no hint is needed any more is deleted.
+ * Manages the hint files for one target, on the shard's thread. Appends use group commit and are acknowledged once
+ * durable (invariant 1). A file is deleted when none of its hints is needed any more.
  */
 final class HintLog {
 
@@ -25,17 +25,17 @@ final class HintLog {
 
     private final HintContext context;
     private final HintQueue queue;
-    private final SegmentWriter writer;
-    private final Map<String, Segment> segments = new LinkedHashMap<>();
+    private final HintSegmentWriter writer;
+    private final Map<String, HintSegment> segments = new LinkedHashMap<>();
     private List<Append> waiting = new ArrayList<>();
     private List<String> toDelete = new ArrayList<>();
-    private boolean hasBegun;
-    private boolean isAtWork;
-    private @Nullable Runnable ending;
+    private boolean isStarted;
+    private boolean isWriting;
+    private @Nullable Runnable onClosed;
     private long bytes;
 
-    /** A hint to be kept. */
-    private record Append(HintFormat.Kept kept, int cellHash, byte[] hint, Consumer<Boolean> then) {
+    /** A hint waiting to be written. */
+    private record Append(HintFormat.Payload payload, int cellHash, byte[] hint, Consumer<Boolean> callback) {
 
         int bytes() {
             return HintFormat.recordBytes(hint.length);
@@ -44,224 +44,228 @@ final class HintLog {
 
     HintLog(HintContext context, NodeId target) {
         this.context = context;
-        this.queue = new HintQueue(context.usage(), context.counters(), this::tidy, this::leftOut);
-        this.writer = new SegmentWriter(context.environment(), context.settings(), target, context.lastNumber());
+        this.queue = new HintQueue(context.usage(), context.counters(), this::deleteIfUnused, this::markForRepair);
+        this.writer =
+                new HintSegmentWriter(context.environment(), context.settings(), target, context.lastFileNumber());
     }
 
     HintQueue queue() {
         return queue;
     }
 
-    /** Of all files, with what is about to be written to them. */
+    /** Returns the total size of the files, including pending writes. */
     long bytes() {
         return bytes;
     }
 
     boolean isIdle() {
-        return segments.isEmpty() && !isAtWork && waiting.isEmpty() && toDelete.isEmpty();
+        return segments.isEmpty() && !isWriting && waiting.isEmpty() && toDelete.isEmpty();
     }
 
-    /** A file that was there at start; told before this {@link #begin}s, on whatever thread reads it. */
-    void found(String name, long size, List<HintFormat.Found> hints, long sureBytes) {
-        Segment segment = new Segment(name);
+    /** Registers a file found at startup. Called on the replay thread, before {@link #start}. */
+    void recovered(String name, long size, List<HintFormat.ParsedRecord> hints, long durableBytes) {
+        HintSegment segment = new HintSegment(name);
         segments.put(name, segment);
         grow(segment, size);
-        for (HintFormat.Found found : hints) {
-            HintFormat.Kept kept = found.kept();
-            if (kept != null) {
-                boolean isSure = found.end() <= sureBytes;
-                if (!isSure) {
+        for (HintFormat.ParsedRecord recovered : hints) {
+            HintFormat.Payload payload = recovered.payload();
+            if (payload != null) {
+                boolean isDurable = recovered.end() <= durableBytes;
+                if (!isDurable) {
                     segment.pin();
                 }
                 queue.add(new Hint(
-                        kept,
+                        payload,
                         segment,
-                        found.from(),
-                        found.end() - found.from(),
-                        isSure,
-                        kept.cell().hashCode()));
+                        recovered.from(),
+                        recovered.end() - recovered.from(),
+                        isDurable,
+                        payload.cell().hashCode()));
             }
         }
     }
 
-    /** From now on files are written and deleted. */
-    void begin() {
-        hasBegun = true;
-        List.copyOf(segments.values()).forEach(this::tidy);
+    /** Ends the replay phase and starts deleting unneeded files. */
+    void start() {
+        isStarted = true;
+        List.copyOf(segments.values()).forEach(this::deleteIfUnused);
     }
 
-    private void grow(Segment segment, long more) {
-        segment.grow(more);
-        bytes += more;
-        context.usage().addFileBytes(more);
+    private void grow(HintSegment segment, long deltaBytes) {
+        segment.grow(deltaBytes);
+        bytes += deltaBytes;
+        context.usage().addFileBytes(deltaBytes);
     }
 
     // ---- writing
 
     /**
-     * @param cellHash which takes the whole value to compute, and is known
-     * @param then called with true once the hint is durable, with false when it is not kept, and its partition is owed then
+     * Appends a hint.
+     *
+     * @param cellHash the cell's hash code, passed in because it is expensive to compute
+     * @param callback called with true once the hint is durable, or with false if it was dropped and its partition
+     *     marked for repair
      */
-    void append(HintFormat.Kept kept, int cellHash, byte[] hint, Consumer<Boolean> then) {
-        Append append = new Append(kept, cellHash, hint, then);
+    void append(HintFormat.Payload payload, int cellHash, byte[] hint, Consumer<Boolean> callback) {
+        Append append = new Append(payload, cellHash, hint, callback);
         waiting.add(append);
         bytes += append.bytes();
         context.usage().reserve(append.bytes());
-        work();
+        flush();
     }
 
-    private void work() {
-        if (isAtWork) {
+    private void flush() {
+        if (isWriting) {
             return;
         }
-        List<Append> group = waiting;
+        List<Append> batch = waiting;
         List<String> unneeded = toDelete;
-        if (group.isEmpty() && unneeded.isEmpty()) {
-            end();
+        if (batch.isEmpty() && unneeded.isEmpty()) {
+            close();
             return;
         }
-        isAtWork = true;
+        isWriting = true;
         waiting = new ArrayList<>();
         toDelete = new ArrayList<>();
-        List<byte[]> hints = group.stream().map(Append::hint).toList();
+        List<byte[]> hints = batch.stream().map(Append::hint).toList();
         context.environment().blocking().execute(() -> {
             unneeded.forEach(writer::delete);
-            SegmentWriter.@Nullable Outcome outcome = hints.isEmpty() ? null : writer.write(hints);
-            context.environment().shard().execute(() -> done(group, outcome));
+            HintSegmentWriter.@Nullable Outcome outcome = hints.isEmpty() ? null : writer.write(hints);
+            context.environment().shard().execute(() -> onFlushed(batch, outcome));
         });
     }
 
-    private void done(List<Append> group, SegmentWriter.@Nullable Outcome outcome) {
-        isAtWork = false;
+    private void onFlushed(List<Append> batch, HintSegmentWriter.@Nullable Outcome outcome) {
+        isWriting = false;
         switch (outcome) {
             case null -> {}
-            case SegmentWriter.Outcome.Written written -> written(group, written);
-            case SegmentWriter.Outcome.NotWritten not -> notWritten(group, not);
-            // Nothing may be said of them: this node ends.
-            case SegmentWriter.Outcome.Stopped ignored -> {}
+            case HintSegmentWriter.Outcome.Written written -> written(batch, written);
+            case HintSegmentWriter.Outcome.NotWritten failure -> notWritten(batch, failure);
+            // The outcome is unknown and the node is stopping, so run no callbacks.
+            case HintSegmentWriter.Outcome.Stopped ignored -> {}
         }
-        work();
+        flush();
     }
 
-    private void written(List<Append> group, SegmentWriter.Outcome.Written written) {
-        Segment segment = segments.computeIfAbsent(written.name(), Segment::new);
+    private void written(List<Append> batch, HintSegmentWriter.Outcome.Written written) {
+        HintSegment segment = segments.computeIfAbsent(written.name(), HintSegment::new);
         segment.open();
-        diskIsFull(false, "");
-        List<Standing> standings = new ArrayList<>(group.size());
-        for (int i = 0; i < group.size(); i++) {
-            Append append = group.get(i);
-            settle(append);
+        updateDiskFull(false, "");
+        List<Comparison> comparisons = new ArrayList<>(batch.size());
+        for (int i = 0; i < batch.size(); i++) {
+            Append append = batch.get(i);
+            releaseReservation(append);
             grow(segment, append.bytes());
-            standings.add(queue.add(
-                    new Hint(append.kept(), segment, written.positions()[i], append.bytes(), true, append.cellHash())));
+            comparisons.add(queue.add(new Hint(
+                    append.payload(), segment, written.positions()[i], append.bytes(), true, append.cellHash())));
         }
         if (!written.isOpen()) {
             segment.close();
         }
-        tidy(segment);
-        for (int i = 0; i < group.size(); i++) {
-            Append append = group.get(i);
-            if (standings.get(i) == Standing.AMBIGUOUS) {
-                lost(append, DropReason.AMBIGUOUS);
+        deleteIfUnused(segment);
+        for (int i = 0; i < batch.size(); i++) {
+            Append append = batch.get(i);
+            if (comparisons.get(i) == Comparison.AMBIGUOUS) {
+                drop(append, DropReason.AMBIGUOUS);
             } else {
-                context.counters().recordKept();
-                append.then().accept(true);
+                context.counters().recordStored();
+                append.callback().accept(true);
             }
         }
     }
 
-    private void notWritten(List<Append> group, SegmentWriter.Outcome.NotWritten not) {
-        diskIsFull(true, not.why());
-        if (not.abandoned() != null) {
-            abandoned(not.abandoned());
+    private void notWritten(List<Append> batch, HintSegmentWriter.Outcome.NotWritten failure) {
+        updateDiskFull(true, failure.reason());
+        if (failure.abandoned() != null) {
+            abandoned(failure.abandoned());
         }
-        group.forEach(this::settle);
-        for (Append append : group) {
-            lost(append, DropReason.DISK_IS_FULL);
+        batch.forEach(this::releaseReservation);
+        for (Append append : batch) {
+            drop(append, DropReason.DISK_IS_FULL);
         }
     }
 
     private void abandoned(String name) {
-        Segment segment = segments.get(name);
+        HintSegment segment = segments.get(name);
         if (segment == null) {
-            // It was begun for this group: no hint is in it, and nothing counts it.
+            // The file was created for this batch, so it has no hints and is not tracked.
             toDelete.add(name);
         } else {
             segment.close();
-            tidy(segment);
+            deleteIfUnused(segment);
         }
     }
 
-    private void settle(Append append) {
+    private void releaseReservation(Append append) {
         bytes -= append.bytes();
         context.usage().unreserve(append.bytes());
     }
 
-    private void lost(Append append, DropReason why) {
-        context.lost(
+    private void drop(Append append, DropReason reason) {
+        context.recordDrop(
                 context.environment()
                         .ring()
                         .current()
-                        .partitionOf(append.kept().key().slot()),
-                why);
-        append.then().accept(false);
+                        .partitionOf(append.payload().key().slot()),
+                reason);
+        append.callback().accept(false);
     }
 
-    private void leftOut(Hint hint) {
-        context.owed()
+    private void markForRepair(Hint hint) {
+        context.toRepair()
                 .add(context.environment()
                         .ring()
                         .current()
                         .partitionOf(hint.key().slot()));
     }
 
-    private void diskIsFull(boolean isFull, String why) {
+    private void updateDiskFull(boolean isFull, String reason) {
         if (context.counters().updateDiskFull(isFull)) {
             String self = context.environment().self().abbreviated();
             if (isFull) {
-                LOG.warn("{}: keeps no hints while the disk takes none: {}", self, why);
+                LOG.warn("{}: dropping new hints until the disk has free space: {}", self, reason);
             } else {
-                LOG.info("{}: keeps hints again", self);
+                LOG.info("{}: storing hints again", self);
             }
         }
     }
 
     // ---- deleting
 
-    /** Deletes a file when none of its hints is needed and none may come. */
-    private void tidy(Segment segment) {
-        if (hasBegun && segment.tryRetire()) {
+    /** Deletes a segment if it is closed and none of its hints is needed. */
+    private void deleteIfUnused(HintSegment segment) {
+        if (isStarted && segment.tryRetire()) {
             grow(segment, -segment.bytes());
             segments.remove(segment.name());
             toDelete.add(segment.name());
-            // Not at once: whoever lets go of a hint has more to do with it.
-            context.environment().shard().execute(this::work);
+            // Deferred, because the caller that released the hint is still using it.
+            context.environment().shard().execute(this::flush);
         }
     }
 
-    /** Deletes the file that is being written, too, when none of its hints is needed. */
-    void tidyUp() {
-        if (queue.isEmpty() && !isAtWork && waiting.isEmpty()) {
-            for (Segment segment : List.copyOf(segments.values())) {
+    /** Closes and deletes the active segment as well, if no hints remain. */
+    void deleteFilesIfEmpty() {
+        if (queue.isEmpty() && !isWriting && waiting.isEmpty()) {
+            for (HintSegment segment : List.copyOf(segments.values())) {
                 segment.close();
-                tidy(segment);
+                deleteIfUnused(segment);
             }
         }
     }
 
-    /** Closes once all has been written that waits. */
-    void end(Runnable then) {
-        ending = then;
-        work();
+    /** Closes the log after all pending writes have finished. */
+    void close(Runnable callback) {
+        onClosed = callback;
+        flush();
     }
 
-    private void end() {
-        Runnable then = ending;
-        if (then != null) {
-            ending = null;
+    private void close() {
+        Runnable callback = onClosed;
+        if (callback != null) {
+            onClosed = null;
             context.environment().blocking().execute(() -> {
                 writer.close();
-                context.environment().shard().execute(then);
+                context.environment().shard().execute(callback);
             });
         }
     }
@@ -269,11 +273,11 @@ final class HintLog {
     // ---- reading
 
     /**
-     * Reads hints' cells back.
+     * Reads the cells of the given hints from disk, asynchronously.
      *
-     * @param then called with a cell for each hint, null when there is none to be read
+     * @param callback called with one cell per hint; an element is null if its hint is unreadable
      */
-    void read(List<Hint> hints, Consumer<List<@Nullable Cell>> then) {
+    void read(List<Hint> hints, Consumer<List<@Nullable Cell>> callback) {
         Disk disk = context.environment().disk();
         context.environment().blocking().execute(() -> {
             List<@Nullable Cell> cells = new ArrayList<>(hints.size());
@@ -287,23 +291,24 @@ final class HintLog {
                 read(disk, hints.subList(from, to), cells);
                 from = to;
             }
-            context.environment().shard().execute(() -> then.accept(cells));
+            context.environment().shard().execute(() -> callback.accept(cells));
         });
     }
 
-    private static void read(Disk disk, List<Hint> ofOneFile, List<@Nullable Cell> cells) {
-        HintFormat.Name name = HintFormat.Name.parse(ofOneFile.get(0).segment().name());
+    private static void read(Disk disk, List<Hint> segmentHints, List<@Nullable Cell> cells) {
+        HintFormat.Name name =
+                HintFormat.Name.parse(segmentHints.get(0).segment().name());
         int before = cells.size();
         if (name != null) {
             try (Disk.Source source = disk.open(name.text())) {
-                for (Hint hint : ofOneFile) {
+                for (Hint hint : segmentHints) {
                     cells.add(read(source, hint, name.number()));
                 }
             } catch (IOException e) {
-                LOG.error("{} cannot be read: {}", name.text(), e.toString());
+                LOG.error("hint file {} cannot be read: {}", name.text(), e.toString());
             }
         }
-        while (cells.size() < before + ofOneFile.size()) {
+        while (cells.size() < before + segmentHints.size()) {
             cells.add(null);
         }
     }
@@ -311,8 +316,8 @@ final class HintLog {
     private static @Nullable Cell read(Disk.Source source, Hint hint, long number) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(hint.length());
         source.read(hint.position(), bytes);
-        HintFormat.Found found = HintFormat.recordAt(bytes.array(), 0, number);
-        HintFormat.Kept kept = found == null ? null : found.kept();
-        return kept != null && kept.key().equals(hint.key()) ? kept.cell() : null;
+        HintFormat.ParsedRecord recovered = HintFormat.recordAt(bytes.array(), 0, number);
+        HintFormat.Payload payload = recovered == null ? null : recovered.payload();
+        return payload != null && payload.key().equals(hint.key()) ? payload.cell() : null;
     }
 }

@@ -9,130 +9,132 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable hints for one node, the newest of each key, in the order in which they came. A hint waits, or is on its way; while it is, a
- * newer one for its key may come to wait.
+ * A FIFO queue of the stored hints for one target, holding only the newest hint per key. A hint is either waiting or in
+ * flight. While one is in flight, a newer hint for the same key can be waiting.
  */
 final class HintQueue {
 
-    private final Usage usage;
+    private final HintUsage usage;
     private final HintCounters counters;
-    private final Consumer<Segment> lostOne;
-    private final Consumer<Hint> leftOut;
+    private final Consumer<HintSegment> onReleased;
+    private final Consumer<Hint> onDiscarded;
     private final LinkedHashMap<Key, Hint> waiting = new LinkedHashMap<>();
-    private final Map<Key, Hint> onTheWay = new HashMap<>();
+    private final Map<Key, Hint> inFlight = new HashMap<>();
     private long bytes;
-    private long leastEpoch = Long.MAX_VALUE;
+    private long minEpoch = Long.MAX_VALUE;
 
-    /** How a cell stands to what is held for its key. */
-    enum Standing {
+    /** How a cell compares with the queued hint for its key. */
+    enum Comparison {
         NEWER,
-        /** It, or a greater one, is held. */
+        /** The same cell or a newer one is queued. */
         COVERED,
-        /** Another of the same version is held. */
+        /** A different cell with the same version is queued. */
         AMBIGUOUS
     }
 
     /**
-     * @param lostOne is told of a segment in which one hint less is needed
-     * @param leftOut is told of a hint that is not handed over in this life, though none that covers it is held
+     * @param onReleased called with the segment of each released hint
+     * @param onDiscarded called for a hint that this process will not deliver, although no queued hint supersedes it
      */
-    HintQueue(Usage usage, HintCounters counters, Consumer<Segment> lostOne, Consumer<Hint> leftOut) {
+    HintQueue(HintUsage usage, HintCounters counters, Consumer<HintSegment> onReleased, Consumer<Hint> onDiscarded) {
         this.usage = usage;
         this.counters = counters;
-        this.lostOne = lostOne;
-        this.leftOut = leftOut;
+        this.onReleased = onReleased;
+        this.onDiscarded = onDiscarded;
     }
 
     int size() {
-        return waiting.size() + onTheWay.size();
+        return waiting.size() + inFlight.size();
     }
 
     int waiting() {
         return waiting.size();
     }
 
-    int onTheWay() {
-        return onTheWay.size();
+    int inFlight() {
+        return inFlight.size();
     }
 
-    /** Of all hints' records. */
+    /** Returns the total record size of the queued hints. */
     long bytes() {
         return bytes;
     }
 
     boolean isEmpty() {
-        return waiting.isEmpty() && onTheWay.isEmpty();
+        return waiting.isEmpty() && inFlight.isEmpty();
     }
 
-    Standing standing(Key key, Version version, int cellHash) {
-        Standing amongWaiting = standing(waiting.get(key), version, cellHash);
-        return amongWaiting == Standing.NEWER ? standing(onTheWay.get(key), version, cellHash) : amongWaiting;
+    Comparison comparison(Key key, Version version, int cellHash) {
+        Comparison amongWaiting = comparison(waiting.get(key), version, cellHash);
+        return amongWaiting == Comparison.NEWER ? comparison(inFlight.get(key), version, cellHash) : amongWaiting;
     }
 
-    private static Standing standing(@Nullable Hint held, Version version, int cellHash) {
-        return held == null ? Standing.NEWER : held.standingOf(version, cellHash);
+    private static Comparison comparison(@Nullable Hint queued, Version version, int cellHash) {
+        return queued == null ? Comparison.NEWER : queued.compare(version, cellHash);
     }
 
-    /** A hint has become durable. The newer of two for a key stays. Answers how it stood to what was held. */
-    Standing add(Hint hint) {
-        Standing standing = standing(hint.key(), hint.version(), hint.cellHash());
-        Hint former = waiting.get(hint.key());
-        if (!hint.isSure() && standing != Standing.COVERED && former != null) {
-            // Its file stays, so the next start finds it again. It may have been acknowledged.
-            leaveOut(hint, former);
-            return Standing.COVERED;
+    /** Adds a stored hint, keeping the newer of two for the same key. Returns how it compared with the queued hint. */
+    Comparison add(Hint hint) {
+        Comparison comparison = comparison(hint.key(), hint.version(), hint.cellHash());
+        Hint previous = waiting.get(hint.key());
+        if (!hint.isDurable() && comparison != Comparison.COVERED && previous != null) {
+            // The hint may have been acknowledged. Its file is pinned, so the next startup finds it again.
+            reportIfNotCovered(hint, previous);
+            return Comparison.COVERED;
         }
-        hold(hint);
-        leastEpoch = Math.min(leastEpoch, hint.epoch());
-        if (standing != Standing.NEWER) {
+        retain(hint);
+        minEpoch = Math.min(minEpoch, hint.epoch());
+        if (comparison != Comparison.NEWER) {
             counters.recordSuperseded();
-            if (standing == Standing.AMBIGUOUS) {
-                leftOut.accept(hint);
+            if (comparison == Comparison.AMBIGUOUS) {
+                onDiscarded.accept(hint);
             }
-            letGo(hint);
-            return standing;
+            release(hint);
+            return comparison;
         }
-        if (former != null) {
+        if (previous != null) {
             waiting.remove(hint.key());
-            supersede(former, hint);
+            supersede(previous, hint);
         }
         waiting.put(hint.key(), hint);
-        return standing;
+        return comparison;
     }
 
-    /** The least epoch of all hints that came since this was asked last. */
-    long leastEpochSince() {
-        long least = leastEpoch;
-        leastEpoch = Long.MAX_VALUE;
-        return least;
+    /**
+     * Returns the lowest epoch among the hints added since the last call, or {@code Long.MAX_VALUE} if there are none.
+     */
+    long takeMinEpoch() {
+        long min = minEpoch;
+        minEpoch = Long.MAX_VALUE;
+        return min;
     }
 
-    /** The hint that has waited longest. */
+    /** Returns the first waiting hint, or null if there is none. */
     @Nullable
     Hint first() {
         return waiting.isEmpty() ? null : waiting.firstEntry().getValue();
     }
 
-    /** The first goes behind all others. */
-    void putFirstLast() {
+    /** Moves the first waiting hint to the back of the queue. */
+    void rotate() {
         Map.Entry<Key, Hint> first = waiting.pollFirstEntry();
         if (first != null) {
             waiting.put(first.getKey(), first.getValue());
         }
     }
 
-    /** The first goes on its way. Of each key one at a time is: nobody takes more before the ones on the way have ended. */
-    void sendOff(Hint first) {
+    /** Marks the first hint as in flight. Batches never overlap, so each key has at most one hint in flight. */
+    void markInFlight(Hint first) {
         waiting.remove(first.key());
-        onTheWay.put(first.key(), first);
+        inFlight.put(first.key(), first);
     }
 
-    /** A hint on its way has to wait again, in front of the others or behind them. */
-    void takeBack(Hint hint, boolean inFront) {
-        onTheWay.remove(hint.key());
-        Hint since = waiting.get(hint.key());
-        if (since != null) {
-            supersede(hint, since);
+    /** Returns an in-flight hint to the front or back of the queue, unless a later hint has superseded it. */
+    void requeue(Hint hint, boolean inFront) {
+        inFlight.remove(hint.key());
+        Hint successor = waiting.get(hint.key());
+        if (successor != null) {
+            supersede(hint, successor);
         } else if (inFront) {
             waiting.putFirst(hint.key(), hint);
         } else {
@@ -140,37 +142,40 @@ final class HintQueue {
         }
     }
 
-    /** A hint, waiting or on its way, is not needed any more. */
-    void forget(Hint hint) {
-        if (!onTheWay.remove(hint.key(), hint)) {
+    /** Removes a waiting or in-flight hint. */
+    void remove(Hint hint) {
+        if (!inFlight.remove(hint.key(), hint)) {
             waiting.remove(hint.key(), hint);
         }
-        letGo(hint);
+        release(hint);
     }
 
-    private void supersede(Hint former, Hint by) {
+    private void supersede(Hint previous, Hint replacement) {
         counters.recordSuperseded();
-        leaveOut(former, by);
-        letGo(former);
+        reportIfNotCovered(previous, replacement);
+        release(previous);
     }
 
-    /** What is not known to be durable gives way to what is, which may be older. */
-    private void leaveOut(Hint hint, Hint held) {
-        if (!held.covers(hint)) {
-            leftOut.accept(hint);
+    /**
+     * Reports a discarded hint unless its replacement covers it. A durable hint can replace a newer one that may not be
+     * durable.
+     */
+    private void reportIfNotCovered(Hint hint, Hint queued) {
+        if (!queued.covers(hint)) {
+            onDiscarded.accept(hint);
         }
     }
 
-    private void hold(Hint hint) {
+    private void retain(Hint hint) {
         bytes += hint.length();
         usage.addIndexBytes(hint.indexBytes());
         hint.segment().retain();
     }
 
-    private void letGo(Hint hint) {
+    private void release(Hint hint) {
         bytes -= hint.length();
         usage.addIndexBytes(-hint.indexBytes());
         hint.segment().release();
-        lostOne.accept(hint.segment());
+        onReleased.accept(hint.segment());
     }
 }

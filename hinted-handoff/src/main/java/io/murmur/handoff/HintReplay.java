@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replay of a shard's files of hints at start. Nothing that is in them, or no longer in them, keeps a node from starting: a torn tail is
- * cut, and of a damaged file what can be read is kept and the rest is owed to anti-entropy (invariants 1 and 8).
+ * Replays a shard's hint files at startup. Bad content never prevents startup: a torn tail is truncated, and for a
+ * damaged file the readable hints are kept and the rest is left to anti-entropy (invariants 1 and 8).
  */
 final class HintReplay {
 
@@ -23,18 +23,20 @@ final class HintReplay {
     private final HintSettings settings;
     private final Sink sink;
 
-    /** What to do with what is found. */
+    /** Receives the results of the replay. */
     interface Sink {
-        /** A shard of this index made a file of this number, whether or not it counts. */
-        void numbered(long number);
+        /** Reports a file number that this shard index has used, even if the file is discarded. */
+        void onFileNumber(long number);
 
         /**
-         * @param hints the records in the file that count, with their places
-         * @param sureBytes what lies behind these may yet be lost by a power cut
+         * Reports a replayed file.
+         *
+         * @param hints the valid records, with their offsets
+         * @param durableBytes the length known to be durable; later bytes could still be lost in a power failure
          */
-        void file(HintFormat.Name name, long bytes, List<HintFormat.Found> hints, long sureBytes);
+        void file(HintFormat.Name name, long bytes, List<HintFormat.ParsedRecord> hints, long durableBytes);
 
-        /** Acknowledged hints for this node are lost; which, is not known. */
+        /** Reports that an unknown set of acknowledged hints for {@code target} was lost. */
         void damaged(NodeId target);
     }
 
@@ -44,18 +46,16 @@ final class HintReplay {
         this.sink = sink;
     }
 
-    /**
-     * @throws IOException when the disk cannot be listed, or does not keep what was read
-     */
+    /** @throws IOException if the directory cannot be listed, or replayed hints cannot be made durable */
     void replay() throws IOException {
         List<HintFormat.Name> files = new ArrayList<>();
         for (String text : environment.disk().list(HintFormat.FOLDER)) {
-            HintFormat.Name name = HintFormat.Name.parse(text.endsWith(TEMPORARY) ? formerName(text) : text);
+            HintFormat.Name name = HintFormat.Name.parse(text.endsWith(TEMPORARY) ? originalName(text) : text);
             if (name == null || name.shard() % settings.shards() != settings.shard()) {
                 continue;
             }
             if (name.shard() == settings.shard()) {
-                sink.numbered(name.number());
+                sink.onFileNumber(name.number());
             }
             if (text.endsWith(TEMPORARY)) {
                 environment.disk().delete(text);
@@ -68,7 +68,7 @@ final class HintReplay {
         }
     }
 
-    private static String formerName(String temporary) {
+    private static String originalName(String temporary) {
         return temporary.substring(0, temporary.length() - TEMPORARY.length());
     }
 
@@ -81,101 +81,101 @@ final class HintReplay {
             return;
         }
         Content content = content(bytes, name);
-        long sureBytes = content.syncedLength();
+        long durableBytes = content.syncedLength();
         if (content.isDamaged()) {
-            damaged(name, "is damaged at byte " + content.wholeLength());
+            damaged(name, "is damaged at byte " + content.validLength());
             environment.disk().sync(name.text());
         } else if (content.hints().isEmpty()) {
             environment.disk().delete(name.text());
             return;
-        } else if (!content.isSure() && renew(name, ByteBuffer.wrap(bytes, 0, content.wholeLength()))) {
-            sureBytes = content.wholeLength();
+        } else if (!content.isDurable() && rewrite(name, ByteBuffer.wrap(bytes, 0, content.validLength()))) {
+            durableBytes = content.validLength();
         }
-        sink.file(name, bytes.length, content.hints(), sureBytes);
+        sink.file(name, bytes.length, content.hints(), durableBytes);
     }
 
-    private void damaged(HintFormat.Name name, String how) {
+    private void damaged(HintFormat.Name name, String problem) {
         LOG.error(
-                "{}: the file of hints {} {}; what is lost of it, is left to anti-entropy",
+                "{}: hint file {} {}; anti-entropy will repair the affected partitions",
                 environment.self().abbreviated(),
                 name.text(),
-                how);
+                problem);
         sink.damaged(name.target());
     }
 
     /**
-     * What counts of a file.
+     * The valid content of a hint file.
      *
-     * @param wholeLength where the first part that is whole ends
-     * @param syncedLength so much is known to have been synced
+     * @param validLength the length of the intact prefix
+     * @param syncedLength the length known to have been fsynced
      */
-    record Content(List<HintFormat.Found> hints, int wholeLength, long syncedLength) {
+    record Content(List<HintFormat.ParsedRecord> hints, int validLength, long syncedLength) {
 
-        boolean isSure() {
+        boolean isDurable() {
             return hints.isEmpty() || hints.get(hints.size() - 1).end() <= syncedLength;
         }
 
         boolean isDamaged() {
-            return wholeLength < syncedLength;
+            return validLength < syncedLength;
         }
     }
 
     static Content content(byte[] bytes, HintFormat.Name name) {
-        List<HintFormat.Found> hints = new ArrayList<>();
+        List<HintFormat.ParsedRecord> hints = new ArrayList<>();
         long synced = 0;
-        int at = 0;
+        int offset = 0;
         if (HintFormat.hasHeader(bytes, name)) {
-            at = HintFormat.HEADER_BYTES;
-            for (HintFormat.@Nullable Found found = HintFormat.recordAt(bytes, at, name.number());
+            offset = HintFormat.HEADER_BYTES;
+            for (HintFormat.@Nullable ParsedRecord found = HintFormat.recordAt(bytes, offset, name.number());
                     found != null;
-                    found = HintFormat.recordAt(bytes, at, name.number())) {
-                at = found.end();
+                    found = HintFormat.recordAt(bytes, offset, name.number())) {
+                offset = found.end();
                 synced = Math.max(synced, found.syncedLength());
                 add(hints, found);
             }
         }
-        List<HintFormat.Found> behind = behind(bytes, at, name.number());
-        for (HintFormat.Found found : behind) {
+        List<HintFormat.ParsedRecord> trailingRecords = trailingRecords(bytes, offset, name.number());
+        for (HintFormat.ParsedRecord found : trailingRecords) {
             synced = Math.max(synced, found.syncedLength());
         }
-        if (at < synced) {
-            // What is whole behind the damage is as good as ever.
-            behind.forEach(found -> add(hints, found));
+        if (offset < synced) {
+            // Intact records after the damaged region are still valid.
+            trailingRecords.forEach(found -> add(hints, found));
         }
-        return new Content(hints, at, synced);
+        return new Content(hints, offset, synced);
     }
 
-    private static void add(List<HintFormat.Found> hints, HintFormat.Found found) {
-        if (found.kept() != null) {
+    private static void add(List<HintFormat.ParsedRecord> hints, HintFormat.ParsedRecord found) {
+        if (found.payload() != null) {
             hints.add(found);
         }
     }
 
-    private static List<HintFormat.Found> behind(byte[] bytes, int from, long number) {
-        List<HintFormat.Found> behind = new ArrayList<>();
-        int at = from;
-        while (at < bytes.length) {
-            HintFormat.Found found = HintFormat.recordAt(bytes, at, number);
+    private static List<HintFormat.ParsedRecord> trailingRecords(byte[] bytes, int from, long number) {
+        List<HintFormat.ParsedRecord> trailingRecords = new ArrayList<>();
+        int offset = from;
+        while (offset < bytes.length) {
+            HintFormat.ParsedRecord found = HintFormat.recordAt(bytes, offset, number);
             if (found == null) {
-                at++;
+                offset++;
             } else {
-                behind.add(found);
-                at = found.end();
+                trailingRecords.add(found);
+                offset = found.end();
             }
         }
-        return behind;
+        return trailingRecords;
     }
 
     /**
-     * The last records may have been written without a sync before the process died. Now that they count, so that the same hint is
-     * acknowledged when it is kept once more, they have to be durable, and to sync the file again may do nothing (see the commit log). So
-     * the bytes are written anew. Answers false when there is no room for that.
+     * Rewrites a file whose last records may not have been fsynced before a crash. They must be durable, because
+     * duplicates of them will be acknowledged without a write, and repeating an fsync may do nothing (see the commit
+     * log). Returns false if the disk is full.
      */
-    private boolean renew(HintFormat.Name name, ByteBuffer valid) throws IOException {
+    private boolean rewrite(HintFormat.Name name, ByteBuffer valid) throws IOException {
         Disk disk = environment.disk();
         String temporary = name.text() + TEMPORARY;
         try (Disk.Appender copy = disk.create(temporary)) {
-            if (!hasRoom(copy, name, valid)) {
+            if (!tryCopy(copy, name, valid)) {
                 disk.delete(temporary);
                 disk.sync(name.text());
                 return false;
@@ -187,14 +187,14 @@ final class HintReplay {
         return true;
     }
 
-    private boolean hasRoom(Disk.Appender copy, HintFormat.Name name, ByteBuffer valid) {
+    private boolean tryCopy(Disk.Appender copy, HintFormat.Name name, ByteBuffer valid) {
         long length = valid.remaining();
         try {
             copy.append(valid);
             copy.append(HintFormat.seal(name.number(), length));
             return true;
         } catch (IOException e) {
-            LOG.warn("{}: {} is not written anew: {}", environment.self().abbreviated(), name.text(), e.toString());
+            LOG.warn("{}: could not rewrite {}: {}", environment.self().abbreviated(), name.text(), e.toString());
             return false;
         }
     }

@@ -3,56 +3,56 @@ package io.murmur.handoff;
 import java.time.Duration;
 
 /**
- * Settings of a shard's hints.
+ * Settings of a shard's hinted handoff.
  *
- * @param shard the index of this shard, 0 to 255: request ids carry it in their low 8 bits, so that replies find their way back
- * @param shards how many there are: this one takes over the files of every index that is its own modulo this number
- * @param window a hint's age, by its cell's version, from which on it is not handed over; purge boundaries rely on it (invariant 5)
- * @param segmentBytes about how large a file gets
- * @param hintsPerSecondToTheLiving so many hints a second are kept for a node that is alive and yet missed a write: one that is merely slow
- *     must not be given all it missed once more
- * @param bytesPerSecondToTheLiving likewise, in bytes
+ * @param shard the shard index, 0 to 255; stored in the low 8 bits of request ids to route replies
+ * @param shards the number of shards; a shard replays the files whose shard index equals its own modulo this number
+ * @param window the age, by cell version, at which a hint expires; purge boundaries rely on it (invariant 5)
+ * @param segmentBytes the target size of a hint file
+ * @param liveTargetHintsPerSecond the rate limit for storing hints for a live node, so that a slow node is not
+ *     overloaded further
+ * @param liveTargetBytesPerSecond the same limit in bytes
  */
 public record HintSettings(
         int shard,
         int shards,
         Duration window,
         int segmentBytes,
-        int hintsPerSecondToTheLiving,
-        long bytesPerSecondToTheLiving,
-        HintBounds bounds,
-        HintDeliverySettings handover) {
+        int liveTargetHintsPerSecond,
+        long liveTargetBytesPerSecond,
+        HintLimits bounds,
+        HintDeliverySettings delivery) {
 
     private static final Duration WINDOW = Duration.ofHours(3);
 
     public HintSettings {
         if (shard < 0 || shard > 255 || shards <= shard) {
             throw new IllegalArgumentException(
-                    "shard must be 0 to 255 and below their number: " + shard + ", " + shards);
+                    "shard must be 0 to 255 and less than the shard count: " + shard + ", " + shards);
         }
-        if (window.compareTo(handover.requestTimeout()) <= 0) {
-            throw new IllegalArgumentException("the window must be longer than a request may take: " + window);
+        if (window.compareTo(delivery.requestTimeout()) <= 0) {
+            throw new IllegalArgumentException("the hint window must exceed the request timeout: " + window);
         }
-        if (segmentBytes < 1 || hintsPerSecondToTheLiving < 0 || bytesPerSecondToTheLiving < 0) {
-            throw new IllegalArgumentException("must not be negative: " + segmentBytes + ", "
-                    + hintsPerSecondToTheLiving + ", " + bytesPerSecondToTheLiving);
+        if (segmentBytes < 1 || liveTargetHintsPerSecond < 0 || liveTargetBytesPerSecond < 0) {
+            throw new IllegalArgumentException("invalid segment size or live-target rate limits: " + segmentBytes + ", "
+                    + liveTargetHintsPerSecond + ", " + liveTargetBytesPerSecond);
         }
     }
 
-    /** The same with another window. */
+    /** Returns a copy with the given hint window. */
     public HintSettings withWindow(Duration other) {
         return new HintSettings(
                 shard,
                 shards,
                 other,
                 segmentBytes,
-                hintsPerSecondToTheLiving,
-                bytesPerSecondToTheLiving,
+                liveTargetHintsPerSecond,
+                liveTargetBytesPerSecond,
                 bounds,
-                handover);
+                delivery);
     }
 
-    /** The architecture's defaults; what a node may do, shared among its shards. */
+    /** Returns the defaults, with the per-node limits divided among the shards. */
     public static HintSettings of(int shard, int shards) {
         return new HintSettings(
                 shard,
@@ -61,7 +61,7 @@ public record HintSettings(
                 4 << 20,
                 Math.max(1, 1_000 / shards),
                 Math.max(1, (1L << 20) / shards),
-                new HintBounds(
+                new HintLimits(
                         (1L << 30) / shards, (4L << 30) / shards, (256L << 20) / shards, (32L << 20) / shards, 0.10),
                 new HintDeliverySettings(
                         Math.max(1, (1L << 20) / shards),

@@ -18,11 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One shard's hints (Dynamo, section 4.6). What is kept for a node that is away survives any crash of this one (invariant 1), and is given
- * to the node when it is back, or to whoever owns the key then. What is not kept, or not to be given any more, is owed to anti-entropy, so
- * that in the end all owners are equal either way (invariant 4).
+ * Implements hinted handoff for one shard (Dynamo, section 4.6). A stored hint survives crashes (invariant 1), and is
+ * delivered when its target recovers, or to the key's new replicas. A dropped hint marks its partition for anti-entropy
+ * repair, so replicas converge either way (invariant 4).
  *
- * <p>All calls and callbacks on the shard's thread, but for {@link #open}; nothing blocks.
+ * <p>Except for {@link #open}, all methods and callbacks run on the shard's thread and never block.
  */
 public final class HintShard implements Hints {
 
@@ -35,20 +35,21 @@ public final class HintShard implements Hints {
     private @Nullable Timer timer;
     private boolean hasStopped;
 
-    private HintShard(HintEnvironment environment, HintSettings settings, IntConsumer owes) {
-        this.context = HintContext.of(environment, settings, new PartitionsToRepair(owes));
+    private HintShard(HintEnvironment environment, HintSettings settings, IntConsumer onRepairNeeded) {
+        this.context = HintContext.of(environment, settings, new PartitionsToRepair(onRepairNeeded));
     }
 
     /**
-     * Reads back what is on disk; blocks. May be called on any thread: nothing but this shard's own index is touched, and only {@link #start}
-     * looks at who is alive, and deletes what is not needed.
+     * Replays the shard's hint files. Performs blocking I/O, and need not run on the shard's thread: liveness checks
+     * and background work are deferred until {@link #start}.
      *
-     * @param owes is told of each partition that is owed to anti-entropy, from {@link #start} on; once, until it is {@link #settled}
-     * @throws IOException when the disk cannot be listed or written; not for anything that is in a file of hints
+     * @param onRepairNeeded called after {@link #start} for each partition that needs repair; not repeated until
+     *     {@link #markRepaired} is called
+     * @throws IOException if the directory cannot be listed or written; damaged hint files do not cause it
      */
-    public static HintShard open(HintEnvironment environment, HintSettings settings, IntConsumer owes)
+    public static HintShard open(HintEnvironment environment, HintSettings settings, IntConsumer onRepairNeeded)
             throws IOException {
-        HintShard shard = new HintShard(environment, settings, owes);
+        HintShard shard = new HintShard(environment, settings, onRepairNeeded);
         shard.replay();
         return shard;
     }
@@ -56,20 +57,20 @@ public final class HintShard implements Hints {
     private void replay() throws IOException {
         HintReplay.Sink sink = new HintReplay.Sink() {
             @Override
-            public void numbered(long number) {
-                context.lastNumber().accumulateAndGet(number, Math::max);
+            public void onFileNumber(long number) {
+                context.lastFileNumber().accumulateAndGet(number, Math::max);
             }
 
             @Override
-            public void file(HintFormat.Name name, long bytes, List<HintFormat.Found> hints, long sureBytes) {
+            public void file(HintFormat.Name name, long bytes, List<HintFormat.ParsedRecord> hints, long durableBytes) {
                 targets.computeIfAbsent(name.target(), HintShard.this::newTarget)
-                        .found(name.text(), bytes, hints, sureBytes);
+                        .recovered(name.text(), bytes, hints, durableBytes);
             }
 
             @Override
             public void damaged(NodeId target) {
                 context.counters().recordDamagedFile();
-                owesAllOf(target);
+                markAllForRepair(target);
             }
         };
         new HintReplay(context.environment(), context.settings(), sink).replay();
@@ -86,28 +87,31 @@ public final class HintShard implements Hints {
         }
     }
 
-    /** Which keys were lost is not known, and the file may be of a time with another number of shards: so all that the node owns is owed. */
-    private void owesAllOf(NodeId target) {
+    /**
+     * Marks all of the target's partitions for repair. The lost keys are unknown, and the file may date from a
+     * different shard count.
+     */
+    private void markAllForRepair(NodeId target) {
         Ring ring = context.environment().ring().current();
         boolean isMember = ring.member(target) != null;
         for (int partition = 0; partition < ring.partitions(); partition++) {
             if (!isMember || ring.isOwner(target, partition, ring.replicas())) {
-                context.owed().add(partition);
+                context.toRepair().add(partition);
             }
         }
     }
 
-    /** Begins to keep hints and to hand them over. */
+    /** Starts storing and delivering hints. */
     public void start() {
-        context.owed().begin();
-        targets.values().forEach(TargetHints::begin);
+        context.toRepair().start();
+        targets.values().forEach(TargetHints::start);
         tick();
     }
 
     private void tick() {
         for (TargetHints hints : List.copyOf(targets.values())) {
             hints.tick();
-            if (hints.isNeedless()) {
+            if (hints.isUnused()) {
                 targets.remove(hints.target());
             }
         }
@@ -115,41 +119,41 @@ public final class HintShard implements Hints {
     }
 
     /**
-     * Nothing new is begun from now on; what is being written still is, and told.
+     * Stops accepting and delivering hints. Pending writes still complete and run their callbacks.
      *
-     * @param then called once nothing is being written any more
+     * @param callback called once all pending writes have finished
      */
-    public void stop(Runnable then) {
+    public void stop(Runnable callback) {
         hasStopped = true;
         if (timer != null) {
             timer.cancel();
         }
-        int[] left = {targets.size() + 1};
+        int[] remaining = {targets.size() + 1};
         Runnable ended = () -> {
-            if (--left[0] == 0) {
-                then.run();
+            if (--remaining[0] == 0) {
+                callback.run();
             }
         };
-        targets.values().forEach(hints -> hints.end(ended));
+        targets.values().forEach(hints -> hints.stop(ended));
         context.environment().shard().execute(ended);
     }
 
     @Override
-    public void keep(NodeId target, Key key, Cell cell, Consumer<Boolean> then) {
-        keep(target, key, cell, false, then);
+    public void store(NodeId target, Key key, Cell cell, Consumer<Boolean> callback) {
+        keep(target, key, cell, false, callback);
     }
 
-    private void redirect(NodeId owner, Key key, Cell cell, Consumer<Boolean> then) {
-        keep(owner, key, cell, true, then);
+    private void redirect(NodeId owner, Key key, Cell cell, Consumer<Boolean> callback) {
+        keep(owner, key, cell, true, callback);
     }
 
-    private void keep(NodeId target, Key key, Cell cell, boolean isRedirected, Consumer<Boolean> then) {
+    private void keep(NodeId target, Key key, Cell cell, boolean isRedirected, Consumer<Boolean> callback) {
         if (hasStopped) {
-            context.lost(context.environment().ring().current().partitionOf(key.slot()), DropReason.STOPPED);
-            then.accept(false);
+            context.recordDrop(context.environment().ring().current().partitionOf(key.slot()), DropReason.STOPPED);
+            callback.accept(false);
             return;
         }
-        hintsFor(target).keep(key, cell, isRedirected, then);
+        hintsFor(target).store(key, cell, isRedirected, callback);
     }
 
     private TargetHints hintsFor(NodeId target) {
@@ -158,7 +162,7 @@ public final class HintShard implements Hints {
             return known;
         }
         TargetHints fresh = newTarget(target);
-        fresh.begin();
+        fresh.start();
         targets.put(target, fresh);
         return fresh;
     }
@@ -167,43 +171,50 @@ public final class HintShard implements Hints {
         return new TargetHints(context, target, this::redirect);
     }
 
-    /** The ring this shard sees is another. */
+    /** Checks the queued hints against the new ring. */
     public void ringChanged() {
         if (!hasStopped) {
             List.copyOf(targets.values()).forEach(TargetHints::ringChanged);
         }
     }
 
-    /** The partitions that are owed to anti-entropy. In memory only: after a restart its regular rounds come to each. */
-    public Set<Integer> owedPartitions() {
-        return context.owed().partitions();
-    }
-
-    /** To be taken before anti-entropy begins with a partition: what is owed by then, it mends. */
-    public long owedMark() {
-        return context.owed().mark();
+    /**
+     * Returns the partitions that need repair because hints were dropped. The set is not persisted; after a restart,
+     * scheduled repairs cover all partitions.
+     */
+    public Set<Integer> partitionsToRepair() {
+        return context.toRepair().partitions();
     }
 
     /**
-     * Anti-entropy has mended a partition among all its owners.
-     *
-     * @param asOf the {@link #owedMark} of before it began; if more has come to be owed since, the partition is told to be owed once more
+     * Returns a sequence number to record before a repair starts. The repair covers all hints dropped up to that
+     * number.
      */
-    public void settled(int partition, long asOf) {
-        context.owed().settled(partition, asOf);
+    public long repairMark() {
+        return context.toRepair().mark();
     }
 
-    /** As {@link #settled(int, long)}, whatever has come to be owed meanwhile. */
-    public void settled(int partition) {
-        settled(partition, context.owed().mark());
+    /**
+     * Records that a partition was repaired on all replicas.
+     *
+     * @param asOf the {@link #repairMark} from before the repair; if a hint was dropped since, the partition is
+     *     reported again
+     */
+    public void markRepaired(int partition, long asOf) {
+        context.toRepair().markRepaired(partition, asOf);
     }
 
-    /** The nodes for which there are hints, or which are away, by id. */
+    /** Like {@link #markRepaired(int, long)}, but also covers hints dropped during the repair. */
+    public void markRepaired(int partition) {
+        markRepaired(partition, context.toRepair().mark());
+    }
+
+    /** Returns the targets that have hints or are down, sorted by node id. */
     public List<HintedNode> targets() {
         return targets.values().stream().map(TargetHints::report).toList();
     }
 
-    /** A snapshot of the counts. */
+    /** Returns a snapshot of the statistics. */
     public HintStatistics statistics() {
         long held = 0;
         long heldBytes = 0;
@@ -216,6 +227,6 @@ public final class HintShard implements Hints {
                         held,
                         heldBytes,
                         context.usage().diskBytes(),
-                        context.owed().partitions().size());
+                        context.toRepair().partitions().size());
     }
 }

@@ -3,39 +3,38 @@ package io.murmur.handoff;
 import java.util.Map;
 
 /**
- * A shard's counts since it started; all but {@code held}, {@code heldBytes}, {@code diskBytes}, {@code inFlight} and {@code owed} only
- * grow.
+ * Hint statistics of a shard. Components are counters since startup unless described as current.
  *
- * @param held hints
- * @param heldBytes of those
- * @param diskBytes of the files they are in, with what is not needed any more and what is being written
- * @param kept hints that became durable
- * @param superseded hints that a newer one for the same key and node made needless
- * @param delivered hints that their node holds now
- * @param redirected hints that were given to a key's new owners instead
- * @param refusals answers by which a node did not take a hint, for whatever reason
- * @param timeouts hints that were not answered in time
- * @param damagedFiles found at start
- * @param lost how many were not kept, or dropped, and why
- * @param inFlight hints on their way
- * @param owed partitions owed to anti-entropy
+ * @param queued current number of queued hints
+ * @param queuedBytes current size of the queued hints
+ * @param diskBytes current size of the hint files, including obsolete records and pending writes
+ * @param stored hints stored durably
+ * @param superseded hints replaced by a newer one for the same key and target
+ * @param delivered hints acknowledged by their target
+ * @param redirected hints redirected to the key's new replicas
+ * @param rejections delivery attempts that the target rejected
+ * @param timeouts delivery attempts that timed out
+ * @param damagedFiles damaged files found at startup
+ * @param dropped dropped hints by reason
+ * @param inFlight current number of hints in flight
+ * @param partitionsToRepair current number of partitions marked for repair
  */
 public record HintStatistics(
-        long held,
-        long heldBytes,
+        long queued,
+        long queuedBytes,
         long diskBytes,
-        long kept,
+        long stored,
         long superseded,
         long delivered,
         long redirected,
-        long refusals,
+        long rejections,
         long timeouts,
         long damagedFiles,
-        Map<DropReason, Long> lost,
+        Map<DropReason, Long> dropped,
         long inFlight,
-        int owed) {
+        int partitionsToRepair) {
 
-    public long lost(DropReason why) {
-        return lost.getOrDefault(why, 0L);
+    public long dropped(DropReason reason) {
+        return dropped.getOrDefault(reason, 0L);
     }
 }

@@ -3,22 +3,22 @@ package io.murmur.handoff;
 import io.murmur.model.Version;
 
 /**
- * Window in which a hint counts: how old it may be. Purge purge boundaries lie behind the window: a tombstone that is younger is still held by every replica, so whatever a
- * hint within the window brings is met by what it lost against; an older one might bring back the dead (invariant 5). Pure.
+ * The maximum age of a deliverable hint. Tombstones are never purged within this window, so a hint inside it still
+ * loses to any later deletion. An older hint could resurrect a deleted key (invariant 5).
  */
 record HintWindow(long millis) {
 
     /**
-     * Whether a cell may still be given to a replica, now and for as long as it is on the way.
+     * Returns whether a cell sent now would still be within the window on arrival.
      *
-     * @param takesMillis until then it has arrived, or never will
+     * @param timeoutMillis the maximum delivery time
      */
-    boolean admits(Version version, long wallMillis, long takesMillis) {
-        return wallMillis + takesMillis < version.wallMillis() + millis;
+    boolean admits(Version version, long wallMillis, long timeoutMillis) {
+        return wallMillis + timeoutMillis < version.wallMillis() + millis;
     }
 
-    /** Whether a node has been away for so long that hints cannot bring it up to date any more. */
-    boolean isShorterThan(long awayNanos) {
-        return awayNanos / 1_000_000 >= millis;
+    /** Returns whether the given downtime is too long for hints alone to bring a node up to date. */
+    boolean isShorterThan(long downtimeNanos) {
+        return downtimeNanos / 1_000_000 >= millis;
     }
 }

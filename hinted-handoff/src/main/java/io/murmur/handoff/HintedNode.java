@@ -4,14 +4,14 @@ import io.murmur.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node for which a shard holds hints.
+ * The status of a shard's hints for one target node.
  *
- * @param hints held, those on their way included
- * @param bytes of those
- * @param inFlight hints on their way
- * @param oldestMillis when the hint that waits longest was written, in wall-clock milliseconds since the Unix epoch; null when none waits
- * @param isBeingDelivered whether a handover is under way, or about to begin
- * @param bytesPerSecond how fast
+ * @param hints number of queued hints, including those in flight
+ * @param bytes size of those hints
+ * @param inFlight number of hints in flight
+ * @param oldestMillis write time of the first waiting hint, in epoch milliseconds, or null if none is waiting
+ * @param isBeingDelivered whether delivery is running or scheduled
+ * @param bytesPerSecond the current send rate limit
  */
 public record HintedNode(
         NodeId node,

@@ -6,51 +6,52 @@ import java.util.TreeSet;
 import java.util.function.IntConsumer;
 
 /**
- * The partitions of which some owner may have missed a cell that no hint will bring it, until anti-entropy has mended them. In memory only:
- * after a restart the regular rounds of anti-entropy come to every partition.
+ * Tracks the partitions that need anti-entropy repair because a hint was dropped. Not persisted: after a restart,
+ * scheduled repairs cover all partitions.
  */
 final class PartitionsToRepair {
 
-    private final IntConsumer owes;
-    private final TreeMap<Integer, Long> lastOwed = new TreeMap<>();
+    private final IntConsumer onRepairNeeded;
+    private final TreeMap<Integer, Long> lastDropMarks = new TreeMap<>();
     private long mark;
-    private boolean hasBegun;
+    private boolean isStarted;
 
-    /**
-     * @param owes is told of each partition once, until it has been settled; from {@link #begin} on
-     */
-    PartitionsToRepair(IntConsumer owes) {
-        this.owes = owes;
+    /** @param onRepairNeeded called after {@link #start} when a partition starts to need repair */
+    PartitionsToRepair(IntConsumer onRepairNeeded) {
+        this.onRepairNeeded = onRepairNeeded;
     }
 
     void add(int partition) {
-        if (lastOwed.put(partition, ++mark) == null && hasBegun) {
-            owes.accept(partition);
+        if (lastDropMarks.put(partition, ++mark) == null && isStarted) {
+            onRepairNeeded.accept(partition);
         }
     }
 
-    /** Somebody listens now, and is told of what is owed already. */
-    void begin() {
-        hasBegun = true;
-        new TreeSet<>(lastOwed.keySet()).forEach(owes::accept);
+    /** Enables the callback, and reports the partitions already marked. */
+    void start() {
+        isStarted = true;
+        new TreeSet<>(lastDropMarks.keySet()).forEach(onRepairNeeded::accept);
     }
 
-    /** What is owed from now on has a greater mark. */
+    /** Returns the current sequence number. Later drops get higher numbers. */
     long mark() {
         return mark;
     }
 
-    /** The partition has been mended as it was at that mark. */
-    void settled(int partition, long asOf) {
-        Long last = lastOwed.get(partition);
+    /**
+     * Records a repair that started at sequence number {@code asOf}. Reports the partition again if a hint was dropped
+     * since.
+     */
+    void markRepaired(int partition, long asOf) {
+        Long last = lastDropMarks.get(partition);
         if (last != null && last <= asOf) {
-            lastOwed.remove(partition);
+            lastDropMarks.remove(partition);
         } else if (last != null) {
-            owes.accept(partition);
+            onRepairNeeded.accept(partition);
         }
     }
 
     Set<Integer> partitions() {
-        return new TreeSet<>(lastOwed.keySet());
+        return new TreeSet<>(lastDropMarks.keySet());
     }
 }

@@ -9,31 +9,31 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One node, and the hints for it. */
+/** Admits, stores and expires the hints for one target node. */
 final class TargetHints {
 
     /**
-     * A living node that has not taken so long a cell has too much to do: to send it once more would add to that, and to write it to the disk here
-     * as well. Anti-entropy sees to it later.
+     * Cells of at least this size are not hinted for a live node. That node is probably overloaded, and a hint would
+     * add load there and on the local disk. Anti-entropy repairs such cells later.
      */
-    private static final int LONG_CELL_BYTES = 64 << 10;
+    private static final int LARGE_CELL_BYTES = 64 << 10;
 
-    /** So many hints are dropped in one task. */
-    private static final int EXPIRED_AT_ONCE = 1_000;
+    /** Maximum number of expired hints dropped before yielding to the event loop. */
+    private static final int MAX_EXPIRED_PER_TASK = 1_000;
 
     private final HintContext context;
     private final NodeId target;
     private final HintLog log;
-    private final HintDelivery handover;
-    private final Allowance whileAlive;
+    private final HintDelivery delivery;
+    private final HintTokenBucket liveTargetLimit;
 
-    /** Since when it has not been seen alive; null while it is. */
-    private @Nullable Long awaySinceNanos;
+    /** When the target was first seen down, or null while it is alive. */
+    private @Nullable Long downSinceNanos;
 
-    /** Until more of the old hints are dropped. */
-    private @Nullable Timer dropping;
+    /** The timer that continues dropping expired hints. */
+    private @Nullable Timer expiryTimer;
 
-    /** When the oldest of the hints that were there at start was written; null when there were none. */
+    /** Write time of the oldest hint found at startup, or null if there was none. */
     private @Nullable Long oldestFoundMillis;
 
     TargetHints(HintContext context, NodeId target, HintDelivery.Redirection redirection) {
@@ -41,9 +41,9 @@ final class TargetHints {
         this.context = context;
         this.target = target;
         this.log = new HintLog(context, target);
-        this.handover = new HintDelivery(context, target, log, redirection);
-        this.whileAlive = new Allowance(
-                settings.hintsPerSecondToTheLiving(), settings.bytesPerSecondToTheLiving(), context.nowNanos());
+        this.delivery = new HintDelivery(context, target, log, redirection);
+        this.liveTargetLimit = new HintTokenBucket(
+                settings.liveTargetHintsPerSecond(), settings.liveTargetBytesPerSecond(), context.nowNanos());
     }
 
     NodeId target() {
@@ -55,146 +55,149 @@ final class TargetHints {
     }
 
     /**
-     * Keeps a cell.
+     * Stores a hint, unless it exceeds a limit.
      *
-     * @param isRedirected whether it came from another's hints: then it is kept however the node is
+     * @param isRedirected whether the hint was originally for another target; if so, this target's liveness is ignored
      */
-    void keep(Key key, Cell cell, boolean isRedirected, Consumer<Boolean> then) {
-        look();
+    void store(Key key, Cell cell, boolean isRedirected, Consumer<Boolean> callback) {
+        updateLiveness();
         long epoch = context.environment().ring().current().epoch();
-        HintFormat.Kept kept = new HintFormat.Kept(key, cell, epoch, isRedirected);
-        DropReason refusal = refusal(cell, isRedirected);
-        if (refusal != null) {
-            refuse(kept, refusal, then);
+        HintFormat.Payload payload = new HintFormat.Payload(key, cell, epoch, isRedirected);
+        DropReason dropReason = dropReason(cell, isRedirected);
+        if (dropReason != null) {
+            drop(payload, dropReason, callback);
             return;
         }
         int cellHash = cell.hashCode();
-        switch (log.queue().standing(key, cell.version(), cellHash)) {
-            case COVERED -> then.accept(true);
-            case AMBIGUOUS -> refuse(kept, DropReason.AMBIGUOUS, then);
-            case NEWER -> append(kept, cellHash, then);
+        switch (log.queue().comparison(key, cell.version(), cellHash)) {
+            case COVERED -> callback.accept(true);
+            case AMBIGUOUS -> drop(payload, DropReason.AMBIGUOUS, callback);
+            case NEWER -> append(payload, cellHash, callback);
         }
     }
 
-    private @Nullable DropReason refusal(Cell cell, boolean isRedirected) {
+    private @Nullable DropReason dropReason(Cell cell, boolean isRedirected) {
         if (!context.window().admits(cell.version(), context.wallMillis(), 0)) {
             return DropReason.EXPIRED;
         }
-        Long away = awaySinceNanos;
+        Long downSince = downSinceNanos;
         if (isRedirected) {
             return null;
         }
-        if (away == null) {
-            return cell.weightBytes() >= LONG_CELL_BYTES ? DropReason.TARGET_IS_ALIVE : null;
+        if (downSince == null) {
+            return cell.weightBytes() >= LARGE_CELL_BYTES ? DropReason.TARGET_IS_ALIVE : null;
         }
-        return context.window().isShorterThan(context.nowNanos() - away) ? DropReason.AWAY_TOO_LONG : null;
+        return context.window().isShorterThan(context.nowNanos() - downSince) ? DropReason.AWAY_TOO_LONG : null;
     }
 
-    private void append(HintFormat.Kept kept, int cellHash, Consumer<Boolean> then) {
-        byte[] hint = kept.toBytes();
+    private void append(HintFormat.Payload payload, int cellHash, Consumer<Boolean> callback) {
+        byte[] hint = payload.toBytes();
         int bytes = HintFormat.recordBytes(hint.length);
-        DropReason refusal =
-                context.usage().refusal(context.settings().bounds(), log.bytes(), bytes, kept.isRedirected());
-        if (refusal == null
-                && awaySinceNanos == null
-                && !kept.isRedirected()
-                && !whileAlive.take(bytes, context.nowNanos())) {
-            refusal = DropReason.TARGET_IS_ALIVE;
+        DropReason dropReason =
+                context.usage().checkLimits(context.settings().bounds(), log.bytes(), bytes, payload.isRedirected());
+        if (dropReason == null
+                && downSinceNanos == null
+                && !payload.isRedirected()
+                && !liveTargetLimit.tryAcquire(bytes, context.nowNanos())) {
+            dropReason = DropReason.TARGET_IS_ALIVE;
         }
-        if (refusal != null) {
-            refuse(kept, refusal, then);
+        if (dropReason != null) {
+            drop(payload, dropReason, callback);
         } else {
-            log.append(kept, cellHash, hint, then);
+            log.append(payload, cellHash, hint, callback);
         }
     }
 
-    private void refuse(HintFormat.Kept kept, DropReason why, Consumer<Boolean> then) {
-        context.lost(
-                context.environment().ring().current().partitionOf(kept.key().slot()), why);
-        then.accept(false);
+    private void drop(HintFormat.Payload payload, DropReason reason, Consumer<Boolean> callback) {
+        context.recordDrop(
+                context.environment().ring().current().partitionOf(payload.key().slot()), reason);
+        callback.accept(false);
     }
 
-    /** Whether it is there, and since when not. */
-    private void look() {
+    /** Records whether the target is down, and since when. */
+    private void updateLiveness() {
         if (context.environment().isAlive(target)) {
-            awaySinceNanos = null;
-        } else if (awaySinceNanos == null) {
-            awaySinceNanos = context.nowNanos();
+            downSinceNanos = null;
+        } else if (downSinceNanos == null) {
+            downSinceNanos = context.nowNanos();
         }
     }
 
-    /** A file that was there at start; told before this {@link #begin}s, on whatever thread reads it. */
-    void found(String name, long size, List<HintFormat.Found> hints, long sureBytes) {
-        log.found(name, size, hints, sureBytes);
-        for (HintFormat.Found found : hints) {
-            HintFormat.Kept kept = found.kept();
-            if (kept != null) {
-                long writtenMillis = kept.cell().version().wallMillis();
+    /** Registers a file found at startup. Called on the replay thread, before {@link #start}. */
+    void recovered(String name, long size, List<HintFormat.ParsedRecord> hints, long durableBytes) {
+        log.recovered(name, size, hints, durableBytes);
+        for (HintFormat.ParsedRecord recovered : hints) {
+            HintFormat.Payload payload = recovered.payload();
+            if (payload != null) {
+                long writtenMillis = payload.cell().version().wallMillis();
                 oldestFoundMillis =
                         oldestFoundMillis == null ? writtenMillis : Math.min(oldestFoundMillis, writtenMillis);
             }
         }
     }
 
-    /** From now on hints are kept. A node for which there are hints of so long ago has been away for that long, if it is away. */
-    void begin() {
+    /** Starts accepting hints. If the target is down, its downtime is estimated from the oldest replayed hint. */
+    void start() {
         Long oldest = oldestFoundMillis;
         if (oldest != null && !context.environment().isAlive(target)) {
             long agoMillis = Math.max(0, context.wallMillis() - oldest);
-            awaySinceNanos =
+            downSinceNanos =
                     context.nowNanos() - Math.min(agoMillis, context.window().millis()) * 1_000_000;
         }
-        log.begin();
+        log.start();
     }
 
-    /** Each second. */
+    /** Runs expiry, file cleanup and delivery. Called once per second. */
     void tick() {
-        look();
-        dropTheOld();
-        log.tidyUp();
-        handover.look();
+        updateLiveness();
+        dropExpired();
+        log.deleteFilesIfEmpty();
+        delivery.startIfNeeded();
     }
 
-    /** The oldest are in front, but for those that were put behind; they are judged before they are sent in any case. */
-    private void dropTheOld() {
-        if (dropping != null) {
-            dropping.cancel();
+    /**
+     * Drops expired hints from the front of the queue. This can miss requeued hints, but every hint is checked again
+     * before it is sent.
+     */
+    private void dropExpired() {
+        if (expiryTimer != null) {
+            expiryTimer.cancel();
         }
         HintQueue queue = log.queue();
-        for (int dropped = 0; dropped < EXPIRED_AT_ONCE; dropped++) {
+        for (int dropped = 0; dropped < MAX_EXPIRED_PER_TASK; dropped++) {
             Hint first = queue.first();
             if (first == null || context.window().admits(first.version(), context.wallMillis(), 0)) {
                 return;
             }
-            queue.forget(first);
-            context.lost(
+            queue.remove(first);
+            context.recordDrop(
                     context.environment()
                             .ring()
                             .current()
                             .partitionOf(first.key().slot()),
                     DropReason.EXPIRED);
         }
-        // There may be more; what else the shard has to do comes first.
-        dropping = context.environment().timers().after(Duration.ZERO, this::dropTheOld);
+        // Yield to the event loop before dropping more.
+        expiryTimer = context.environment().timers().after(Duration.ZERO, this::dropExpired);
     }
 
     void ringChanged() {
-        handover.ringChanged();
+        delivery.ringChanged();
     }
 
-    /** Whether nothing is lost when this is forgotten. */
-    boolean isNeedless() {
+    /** Returns whether this object can be discarded without losing state. */
+    boolean isUnused() {
         boolean mayReturn =
-                awaySinceNanos != null && context.environment().ring().current().member(target) != null;
-        return !mayReturn && log.isIdle() && log.queue().isEmpty() && handover.isIdle();
+                downSinceNanos != null && context.environment().ring().current().member(target) != null;
+        return !mayReturn && log.isIdle() && log.queue().isEmpty() && delivery.isIdle();
     }
 
-    void end(Runnable then) {
-        if (dropping != null) {
-            dropping.cancel();
+    void stop(Runnable callback) {
+        if (expiryTimer != null) {
+            expiryTimer.cancel();
         }
-        handover.end();
-        log.end(then);
+        delivery.stop();
+        log.close(callback);
     }
 
     HintedNode report() {
@@ -202,12 +205,12 @@ final class TargetHints {
         Hint first = queue.first();
         return new HintedNode(
                 target,
-                awaySinceNanos == null,
+                downSinceNanos == null,
                 queue.size(),
                 queue.bytes(),
-                queue.onTheWay(),
+                queue.inFlight(),
                 first == null ? null : first.version().wallMillis(),
-                !handover.isIdle(),
-                handover.bytesPerSecond());
+                !delivery.isIdle(),
+                delivery.bytesPerSecond());
     }
 }

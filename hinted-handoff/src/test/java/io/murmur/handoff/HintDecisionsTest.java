@@ -3,8 +3,8 @@ package io.murmur.handoff;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.handoff.HintDecisions.Fate;
-import io.murmur.handoff.HintDecisions.Step;
+import io.murmur.handoff.HintDecisions.Action;
+import io.murmur.handoff.HintDecisions.DeliveryResult;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import org.junit.jupiter.api.Test;
@@ -12,63 +12,73 @@ import org.junit.jupiter.api.Test;
 class HintDecisionsTest {
 
     @Test
-    void anOwnerThatIsAliveIsGivenItsHint() {
-        assertThat(HintDecisions.step(Rings.FIRST, Rings.D, true, 0, 1, true)).isEqualTo(Step.HAND_OVER);
+    void deliversToLiveReplica() {
+        assertThat(HintDecisions.nextAction(Rings.FIRST, Rings.D, true, 0, 1, true))
+                .isEqualTo(Action.DELIVER);
     }
 
     @Test
-    void anOwnerThatIsAwayIsWaitedFor() {
-        assertThat(HintDecisions.step(Rings.FIRST, Rings.D, false, 0, 1, true)).isEqualTo(Step.WAIT);
+    void waitsWhileReplicaIsDown() {
+        assertThat(HintDecisions.nextAction(Rings.FIRST, Rings.D, false, 0, 1, true))
+                .isEqualTo(Action.WAIT);
     }
 
     @Test
-    void whatIsTooOldIsGivenToNobody() {
-        assertThat(HintDecisions.step(Rings.FIRST, Rings.D, true, 0, 1, false)).isEqualTo(Step.EXPIRE);
-        assertThat(HintDecisions.step(Rings.WITHOUT_D, Rings.D, true, 0, 1, false))
-                .isEqualTo(Step.EXPIRE);
+    void expiresHintOutsideWindow() {
+        assertThat(HintDecisions.nextAction(Rings.FIRST, Rings.D, true, 0, 1, false))
+                .isEqualTo(Action.EXPIRE);
+        assertThat(HintDecisions.nextAction(Rings.WITHOUT_D, Rings.D, true, 0, 1, false))
+                .isEqualTo(Action.EXPIRE);
     }
 
     @Test
-    void theHintOfAFormerOwnerGoesToOthersWhetherThatIsThereOrNot() {
-        assertThat(HintDecisions.step(Rings.WITHOUT_D, Rings.D, true, 0, 1, true))
-                .isEqualTo(Step.REDIRECT);
-        assertThat(HintDecisions.step(Rings.WITHOUT_D, Rings.D, false, 0, 1, true))
-                .isEqualTo(Step.REDIRECT);
+    void redirectsHintForPreviousOwner() {
+        assertThat(HintDecisions.nextAction(Rings.WITHOUT_D, Rings.D, true, 0, 1, true))
+                .isEqualTo(Action.REDIRECT);
+        assertThat(HintDecisions.nextAction(Rings.WITHOUT_D, Rings.D, false, 0, 1, true))
+                .isEqualTo(Action.REDIRECT);
     }
 
     @Test
-    void whoWasNoOwnerWhenTheHintWasMadeIsOneByARingYetToCome() {
-        assertThat(HintDecisions.step(Rings.FIRST, Rings.E, false, 0, 1, true)).isEqualTo(Step.WAIT);
-        assertThat(HintDecisions.step(Rings.FIRST, Rings.E, true, 0, 1, true)).isEqualTo(Step.HAND_OVER);
+    void doesNotRedirectBeforeRingChanges() {
+        assertThat(HintDecisions.nextAction(Rings.FIRST, Rings.E, false, 0, 1, true))
+                .isEqualTo(Action.WAIT);
+        assertThat(HintDecisions.nextAction(Rings.FIRST, Rings.E, true, 0, 1, true))
+                .isEqualTo(Action.DELIVER);
     }
 
     @Test
-    void aHintIsDoneWithWhenItsNodeHoldsTheCellOrAGreaterOne() {
-        assertThat(HintDecisions.fate(new PeerReply.WriteReply(1, 1, null), 1)).isEqualTo(Fate.HELD);
-        assertThat(HintDecisions.fate(new PeerReply.WriteReply(1, 1, new Version(1, Rings.A)), 1))
-                .isEqualTo(Fate.HELD);
+    void sameOrNewerCellCountsAsDelivered() {
+        assertThat(HintDecisions.classify(new PeerReply.WriteReply(1, 1, null), 1))
+                .isEqualTo(DeliveryResult.DELIVERED);
+        assertThat(HintDecisions.classify(new PeerReply.WriteReply(1, 1, new Version(1, Rings.A)), 1))
+                .isEqualTo(DeliveryResult.DELIVERED);
     }
 
     @Test
-    void aRefusalForTheRingMeansOneThingByANewerRingAndAnotherByTheSame() {
+    void classifiesStaleRingRejectionByEpoch() {
         Failure stale = new Failure.StaleRing(5, Failure.Effect.NONE);
 
-        assertThat(HintDecisions.fate(new PeerReply.Refused(1, 5, stale), 4)).isEqualTo(Fate.LATER);
-        assertThat(HintDecisions.fate(new PeerReply.Refused(1, 5, stale), 5)).isEqualTo(Fate.NO_OWNER);
-        assertThat(HintDecisions.fate(new PeerReply.Refused(1, 5, stale), 6)).isEqualTo(Fate.NO_OWNER);
+        assertThat(HintDecisions.classify(new PeerReply.Refused(1, 5, stale), 4))
+                .isEqualTo(DeliveryResult.RETRY_LATER);
+        assertThat(HintDecisions.classify(new PeerReply.Refused(1, 5, stale), 5))
+                .isEqualTo(DeliveryResult.NOT_A_REPLICA);
+        assertThat(HintDecisions.classify(new PeerReply.Refused(1, 5, stale), 6))
+                .isEqualTo(DeliveryResult.NOT_A_REPLICA);
     }
 
     @Test
-    void noRefusalEndsAHintAtOnce() {
-        assertThat(fate(new Failure.Overloaded(""))).isEqualTo(Fate.BUSY);
-        assertThat(fate(new Failure.Timeout(0, 1, Failure.Effect.UNKNOWN))).isEqualTo(Fate.BUSY);
-        assertThat(fate(new Failure.Unavailable(0, 1))).isEqualTo(Fate.BUSY);
-        assertThat(fate(new Failure.StorageFailed("", Failure.Effect.UNKNOWN))).isEqualTo(Fate.LATER);
-        assertThat(fate(new Failure.ClockDrift(1, Failure.Effect.NONE))).isEqualTo(Fate.DOUBTFUL);
-        assertThat(fate(new Failure.BadRequest(""))).isEqualTo(Fate.DOUBTFUL);
+    void classifiesFailuresAsRetryable() {
+        assertThat(classify(new Failure.Overloaded(""))).isEqualTo(DeliveryResult.BUSY);
+        assertThat(classify(new Failure.Timeout(0, 1, Failure.Effect.UNKNOWN))).isEqualTo(DeliveryResult.BUSY);
+        assertThat(classify(new Failure.Unavailable(0, 1))).isEqualTo(DeliveryResult.BUSY);
+        assertThat(classify(new Failure.StorageFailed("", Failure.Effect.UNKNOWN)))
+                .isEqualTo(DeliveryResult.RETRY_LATER);
+        assertThat(classify(new Failure.ClockDrift(1, Failure.Effect.NONE))).isEqualTo(DeliveryResult.REJECTED);
+        assertThat(classify(new Failure.BadRequest(""))).isEqualTo(DeliveryResult.REJECTED);
     }
 
-    private static Fate fate(Failure failure) {
-        return HintDecisions.fate(new PeerReply.Refused(1, 1, failure), 1);
+    private static DeliveryResult classify(Failure failure) {
+        return HintDecisions.classify(new PeerReply.Refused(1, 1, failure), 1);
     }
 }

@@ -16,11 +16,11 @@ class HintReplayTest {
     private static final HintFormat.Name NAME = new HintFormat.Name(Rings.D, 7, 12);
 
     private final Random random = new Random(5);
-    private final List<HintFormat.Kept> hints = new ArrayList<>();
+    private final List<HintFormat.Payload> hints = new ArrayList<>();
     private final List<Integer> ends = new ArrayList<>();
 
     @Test
-    void aNameIsReadAsItIsWritten() {
+    void fileNameRoundTrips() {
         assertThat(NAME.text()).isEqualTo("hints/00000000-0000-000d-0000-000000000001.7.000000000012.log");
         assertThat(HintFormat.Name.parse(NAME.text())).isEqualTo(NAME);
         assertThat(HintFormat.Name.parse("hints/any.log")).isNull();
@@ -28,16 +28,16 @@ class HintReplayTest {
     }
 
     @Test
-    void whatIsWrittenIsReadBack() {
+    void recordsRoundTrip() {
         HintReplay.Content content = HintReplay.content(file(20, true), NAME);
 
-        assertThat(content.hints()).extracting(HintFormat.Found::kept).isEqualTo(hints);
-        assertThat(content.isSure()).isTrue();
+        assertThat(content.hints()).extracting(HintFormat.ParsedRecord::payload).isEqualTo(hints);
+        assertThat(content.isDurable()).isTrue();
         assertThat(content.isDamaged()).isFalse();
     }
 
     @Test
-    void aTornTailIsCutAtTheLastWholeRecordAndIsNoDamage() {
+    void truncatesTornTailWithoutReportingDamage() {
         byte[] whole = file(6, false);
         int synced = ends.get(4);
         for (int length = synced; length < whole.length; length++) {
@@ -45,7 +45,7 @@ class HintReplayTest {
 
             assertThat(content.hints()).hasSize(5);
             assertThat(content.isDamaged()).isFalse();
-            assertThat(content.isSure()).isFalse();
+            assertThat(content.isDurable()).isFalse();
         }
         for (int length = 0; length < HintFormat.HEADER_BYTES; length++) {
             HintReplay.Content content = HintReplay.content(Arrays.copyOf(whole, length), NAME);
@@ -55,7 +55,7 @@ class HintReplayTest {
     }
 
     @Test
-    void aFlippedBitCostsNoMoreThanItsRecordAndIsNoticed() {
+    void detectsBitFlipAndLosesAtMostOneRecord() {
         byte[] whole = file(8, true);
         int last = ends.get(7);
         for (int position = 0; position < last; position++) {
@@ -67,13 +67,14 @@ class HintReplayTest {
             assertThat(content.hints()).hasSizeGreaterThanOrEqualTo(7);
             assertThat(content.isDamaged()).as("at " + position).isTrue();
             assertThat(hints)
-                    .containsAll(
-                            content.hints().stream().map(HintFormat.Found::kept).toList());
+                    .containsAll(content.hints().stream()
+                            .map(HintFormat.ParsedRecord::payload)
+                            .toList());
         }
     }
 
     @Test
-    void aFileOfAnotherNameIsNoneOfIts() {
+    void ignoresRecordsWithWrongFileNumber() {
         byte[] whole = file(3, true);
 
         assertThat(HintReplay.content(whole, new HintFormat.Name(Rings.D, 7, 13))
@@ -82,31 +83,32 @@ class HintReplayTest {
     }
 
     @Test
-    void anyBytesAreRead() {
+    void toleratesArbitraryBytes() {
         for (int i = 0; i < 2_000; i++) {
             byte[] bytes = i % 2 == 0 ? new byte[random.nextInt(300)] : file(1 + random.nextInt(5), i % 3 == 0);
             for (int j = random.nextInt(20); j > 0 && bytes.length > 0; j--) {
                 bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
             }
 
-            assertThat(HintReplay.content(bytes, NAME).wholeLength()).isLessThanOrEqualTo(bytes.length);
+            assertThat(HintReplay.content(bytes, NAME).validLength()).isLessThanOrEqualTo(bytes.length);
         }
     }
 
-    /** Each hint synced before the next is written. */
-    private byte[] file(int many, boolean isSealed) {
+    /** Builds a hint file in which each record was fsynced before the next was written. */
+    private byte[] file(int count, boolean isSealed) {
         hints.clear();
         ends.clear();
         ByteBuffer file = ByteBuffer.allocate(64 << 10);
         file.put(HintFormat.header(NAME));
-        for (int i = 0; i < many; i++) {
+        for (int i = 0; i < count; i++) {
             Version version = new Version(random.nextLong() >>> 1, Rings.B);
             Cell cell = random.nextBoolean()
                     ? new Cell.Tombstone(version)
                     : new Cell.Live(version, random.nextInt(), new byte[random.nextInt(40)]);
-            HintFormat.Kept kept = new HintFormat.Kept(Rings.key(i), cell, random.nextInt(100), random.nextBoolean());
-            hints.add(kept);
-            HintFormat.putRecord(file, kept.toBytes(), NAME.number(), file.position());
+            HintFormat.Payload payload =
+                    new HintFormat.Payload(Rings.key(i), cell, random.nextInt(100), random.nextBoolean());
+            hints.add(payload);
+            HintFormat.putRecord(file, payload.toBytes(), NAME.number(), file.position());
             ends.add(file.position());
         }
         if (isSealed) {

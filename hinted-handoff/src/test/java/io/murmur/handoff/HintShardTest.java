@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.handoff.HintWorld.Said;
+import io.murmur.handoff.HintWorld.StoreResult;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -23,37 +23,38 @@ import org.junit.jupiter.api.Test;
 
 class HintShardTest {
 
-    private static final Failure BUSY = new Failure.Overloaded("told so");
-    private static final Failure BAD = new Failure.BadRequest("told so");
+    private static final Failure BUSY = new Failure.Overloaded("injected");
+    private static final Failure BAD = new Failure.BadRequest("injected");
 
     private final HintWorld cluster = new HintWorld(1);
 
-    // ---- keeping and handing over
+    // ---- storing and delivering
 
     @Test
-    void aHintIsHandedOverWhenItsNodeIsBack() {
+    void deliversHintWhenTargetRecovers() {
         cluster.takeDown(Rings.D);
-        Cell cell = cluster.written();
+        Cell cell = cluster.newCell();
 
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cell)).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cell)).isTrue();
         cluster.world.run(Duration.ofSeconds(20));
-        assertThat(cluster.heldBy(Rings.D)).isEmpty();
+        assertThat(cluster.cellsOn(Rings.D)).isEmpty();
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
-        assertThat(cluster.heldBy(Rings.D)).containsOnly(entry(Rings.key(1), cell));
+        assertThat(cluster.cellsOn(Rings.D)).containsOnly(entry(Rings.key(1), cell));
         assertThat(cluster.shard().statistics().delivered()).isEqualTo(1);
-        assertThat(cluster.owed).isEmpty();
+        assertThat(cluster.repairRequests).isEmpty();
     }
 
     @Test
-    void itsNodeTakesItByTheEpochSinceWhichItsPartitionIsAsItIs() {
+    void sendsHintWithPartitionEpoch() {
         cluster.takeDown(Rings.D);
         cluster.adoptAll(Rings.ring(9, List.of(Rings.A, Rings.B, Rings.C, Rings.D), Rings.B, Rings.C, Rings.D));
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written())).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell()))
+                .isTrue();
 
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
         assertThat(cluster.arrivedAt(Rings.D))
                 .extracting(PeerRequest.Write::epoch)
@@ -61,35 +62,38 @@ class HintShardTest {
     }
 
     @Test
-    void filesGoWhenAllTheirHintsHaveBeenHandedOver() {
+    void deletesFilesAfterDelivery() {
         cluster.takeDown(Rings.D);
         for (int i = 0; i < 100; i += 10) {
-            keepMany(Rings.D, i, 10);
+            storeMany(Rings.D, i, 10);
         }
         assertThat(cluster.files()).hasSizeGreaterThan(2);
 
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
         cluster.world.run(Duration.ofSeconds(3));
 
-        assertThat(cluster.heldBy(Rings.D)).hasSize(100);
+        assertThat(cluster.cellsOn(Rings.D)).hasSize(100);
         assertThat(cluster.files()).isEmpty();
         assertThat(cluster.shard().statistics().diskBytes()).isZero();
         assertThat(cluster.shard().targets()).isEmpty();
     }
 
     @Test
-    void noTwoFilesAreOfOneNumber() {
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written())).isTrue();
+    void fileNumbersAreUnique() {
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell()))
+                .isTrue();
         List<String> first = cluster.files();
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
         cluster.world.run(Duration.ofSeconds(3));
-        assertThat(cluster.targets()).as("all of it is forgotten").isEmpty();
+        assertThat(cluster.targets()).as("targets after delivery").isEmpty();
 
-        assertThat(cluster.keepNow(Rings.D, Rings.key(2), cluster.written())).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(2), cluster.newCell()))
+                .isTrue();
         List<String> second = cluster.files();
         restart();
-        assertThat(cluster.keepNow(Rings.C, Rings.key(3), cluster.written())).isTrue();
+        assertThat(cluster.storeAndWait(Rings.C, Rings.key(3), cluster.newCell()))
+                .isTrue();
 
         assertThat(first).extracting(HintShardTest::number).containsExactly(1L);
         assertThat(second).extracting(HintShardTest::number).containsExactly(2L);
@@ -103,20 +107,21 @@ class HintShardTest {
     @Test
     void aFileWhoseHeaderDoesNotFitIsDeleted() {
         cluster.takeDown(Rings.D);
-        cluster.diskSeenAs = disk -> new LimitedDisk(disk, 0);
+        cluster.diskWrapper = disk -> new LimitedDisk(disk, 0);
         restart();
 
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written())).isFalse();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell()))
+                .isFalse();
 
         assertThat(cluster.files()).isEmpty();
     }
 
     @Test
-    void requestIdsTellTheShard() {
+    void requestIdsContainShardIndex() {
         cluster.takeDown(Rings.D);
-        keepMany(Rings.D, 0, 10);
+        storeMany(Rings.D, 0, 10);
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
         assertThat(cluster.arrivedAt(Rings.D))
                 .hasSize(10)
@@ -124,30 +129,31 @@ class HintShardTest {
     }
 
     @Test
-    void theReplyOfAnotherNodeIsNone() {
-        cluster.manner(Rings.D, write -> HintWorld.SILENCE);
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written())).isTrue();
+    void ignoresReplyFromWrongNode() {
+        cluster.behaviour(Rings.D, write -> HintWorld.SILENCE);
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell()))
+                .isTrue();
         cluster.await(() -> !cluster.arrived.isEmpty());
         long id = cluster.arrived.get(0).write().id();
 
         cluster.calls().receive(Rings.C, new PeerReply.WriteReply(id, 1, null));
 
-        assertThat(cluster.shard().statistics().held()).isEqualTo(1);
+        assertThat(cluster.shard().statistics().queued()).isEqualTo(1);
     }
 
     @Test
-    void theNewestOfAKeyIsHandedOverAndNoOther() {
+    void deliversOnlyNewestHintPerKey() {
         cluster.takeDown(Rings.D);
-        Cell first = cluster.written();
-        Cell second = cluster.written();
-        Cell third = cluster.written();
+        Cell first = cluster.newCell();
+        Cell second = cluster.newCell();
+        Cell third = cluster.newCell();
 
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), second)).isTrue();
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), first)).isTrue();
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), third)).isTrue();
-        assertThat(cluster.shard().statistics().held()).isEqualTo(1);
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), second)).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), first)).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), third)).isTrue();
+        assertThat(cluster.shard().statistics().queued()).isEqualTo(1);
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
         assertThat(cluster.arrivedAt(Rings.D))
                 .extracting(PeerRequest.Write::cell)
@@ -155,36 +161,36 @@ class HintShardTest {
     }
 
     @Test
-    void ofHintsForOneKeyKeptTogetherTheNewestStays() {
+    void newestHintWinsWithinBatch() {
         cluster.takeDown(Rings.D);
-        Cell older = cluster.written();
-        Cell newer = cluster.written();
+        Cell older = cluster.newCell();
+        Cell newer = cluster.newCell();
 
-        List<Said> said = List.of(
-                cluster.keep(Rings.D, Rings.key(1), cluster.written()),
-                cluster.keep(Rings.D, Rings.key(2), newer),
-                cluster.keep(Rings.D, Rings.key(2), older));
-        cluster.await(() -> said.stream().allMatch(one -> one.isKept != null));
+        List<StoreResult> acks = List.of(
+                cluster.store(Rings.D, Rings.key(1), cluster.newCell()),
+                cluster.store(Rings.D, Rings.key(2), newer),
+                cluster.store(Rings.D, Rings.key(2), older));
+        cluster.await(() -> acks.stream().allMatch(one -> one.isStored != null));
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
-        assertThat(said).allMatch(one -> Objects.requireNonNull(one.isKept) && one.times == 1);
-        assertThat(cluster.heldBy(Rings.D)).containsEntry(Rings.key(2), newer);
+        assertThat(acks).allMatch(one -> Objects.requireNonNull(one.isStored) && one.times == 1);
+        assertThat(cluster.cellsOn(Rings.D)).containsEntry(Rings.key(2), newer);
     }
 
     @Test
-    void theNewestOfAKeyIsTheNewestAfterARestartToo() {
+    void newestHintWinsAfterRestart() {
         cluster.takeDown(Rings.D);
-        Cell older = cluster.written();
-        Cell newer = cluster.written();
-        List<Said> said =
-                List.of(cluster.keep(Rings.D, Rings.key(2), newer), cluster.keep(Rings.D, Rings.key(2), older));
-        cluster.await(() -> said.stream().allMatch(one -> one.isKept != null));
+        Cell older = cluster.newCell();
+        Cell newer = cluster.newCell();
+        List<StoreResult> acks =
+                List.of(cluster.store(Rings.D, Rings.key(2), newer), cluster.store(Rings.D, Rings.key(2), older));
+        cluster.await(() -> acks.stream().allMatch(one -> one.isStored != null));
 
         cluster.world.kill(Rings.A);
         cluster.world.start(Rings.A);
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
         assertThat(cluster.arrivedAt(Rings.D))
                 .extracting(PeerRequest.Write::cell)
@@ -192,123 +198,126 @@ class HintShardTest {
     }
 
     @Test
-    void anotherCellOfTheSameVersionIsNotKept() {
+    void dropsDifferentCellWithSameVersion() {
         cluster.takeDown(Rings.D);
-        Cell cell = cluster.written();
+        Cell cell = cluster.newCell();
         Cell another = new Cell.Live(cell.version(), Cell.NEVER, new byte[3]);
 
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cell)).isTrue();
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cell)).isTrue();
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), another)).isFalse();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cell)).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cell)).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), another)).isFalse();
 
-        assertThat(cluster.owed).containsExactly(Rings.partition(Rings.key(1)));
-        assertThat(cluster.shard().statistics().lost(DropReason.AMBIGUOUS)).isEqualTo(1);
+        assertThat(cluster.repairRequests).containsExactly(Rings.partition(Rings.key(1)));
+        assertThat(cluster.shard().statistics().dropped(DropReason.AMBIGUOUS)).isEqualTo(1);
     }
 
-    // ---- what is kept survives
+    // ---- durability
 
     @Test
-    void whatWasKeptSurvivesAPowerCut() {
+    void storedHintsSurvivePowerLoss() {
         cluster.takeDown(Rings.D);
-        keepMany(Rings.D, 0, 60);
+        storeMany(Rings.D, 0, 60);
 
         cluster.world.crash(Rings.A);
         cluster.world.start(Rings.A);
-        assertThat(cluster.shard().statistics().held()).isEqualTo(60);
+        assertThat(cluster.shard().statistics().queued()).isEqualTo(60);
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
-        assertThat(cluster.heldBy(Rings.D)).hasSize(60);
+        assertThat(cluster.cellsOn(Rings.D)).hasSize(60);
     }
 
     @Test
-    void nothingIsSaidBeforeTheSync() {
+    void acknowledgesOnlyAfterFsync() {
         cluster.takeDown(Rings.D);
-        assertThat(cluster.keepNow(Rings.D, Rings.key(0), cluster.written())).isTrue();
-        int said = 0;
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(0), cluster.newCell()))
+                .isTrue();
+        int acks = 0;
         for (int i = 1; i <= 120; i++) {
-            Cell cell = cluster.written();
-            Said one = cluster.keep(Rings.D, Rings.key(i), cell);
-            // A new file takes six calls: it is created, its header appended and synced, its name synced, then the
-            // hint.
+            Cell cell = cluster.newCell();
+            StoreResult one = cluster.store(Rings.D, Rings.key(i), cell);
+            // A new file takes six disk calls: create, append header, fsync, fsync directory, append hint, fsync.
             cluster.disk().crashInside(i % 8 + 1);
             cluster.world.run(Duration.ofSeconds(4));
             cluster.disk().heal();
-            if (one.isKept != null) {
-                said++;
-                assertThat(one.isKept).isTrue();
-                assertThat(cluster.shard().statistics().held()).isGreaterThanOrEqualTo(said);
+            if (one.isStored != null) {
+                acks++;
+                assertThat(one.isStored).isTrue();
+                assertThat(cluster.shard().statistics().queued()).isGreaterThanOrEqualTo(acks);
             }
         }
 
-        assertThat(said).isBetween(1, 119);
+        assertThat(acks).isBetween(1, 119);
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
-        assertThat(cluster.heldBy(Rings.D)).hasSizeGreaterThan(said);
+        cluster.awaitEmptyQueue();
+        assertThat(cluster.cellsOn(Rings.D)).hasSizeGreaterThan(acks);
     }
 
     @Test
-    void hintsThatAreReadyTogetherShareAnFsync() {
+    void concurrentHintsShareFsync() {
         cluster.takeDown(Rings.D);
         CountingDisk counting = new CountingDisk(cluster.disk());
-        cluster.diskSeenAs = disk -> counting;
+        cluster.diskWrapper = disk -> counting;
         cluster.world.kill(Rings.A);
         cluster.world.start(Rings.A);
-        assertThat(cluster.keepNow(Rings.D, Rings.key(0), cluster.written(Duration.ZERO, 10)))
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(0), cluster.newCell(Duration.ZERO, 10)))
                 .isTrue();
         int before = counting.syncs;
 
-        keepMany(Rings.D, 1, 20, 10);
+        storeMany(Rings.D, 1, 20, 10);
 
         assertThat(counting.syncs - before).isLessThanOrEqualTo(3);
     }
 
     @Test
-    void aFailedFsyncStopsTheNodeAndNothingIsSaid() {
+    void failedFsyncStopsNodeWithoutAcknowledging() {
         cluster.takeDown(Rings.D);
-        assertThat(cluster.keepNow(Rings.D, Rings.key(0), cluster.written())).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(0), cluster.newCell()))
+                .isTrue();
         cluster.disk().failNextSync();
 
-        Said said = cluster.keep(Rings.D, Rings.key(1), cluster.written());
+        StoreResult acks = cluster.store(Rings.D, Rings.key(1), cluster.newCell());
         cluster.await(() -> !cluster.world.isUp(Rings.A));
         cluster.await(() -> cluster.world.isUp(Rings.A));
 
-        assertThat(said.times).isZero();
-        assertThat(cluster.shard().statistics().held()).isGreaterThanOrEqualTo(1);
+        assertThat(acks.times).isZero();
+        assertThat(cluster.shard().statistics().queued()).isGreaterThanOrEqualTo(1);
     }
 
     @Test
-    void whatWasWrittenWithoutASyncIsWrittenAnewBeforeItCounts() {
+    void rewritesUnsyncedHintsOnReplay() {
         cluster.takeDown(Rings.D);
-        assertThat(cluster.keepNow(Rings.D, Rings.key(0), cluster.written())).isTrue();
-        Cell cell = cluster.written();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(0), cluster.newCell()))
+                .isTrue();
+        Cell cell = cluster.newCell();
         cluster.disk().failNextSync();
-        cluster.keep(Rings.D, Rings.key(1), cell);
+        cluster.store(Rings.D, Rings.key(1), cell);
         cluster.await(() -> !cluster.world.isUp(Rings.A));
         cluster.await(() -> cluster.world.isUp(Rings.A));
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cell)).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cell)).isTrue();
 
         cluster.world.crash(Rings.A);
         cluster.world.start(Rings.A);
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
-        assertThat(cluster.heldBy(Rings.D)).containsEntry(Rings.key(1), cell);
+        assertThat(cluster.cellsOn(Rings.D)).containsEntry(Rings.key(1), cell);
     }
 
     @Test
-    void whatMayBeLostYetReplacesNothingThatIsSure() {
+    void unsyncedHintDoesNotReplaceDurableHint() {
         cluster.takeDown(Rings.D);
-        Cell sure = cluster.written();
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), sure)).isTrue();
-        // So that the next goes into another file.
+        Cell durable = cluster.newCell();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), durable)).isTrue();
+        // Restart, so that the next hint goes into a new file.
         restart();
-        assertThat(cluster.keepNow(Rings.D, Rings.key(2), cluster.written())).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(2), cluster.newCell()))
+                .isTrue();
         cluster.disk().failNextSync();
-        Cell unsure = cluster.written();
-        cluster.keep(Rings.D, Rings.key(1), unsure);
+        Cell unsynced = cluster.newCell();
+        cluster.store(Rings.D, Rings.key(1), unsynced);
         cluster.await(() -> !cluster.world.isUp(Rings.A));
-        cluster.disk().fill(true);
+        cluster.disk().setFull(true);
         cluster.await(() -> cluster.world.isUp(Rings.A));
         cluster.world.run(Duration.ofSeconds(5));
 
@@ -316,81 +325,85 @@ class HintShardTest {
         cluster.disk().heal();
         cluster.world.start(Rings.A);
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
-        assertThat(cluster.heldBy(Rings.D)).containsEntry(Rings.key(1), sure);
+        assertThat(cluster.cellsOn(Rings.D)).containsEntry(Rings.key(1), durable);
     }
 
     @Test
-    void aHintThatGivesWayToAnOlderOneThatIsSureIsOwed() {
-        Cell older = cluster.written();
-        leaveUnsure(Rings.key(1), older, cluster.written());
+    void requestsRepairWhenOlderDurableHintWins() {
+        Cell older = cluster.newCell();
+        restartWithUnsyncedHint(Rings.key(1), older, cluster.newCell());
 
-        assertThat(cluster.shard().owedPartitions()).containsExactly(Rings.partition(Rings.key(1)));
-        assertThat(cluster.owed).as("once").containsExactly(Rings.partition(Rings.key(1)));
+        assertThat(cluster.shard().partitionsToRepair()).containsExactly(Rings.partition(Rings.key(1)));
+        assertThat(cluster.repairRequests).as("once").containsExactly(Rings.partition(Rings.key(1)));
     }
 
     @Test
-    void aHintThatGivesWayToANewerOneIsNotOwed() {
-        leaveUnsure(Rings.key(1), null, cluster.written());
-        cluster.disk().fill(false);
+    void supersededHintNeedsNoRepair() {
+        restartWithUnsyncedHint(Rings.key(1), null, cluster.newCell());
+        cluster.disk().setFull(false);
 
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written())).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell()))
+                .isTrue();
 
-        assertThat(cluster.owed).isEmpty();
+        assertThat(cluster.repairRequests).isEmpty();
     }
 
     @Test
-    void whatMayBeLostYetGivesWayToWhatIsKeptLaterAndIsOwedWhenThatIsOlder() {
-        Cell older = cluster.written();
-        leaveUnsure(Rings.key(1), null, cluster.written());
-        assertThat(cluster.owed).isEmpty();
-        cluster.disk().fill(false);
+    void requestsRepairWhenOlderCellReplacesUnsyncedHint() {
+        Cell older = cluster.newCell();
+        restartWithUnsyncedHint(Rings.key(1), null, cluster.newCell());
+        assertThat(cluster.repairRequests).isEmpty();
+        cluster.disk().setFull(false);
 
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), older)).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), older)).isTrue();
 
-        assertThat(cluster.owed).containsExactly(Rings.partition(Rings.key(1)));
+        assertThat(cluster.repairRequests).containsExactly(Rings.partition(Rings.key(1)));
     }
 
-    /** After a restart on a full disk one cell may be lost yet, and another, of an earlier file, is sure. */
-    private void leaveUnsure(Key key, @Nullable Cell sure, Cell unsure) {
+    /**
+     * Restarts on a full disk with one hint that was never fsynced and, optionally, a durable hint in an earlier file.
+     */
+    private void restartWithUnsyncedHint(Key key, @Nullable Cell durable, Cell unsynced) {
         cluster.takeDown(Rings.D);
-        if (sure != null) {
-            assertThat(cluster.keepNow(Rings.D, key, sure)).isTrue();
-            // So that the next goes into another file.
+        if (durable != null) {
+            assertThat(cluster.storeAndWait(Rings.D, key, durable)).isTrue();
+            // Restart, so that the next hint goes into a new file.
             restart();
         }
-        assertThat(cluster.keepNow(Rings.D, Rings.key(2), cluster.written())).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(2), cluster.newCell()))
+                .isTrue();
         cluster.disk().failNextSync();
-        cluster.keep(Rings.D, key, unsure);
+        cluster.store(Rings.D, key, unsynced);
         cluster.await(() -> !cluster.world.isUp(Rings.A));
-        cluster.disk().fill(true);
+        cluster.disk().setFull(true);
         cluster.await(() -> cluster.world.isUp(Rings.A));
     }
 
     @Test
-    void whatIsBeingWrittenWhenTheShardStopsIsTold() {
+    void stopCompletesPendingWrites() {
         cluster.takeDown(Rings.D);
-        Said before = cluster.keep(Rings.D, Rings.key(0), cluster.written());
+        StoreResult before = cluster.store(Rings.D, Rings.key(0), cluster.newCell());
         List<String> ended = new ArrayList<>();
 
         cluster.shard().stop(() -> ended.add("ended"));
-        Said after = cluster.keep(Rings.D, Rings.key(1), cluster.written());
+        StoreResult after = cluster.store(Rings.D, Rings.key(1), cluster.newCell());
         cluster.await(() -> !ended.isEmpty());
 
-        assertThat(before.isKept).isTrue();
-        assertThat(after.isKept).isFalse();
+        assertThat(before.isStored).isTrue();
+        assertThat(after.isStored).isFalse();
         cluster.world.start(Rings.D);
         cluster.world.run(Duration.ofSeconds(20));
         assertThat(cluster.arrived).isEmpty();
     }
 
     @Test
-    void aShardThatStopsHandsNothingOverAnyMore() {
-        cluster.settings = with(handover(20_000, 20_000, Duration.ofMillis(100)));
+    void stopEndsDelivery() {
+        cluster.settings = with(delivery(20_000, 20_000, Duration.ofMillis(100)));
         restart();
         cluster.takeDown(Rings.D);
-        keepMany(Rings.D, 0, 100, 1_000);
+        storeMany(Rings.D, 0, 100, 1_000);
         cluster.world.start(Rings.D);
         cluster.await(() -> cluster.arrived.size() > 10);
 
@@ -398,392 +411,410 @@ class HintShardTest {
         int arrived = cluster.arrived.size();
         cluster.world.run(Duration.ofSeconds(30));
 
-        assertThat(cluster.arrived).hasSizeLessThanOrEqualTo(arrived + HintWorld.HANDOVER.hintsAtOnce());
-        assertThat(cluster.shard().statistics().held()).isGreaterThan(50);
+        assertThat(cluster.arrived).hasSizeLessThanOrEqualTo(arrived + HintWorld.DELIVERY.maxBatchHints());
+        assertThat(cluster.shard().statistics().queued()).isGreaterThan(50);
     }
 
     @Test
-    void filesOfAnotherNumberOfShardsAreTakenOver() {
+    void replaysFilesAfterShardCountChanges() {
         cluster.takeDown(Rings.D);
-        keepMany(Rings.D, 0, 30);
+        storeMany(Rings.D, 0, 30);
         cluster.world.kill(Rings.A);
 
         cluster.settings = with(2, 4, HintWorld.BOUNDS);
         cluster.world.start(Rings.A);
-        assertThat(cluster.shard().statistics().held()).isZero();
+        assertThat(cluster.shard().statistics().queued()).isZero();
         cluster.world.kill(Rings.A);
         cluster.settings = with(3, 4, HintWorld.BOUNDS);
         cluster.world.start(Rings.A);
-        keepMany(Rings.D, 30, 10);
-        assertThat(cluster.shard().statistics().held()).isEqualTo(40);
+        storeMany(Rings.D, 30, 10);
+        assertThat(cluster.shard().statistics().queued()).isEqualTo(40);
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
-        assertThat(cluster.heldBy(Rings.D)).hasSize(40);
+        assertThat(cluster.cellsOn(Rings.D)).hasSize(40);
         assertThat(cluster.arrivedAt(Rings.D)).allMatch(write -> (write.id() & 0xFF) == 3);
     }
 
     @Test
-    void whileFilesAreReadBackNothingIsBegunAndNobodyIsAsked() {
+    void replayStartsNoTasksOrLivenessChecks() {
         cluster.takeDown(Rings.D);
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written())).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell()))
+                .isTrue();
         restart();
-        Cell newest = cluster.written();
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), newest)).isTrue();
+        Cell newest = cluster.newCell();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), newest)).isTrue();
         cluster.disk().crashInside(1);
         cluster.world.run(Duration.ofSeconds(5));
         cluster.disk().heal();
 
-        // Of the first of the two files nothing is needed.
+        // The first of the two files holds only a superseded hint.
         restart();
         cluster.world.run(Duration.ofSeconds(5));
 
         assertThat(cluster.files()).hasSize(1);
-        assertThat(cluster.shard().statistics().held()).isEqualTo(1);
+        assertThat(cluster.shard().statistics().queued()).isEqualTo(1);
     }
 
-    // ---- nothing is forgotten too early
+    // ---- retries
 
     @Test
-    void aHintThatIsNotAnsweredIsKeptAndTriedAgain() {
-        cluster.manner(Rings.D, write -> HintWorld.SILENCE);
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written())).isTrue();
+    void retriesAfterTimeout() {
+        cluster.behaviour(Rings.D, write -> HintWorld.SILENCE);
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell()))
+                .isTrue();
 
         cluster.await(() -> cluster.shard().statistics().timeouts() >= 3);
-        assertThat(cluster.shard().statistics().held()).isEqualTo(1);
-        cluster.manner(Rings.D, HintWorld.Manner.TAKES_IT);
-        cluster.awaitNothingHeld();
+        assertThat(cluster.shard().statistics().queued()).isEqualTo(1);
+        cluster.behaviour(Rings.D, HintWorld.Behaviour.ACCEPT);
+        cluster.awaitEmptyQueue();
 
-        assertThat(cluster.heldBy(Rings.D)).containsKey(Rings.key(1));
+        assertThat(cluster.cellsOn(Rings.D)).containsKey(Rings.key(1));
     }
 
     @Test
-    void aBusyNodeIsGivenTimeAndThenAll() {
+    void eventuallyDeliversAllHintsToOverloadedTarget() {
         cluster.takeDown(Rings.D);
-        keepMany(Rings.D, 0, 50);
-        int[] asked = {0};
-        cluster.manner(Rings.D, write -> ++asked[0] % 4 != 0 ? BUSY : null);
+        storeMany(Rings.D, 0, 50);
+        int[] attempts = {0};
+        cluster.behaviour(Rings.D, write -> ++attempts[0] % 4 != 0 ? BUSY : null);
 
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
-        assertThat(cluster.heldBy(Rings.D)).hasSize(50);
-        assertThat(cluster.shard().statistics().refusals()).isGreaterThan(50);
-        assertThat(cluster.owed).isEmpty();
+        assertThat(cluster.cellsOn(Rings.D)).hasSize(50);
+        assertThat(cluster.shard().statistics().rejections()).isGreaterThan(50);
+        assertThat(cluster.repairRequests).isEmpty();
     }
 
     @Test
-    void aNodeThatStaysBusyIsAskedLessAndLess() {
+    void backsOffFromOverloadedTarget() {
         cluster.takeDown(Rings.D);
-        keepMany(Rings.D, 0, 50);
-        cluster.manner(Rings.D, write -> BUSY);
+        storeMany(Rings.D, 0, 50);
+        cluster.behaviour(Rings.D, write -> BUSY);
 
         cluster.world.start(Rings.D);
         cluster.world.run(Duration.ofMinutes(1));
 
-        assertThat(cluster.arrivedAt(Rings.D).size()).isLessThan(30 * HintWorld.HANDOVER.hintsAtOnce());
-        assertThat(cluster.shard().statistics().held()).isEqualTo(50);
+        assertThat(cluster.arrivedAt(Rings.D).size()).isLessThan(30 * HintWorld.DELIVERY.maxBatchHints());
+        assertThat(cluster.shard().statistics().queued()).isEqualTo(50);
         assertThat(cluster.targets().get(Rings.D)).matches(target -> target.bytesPerSecond() == 16 << 10);
     }
 
     @Test
-    void aHintThatIsRefusedForGoodHoldsUpNoOther() {
+    void permanentlyRejectedHintDoesNotBlockOthers() {
         cluster.takeDown(Rings.D);
-        keepMany(Rings.D, 0, 40);
-        Set<Key> refused = Set.of(Rings.key(0), Rings.key(1), Rings.key(20));
-        cluster.manner(Rings.D, write -> refused.contains(write.key()) ? BAD : null);
+        storeMany(Rings.D, 0, 40);
+        Set<Key> rejected = Set.of(Rings.key(0), Rings.key(1), Rings.key(20));
+        cluster.behaviour(Rings.D, write -> rejected.contains(write.key()) ? BAD : null);
 
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
-        assertThat(cluster.heldBy(Rings.D)).hasSize(37);
-        assertThat(cluster.shard().statistics().lost(DropReason.REFUSED)).isEqualTo(3);
-        assertThat(cluster.arrivedAt(Rings.D)).hasSize(37 + 3 * HintWorld.HANDOVER.tries());
-        assertThat(cluster.shard().owedPartitions()).isEqualTo(partitionsOf(refused));
+        assertThat(cluster.cellsOn(Rings.D)).hasSize(37);
+        assertThat(cluster.shard().statistics().dropped(DropReason.REFUSED)).isEqualTo(3);
+        assertThat(cluster.arrivedAt(Rings.D)).hasSize(37 + 3 * HintWorld.DELIVERY.maxAttempts());
+        assertThat(cluster.shard().partitionsToRepair()).isEqualTo(partitionsOf(rejected));
     }
 
     @Test
-    void hintsThatCannotBeStoredJustNowHoldUpNoOtherAndAreKept() {
+    void retriesStorageFailuresWithoutBlockingOtherHints() {
         cluster.takeDown(Rings.D);
-        keepMany(Rings.D, 0, 40);
-        // More than are on the way at a time.
-        Set<Key> refused = new HashSet<>();
-        for (int i = 0; i < 2 * HintWorld.HANDOVER.hintsAtOnce(); i++) {
-            refused.add(Rings.key(i));
+        storeMany(Rings.D, 0, 40);
+        // Reject more hints than fit in one batch.
+        Set<Key> rejected = new HashSet<>();
+        for (int i = 0; i < 2 * HintWorld.DELIVERY.maxBatchHints(); i++) {
+            rejected.add(Rings.key(i));
         }
-        Failure failed = new Failure.StorageFailed("told so", Failure.Effect.UNKNOWN);
-        cluster.manner(Rings.D, write -> refused.contains(write.key()) ? failed : null);
+        Failure failed = new Failure.StorageFailed("injected", Failure.Effect.UNKNOWN);
+        cluster.behaviour(Rings.D, write -> rejected.contains(write.key()) ? failed : null);
 
         cluster.world.start(Rings.D);
-        cluster.await(() -> cluster.shard().statistics().held() == refused.size());
+        cluster.await(() -> cluster.shard().statistics().queued() == rejected.size());
         cluster.world.run(Duration.ofMinutes(1));
-        cluster.manner(Rings.D, HintWorld.Manner.TAKES_IT);
-        cluster.awaitNothingHeld();
+        cluster.behaviour(Rings.D, HintWorld.Behaviour.ACCEPT);
+        cluster.awaitEmptyQueue();
 
-        assertThat(cluster.heldBy(Rings.D)).hasSize(40);
-        assertThat(cluster.owed).isEmpty();
+        assertThat(cluster.cellsOn(Rings.D)).hasSize(40);
+        assertThat(cluster.repairRequests).isEmpty();
     }
 
-    // ---- the window
+    // ---- hint window
 
     @Test
-    void aHintOlderThanTheWindowIsNotHandedOverAndItsPartitionIsOwed() {
+    void dropsExpiredHintAndRequestsRepair() {
         cluster.takeDown(Rings.D);
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written())).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell()))
+                .isTrue();
         cluster.world.run(HintWorld.WINDOW.minusSeconds(30));
-        assertThat(cluster.keepNow(Rings.D, Rings.key(2), cluster.written())).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(2), cluster.newCell()))
+                .isTrue();
         cluster.world.run(Duration.ofSeconds(40));
 
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
-        assertThat(cluster.heldBy(Rings.D)).containsOnlyKeys(Rings.key(2));
-        assertThat(cluster.owed).containsExactly(Rings.partition(Rings.key(1)));
-        assertThat(cluster.shard().statistics().lost(DropReason.EXPIRED)).isEqualTo(1);
+        assertThat(cluster.cellsOn(Rings.D)).containsOnlyKeys(Rings.key(2));
+        assertThat(cluster.repairRequests).containsExactly(Rings.partition(Rings.key(1)));
+        assertThat(cluster.shard().statistics().dropped(DropReason.EXPIRED)).isEqualTo(1);
     }
 
     @Test
-    void howeverManyHintsAreTooOldTheyGoAtOnce() {
+    void dropsAllExpiredHintsWithinOneTick() {
         cluster.takeDown(Rings.D);
         for (int i = 0; i < 5_000; i += 500) {
-            keepMany(Rings.D, i, 500);
+            storeMany(Rings.D, i, 500);
         }
-        cluster.await(() -> cluster.shard().statistics().lost(DropReason.EXPIRED) >= 1_000, HintWorld.WINDOW);
-        // The next look at what is old is a second away.
+        cluster.await(() -> cluster.shard().statistics().dropped(DropReason.EXPIRED) >= 1_000, HintWorld.WINDOW);
+        // Stop before the next expiry check, which is one second later.
         cluster.world.run(Duration.ofMillis(300));
 
-        assertThat(cluster.shard().statistics().lost(DropReason.EXPIRED)).isEqualTo(5_000);
-        assertThat(cluster.shard().statistics().held()).isZero();
+        assertThat(cluster.shard().statistics().dropped(DropReason.EXPIRED)).isEqualTo(5_000);
+        assertThat(cluster.shard().statistics().queued()).isZero();
     }
 
     @Test
-    void ofAHintThatHasBecomeTooOldWhileThisNodeWasDownNothingArrives() {
+    void dropsHintThatExpiredDuringDowntime() {
         cluster.takeDown(Rings.D);
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written())).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell()))
+                .isTrue();
         cluster.world.kill(Rings.A);
         cluster.world.run(HintWorld.WINDOW);
 
         cluster.world.start(Rings.D);
         cluster.world.run(Duration.ofSeconds(1));
         cluster.world.start(Rings.A);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
         assertThat(cluster.arrived).isEmpty();
-        assertThat(cluster.owed).containsExactly(Rings.partition(Rings.key(1)));
+        assertThat(cluster.repairRequests).containsExactly(Rings.partition(Rings.key(1)));
     }
 
     @Test
-    void noHintIsOnItsWayWhenTheWindowEnds() {
-        cluster.settings = with(handover(1 << 20, 1 << 20, Duration.ofMillis(20)));
+    void noHintArrivesAfterWindowEnds() {
+        cluster.settings = with(delivery(1 << 20, 1 << 20, Duration.ofMillis(20)));
         restart();
-        cluster.world.conditions(NetworkConditions.CALM.withDelays(450_000, 0, 500_000));
-        cluster.manner(Rings.D, write -> HintWorld.SILENCE);
+        cluster.world.conditions(NetworkConditions.HEALTHY.withDelays(450_000, 0, 500_000));
+        cluster.behaviour(Rings.D, write -> HintWorld.SILENCE);
         for (int i = 0; i < 60; i++) {
-            Cell cell = cluster.written(HintWorld.WINDOW.minusSeconds(20), 10);
-            assertThat(cluster.keepNow(Rings.D, Rings.key(i), cell)).isTrue();
+            Cell cell = cluster.newCell(HintWorld.WINDOW.minusSeconds(20), 10);
+            assertThat(cluster.storeAndWait(Rings.D, Rings.key(i), cell)).isTrue();
             cluster.world.run(Duration.ofMillis(900));
         }
 
-        cluster.await(() -> cluster.shard().statistics().held() == 0);
+        cluster.await(() -> cluster.shard().statistics().queued() == 0);
 
         assertThat(cluster.arrived)
                 .hasSizeGreaterThan(100)
                 .allSatisfy(one -> assertThat(one.wallMillis())
                         .isLessThan(one.write().cell().version().wallMillis() + HintWorld.WINDOW.toMillis()));
-        assertThat(cluster.shard().statistics().lost(DropReason.EXPIRED)).isEqualTo(60);
+        assertThat(cluster.shard().statistics().dropped(DropReason.EXPIRED)).isEqualTo(60);
     }
 
     @Test
-    void aCellOlderThanTheWindowIsNotKept() {
+    void rejectsCellOlderThanWindow() {
         cluster.takeDown(Rings.D);
 
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written(HintWorld.WINDOW, 10)))
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell(HintWorld.WINDOW, 10)))
                 .isFalse();
 
-        assertThat(cluster.owed).containsExactly(Rings.partition(Rings.key(1)));
+        assertThat(cluster.repairRequests).containsExactly(Rings.partition(Rings.key(1)));
     }
 
     @Test
-    void forANodeThatIsAwayForLongerThanTheWindowNothingIsKept() {
+    void rejectsHintsForTargetDownLongerThanWindow() {
         cluster.takeDown(Rings.D);
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written())).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell()))
+                .isTrue();
 
         cluster.world.run(HintWorld.WINDOW);
-        assertThat(cluster.keepNow(Rings.D, Rings.key(2), cluster.written())).isFalse();
-        assertThat(cluster.shard().statistics().lost(DropReason.AWAY_TOO_LONG)).isEqualTo(1);
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(2), cluster.newCell()))
+                .isFalse();
+        assertThat(cluster.shard().statistics().dropped(DropReason.AWAY_TOO_LONG))
+                .isEqualTo(1);
         cluster.world.start(Rings.D);
         cluster.world.run(Duration.ofSeconds(2));
         cluster.takeDown(Rings.D);
 
-        assertThat(cluster.keepNow(Rings.D, Rings.key(3), cluster.written())).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(3), cluster.newCell()))
+                .isTrue();
     }
 
-    // ---- bounds
+    // ---- limits
 
     @Test
-    void pastTheBoundOfANodeNothingIsKeptAndEachPartitionIsOwedOnce() {
-        cluster.settings = with(7, 8, new HintBounds(10_000, 30_000, 8 << 20, 1 << 20, 0.1));
+    void enforcesTargetLimitAndRequestsEachRepairOnce() {
+        cluster.settings = with(7, 8, new HintLimits(10_000, 30_000, 8 << 20, 1 << 20, 0.1));
         restart();
         cluster.takeDown(Rings.D);
         cluster.takeDown(Rings.C);
 
-        List<Key> refused = new ArrayList<>();
+        List<Key> rejected = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
-            if (!cluster.keepNow(Rings.D, Rings.key(i), cluster.written())) {
-                refused.add(Rings.key(i));
+            if (!cluster.storeAndWait(Rings.D, Rings.key(i), cluster.newCell())) {
+                rejected.add(Rings.key(i));
             }
         }
 
-        assertThat(refused).hasSizeBetween(150, 280);
-        assertThat(cluster.owed).doesNotHaveDuplicates();
-        assertThat(cluster.shard().owedPartitions()).isEqualTo(partitionsOf(refused));
-        assertThat(new HashSet<>(cluster.owed)).isEqualTo(partitionsOf(refused));
+        assertThat(rejected).hasSizeBetween(150, 280);
+        assertThat(cluster.repairRequests).doesNotHaveDuplicates();
+        assertThat(cluster.shard().partitionsToRepair()).isEqualTo(partitionsOf(rejected));
+        assertThat(new HashSet<>(cluster.repairRequests)).isEqualTo(partitionsOf(rejected));
         assertThat(cluster.shard().statistics().diskBytes()).isLessThanOrEqualTo(10_000);
-        assertThat(cluster.shard().statistics().lost(DropReason.TARGET_IS_FULL)).isEqualTo(refused.size());
-        assertThat(cluster.keepNow(Rings.C, Rings.key(1), cluster.written())).isTrue();
+        assertThat(cluster.shard().statistics().dropped(DropReason.TARGET_IS_FULL))
+                .isEqualTo(rejected.size());
+        assertThat(cluster.storeAndWait(Rings.C, Rings.key(1), cluster.newCell()))
+                .isTrue();
     }
 
     @Test
-    void pastTheBoundInAllNothingIsKept() {
-        cluster.settings = with(7, 8, new HintBounds(10_000, 15_000, 8 << 20, 1 << 20, 0.1));
+    void enforcesTotalSizeLimit() {
+        cluster.settings = with(7, 8, new HintLimits(10_000, 15_000, 8 << 20, 1 << 20, 0.1));
         restart();
         cluster.takeDown(Rings.D);
         cluster.takeDown(Rings.C);
 
         for (int i = 0; i < 300; i++) {
-            cluster.keepNow(i % 2 == 0 ? Rings.D : Rings.C, Rings.key(i), cluster.written());
+            cluster.storeAndWait(i % 2 == 0 ? Rings.D : Rings.C, Rings.key(i), cluster.newCell());
         }
 
-        assertThat(cluster.shard().statistics().lost(DropReason.ALL_IS_FULL)).isPositive();
+        assertThat(cluster.shard().statistics().dropped(DropReason.ALL_IS_FULL)).isPositive();
         assertThat(cluster.shard().statistics().diskBytes()).isBetween(14_000L, 15_000L);
     }
 
     @Test
-    void theIndexAndWhatWaitsAreBounded() {
-        cluster.settings = with(7, 8, new HintBounds(1 << 20, 1 << 20, 5_000, 1_000, 0.1));
+    void limitsIndexSizeAndPendingBytes() {
+        cluster.settings = with(7, 8, new HintLimits(1 << 20, 1 << 20, 5_000, 1_000, 0.1));
         restart();
         cluster.takeDown(Rings.D);
 
-        List<Said> said = new ArrayList<>();
+        List<StoreResult> acks = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            said.add(cluster.keep(Rings.D, Rings.key(i), cluster.written()));
+            acks.add(cluster.store(Rings.D, Rings.key(i), cluster.newCell()));
         }
-        cluster.await(() -> said.stream().allMatch(one -> one.isKept != null));
-        assertThat(cluster.shard().statistics().lost(DropReason.OVERLOADED)).isGreaterThan(50);
+        cluster.await(() -> acks.stream().allMatch(one -> one.isStored != null));
+        assertThat(cluster.shard().statistics().dropped(DropReason.OVERLOADED)).isGreaterThan(50);
         for (int i = 100; i < 200; i++) {
-            cluster.keepNow(Rings.D, Rings.key(i), cluster.written());
+            cluster.storeAndWait(Rings.D, Rings.key(i), cluster.newCell());
         }
 
-        assertThat(cluster.shard().statistics().held()).isLessThan(30);
-        assertThat(cluster.shard().statistics().lost(DropReason.ALL_IS_FULL)).isGreaterThan(50);
+        assertThat(cluster.shard().statistics().queued()).isLessThan(30);
+        assertThat(cluster.shard().statistics().dropped(DropReason.ALL_IS_FULL)).isGreaterThan(50);
     }
 
-    /** It has too much to do, and would have it again and again. */
+    /** The target is probably overloaded, and redelivering large cells would make that worse. */
     @Test
-    void aLongCellThatALivingNodeHasNotTakenIsOwedToAntiEntropy() {
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written(Duration.ZERO, 100_000)))
+    void leavesLargeCellForLiveTargetToRepair() {
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell(Duration.ZERO, 100_000)))
                 .isFalse();
 
-        assertThat(cluster.shard().statistics().lost(DropReason.TARGET_IS_ALIVE))
+        assertThat(cluster.shard().statistics().dropped(DropReason.TARGET_IS_ALIVE))
                 .isEqualTo(1);
-        assertThat(cluster.shard().owedPartitions()).hasSize(1);
+        assertThat(cluster.shard().partitionsToRepair()).hasSize(1);
     }
 
     @Test
-    void aNodeThatIsAliveIsGivenLittle() {
-        int kept = 0;
+    void rateLimitsHintsForLiveTarget() {
+        int stored = 0;
         for (int i = 0; i < 200; i++) {
-            kept += cluster.keepNow(Rings.D, Rings.key(i), cluster.written()) ? 1 : 0;
+            stored += cluster.storeAndWait(Rings.D, Rings.key(i), cluster.newCell()) ? 1 : 0;
         }
 
-        assertThat(kept).isBetween(20, 60);
-        assertThat(cluster.shard().statistics().lost(DropReason.TARGET_IS_ALIVE))
-                .isEqualTo(200 - kept);
+        assertThat(stored).isBetween(20, 60);
+        assertThat(cluster.shard().statistics().dropped(DropReason.TARGET_IS_ALIVE))
+                .isEqualTo(200 - stored);
     }
 
     @Test
-    void whatIsSettledMayBeOwedAgain() {
+    void requestsRepairAgainAfterLaterDrop() {
         cluster.takeDown(Rings.D);
         Key key = Rings.key(1);
         int partition = Rings.partition(key);
-        Cell old = cluster.written(HintWorld.WINDOW, 1);
+        Cell old = cluster.newCell(HintWorld.WINDOW, 1);
 
-        cluster.keepNow(Rings.D, key, old);
-        long mark = cluster.shard().owedMark();
-        cluster.keepNow(Rings.D, key, old);
-        assertThat(cluster.owed).containsExactly(partition);
-        cluster.shard().settled(partition, mark);
-        assertThat(cluster.owed).containsExactly(partition, partition);
-        assertThat(cluster.shard().owedPartitions()).containsExactly(partition);
-        cluster.shard().settled(partition);
+        cluster.storeAndWait(Rings.D, key, old);
+        long mark = cluster.shard().repairMark();
+        cluster.storeAndWait(Rings.D, key, old);
+        assertThat(cluster.repairRequests).containsExactly(partition);
+        cluster.shard().markRepaired(partition, mark);
+        assertThat(cluster.repairRequests).containsExactly(partition, partition);
+        assertThat(cluster.shard().partitionsToRepair()).containsExactly(partition);
+        cluster.shard().markRepaired(partition);
 
-        assertThat(cluster.shard().owedPartitions()).isEmpty();
-        cluster.keepNow(Rings.D, key, old);
-        assertThat(cluster.owed).hasSize(3);
+        assertThat(cluster.shard().partitionsToRepair()).isEmpty();
+        cluster.storeAndWait(Rings.D, key, old);
+        assertThat(cluster.repairRequests).hasSize(3);
     }
 
-    // ---- a bad disk
+    // ---- disk faults
 
     @Test
-    void aFullDiskKeepsNothingAndLosesNothing() {
+    void fullDiskDropsOnlyNewHints() {
         cluster.takeDown(Rings.D);
-        keepMany(Rings.D, 0, 10);
+        storeMany(Rings.D, 0, 10);
 
-        cluster.disk().fill(true);
-        assertThat(cluster.keepNow(Rings.D, Rings.key(10), cluster.written())).isFalse();
-        cluster.disk().fill(false);
-        assertThat(cluster.keepNow(Rings.D, Rings.key(11), cluster.written())).isTrue();
+        cluster.disk().setFull(true);
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(10), cluster.newCell()))
+                .isFalse();
+        cluster.disk().setFull(false);
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(11), cluster.newCell()))
+                .isTrue();
         restart();
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
-        assertThat(cluster.heldBy(Rings.D)).hasSize(11).doesNotContainKey(Rings.key(10));
-        assertThat(cluster.owed).containsExactly(Rings.partition(Rings.key(10)));
+        assertThat(cluster.cellsOn(Rings.D)).hasSize(11).doesNotContainKey(Rings.key(10));
+        assertThat(cluster.repairRequests).containsExactly(Rings.partition(Rings.key(10)));
     }
 
     @Test
-    void hintsLeaveTheLastOfTheDiskToOthers() {
+    void respectsFreeDiskReserve() {
         cluster.takeDown(Rings.D);
-        cluster.diskSeenAs = disk -> new StatedRoom(disk, cluster.disk().totalBytes() / 10);
+        cluster.diskWrapper =
+                disk -> new FixedFreeSpaceDisk(disk, cluster.disk().totalBytes() / 10);
         restart();
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written())).isFalse();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell()))
+                .isFalse();
 
-        cluster.diskSeenAs = disk -> new StatedRoom(disk, cluster.disk().totalBytes() / 9);
+        cluster.diskWrapper =
+                disk -> new FixedFreeSpaceDisk(disk, cluster.disk().totalBytes() / 9);
         restart();
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written())).isTrue();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell()))
+                .isTrue();
     }
 
     @Test
-    void anAppendThatFailsHalfwayKeepsNothingAndLosesNothing() {
+    void partialAppendPreservesEarlierHints() {
         cluster.takeDown(Rings.D);
-        cluster.diskSeenAs = disk -> new StatedRoom(disk, 1L << 30);
+        cluster.diskWrapper = disk -> new FixedFreeSpaceDisk(disk, 1L << 30);
         restart();
-        int kept = 0;
+        int stored = 0;
         for (int i = 0; i < 60; i++) {
-            cluster.disk().fill(i % 3 == 1);
-            boolean isKept = cluster.keepNow(Rings.D, Rings.key(i), cluster.written());
-            assertThat(isKept).isEqualTo(i % 3 != 1);
-            kept += isKept ? 1 : 0;
+            cluster.disk().setFull(i % 3 == 1);
+            boolean isStored = cluster.storeAndWait(Rings.D, Rings.key(i), cluster.newCell());
+            assertThat(isStored).isEqualTo(i % 3 != 1);
+            stored += isStored ? 1 : 0;
         }
-        cluster.disk().fill(false);
+        cluster.disk().setFull(false);
         cluster.world.crash(Rings.A);
         cluster.world.start(Rings.A);
         assertThat(cluster.shard().statistics().damagedFiles()).isZero();
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
-        assertThat(kept).isEqualTo(40);
-        assertThat(cluster.heldBy(Rings.D)).hasSizeGreaterThanOrEqualTo(40);
+        assertThat(stored).isEqualTo(40);
+        assertThat(cluster.cellsOn(Rings.D)).hasSizeGreaterThanOrEqualTo(40);
     }
 
     @Test
-    void aFileThatWasBegunAndTookNoHintIsDeleted() {
+    void deletesNewFileWhenFirstAppendFails() {
         cluster.takeDown(Rings.D);
-        // The header fits in.
-        cluster.diskSeenAs = disk -> new LimitedDisk(disk, 1);
+        // Only the header can be written.
+        cluster.diskWrapper = disk -> new LimitedDisk(disk, 1);
         restart();
 
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written())).isFalse();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell()))
+                .isFalse();
         cluster.world.run(Duration.ofSeconds(1));
 
         assertThat(cluster.files()).isEmpty();
@@ -791,111 +822,112 @@ class HintShardTest {
     }
 
     @Test
-    void aDamagedFileIsNoReasonNotToStart() throws IOException {
+    void startsDespiteDamagedFile() throws IOException {
         for (int position = 0; position < 1_000; position += 37) {
             HintWorld one = new HintWorld(position);
             one.takeDown(Rings.D);
             for (int i = 0; i < 10; i++) {
-                assertThat(one.keepNow(Rings.D, Rings.key(i), one.written())).isTrue();
+                assertThat(one.storeAndWait(Rings.D, Rings.key(i), one.newCell()))
+                        .isTrue();
             }
             one.world.kill(Rings.A);
             one.disk().flipBit(one.files().get(0), position, position % 8);
 
             one.world.start(Rings.A);
             one.world.start(Rings.D);
-            one.await(() -> one.shard().statistics().held() == 0);
+            one.await(() -> one.shard().statistics().queued() == 0);
 
-            assertThat(one.heldBy(Rings.D)).as("bit at " + position).hasSizeGreaterThanOrEqualTo(9);
+            assertThat(one.cellsOn(Rings.D)).as("bit at " + position).hasSizeGreaterThanOrEqualTo(9);
             assertThat(one.shard().statistics().damagedFiles()).isEqualTo(1);
-            assertThat(one.owed).hasSize(Rings.PARTITIONS);
+            assertThat(one.repairRequests).hasSize(Rings.PARTITIONS);
         }
     }
 
     @Test
-    void aHintThatCannotBeReadBackIsOwedAndHoldsUpNoOther() throws IOException {
+    void skipsUnreadableHintAndRequestsRepair() throws IOException {
         cluster.takeDown(Rings.D);
-        keepMany(Rings.D, 0, 10);
+        storeMany(Rings.D, 0, 10);
         String first = cluster.files().get(0);
         cluster.disk().flipBit(first, HintFormat.HEADER_BYTES + HintFormat.RECORD_HEADER_BYTES + 5, 1);
 
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
-        assertThat(cluster.heldBy(Rings.D)).hasSize(9);
-        assertThat(cluster.shard().statistics().lost(DropReason.DAMAGED)).isEqualTo(1);
-        assertThat(cluster.owed).hasSize(1);
+        assertThat(cluster.cellsOn(Rings.D)).hasSize(9);
+        assertThat(cluster.shard().statistics().dropped(DropReason.DAMAGED)).isEqualTo(1);
+        assertThat(cluster.repairRequests).hasSize(1);
     }
 
-    // ---- rings
+    // ---- ring changes
 
     @Test
-    void hintsForANodeThatWasReplacedGoToAllOwners() {
+    void redirectsHintsWhenTargetIsReplaced() {
         cluster.takeDown(Rings.D);
-        keepMany(Rings.D, 0, 30);
+        storeMany(Rings.D, 0, 30);
         cluster.takeDown(Rings.C);
 
         cluster.adoptAll(Rings.WITHOUT_D);
-        cluster.await(() ->
-                cluster.heldBy(Rings.B).size() == 30 && cluster.heldBy(Rings.E).size() == 30);
+        cluster.await(() -> cluster.cellsOn(Rings.B).size() == 30
+                && cluster.cellsOn(Rings.E).size() == 30);
         restart();
         cluster.world.start(Rings.C);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
-        assertThat(cluster.heldBy(Rings.C)).hasSize(30);
-        assertThat(cluster.owed).isEmpty();
+        assertThat(cluster.cellsOn(Rings.C)).hasSize(30);
+        assertThat(cluster.repairRequests).isEmpty();
         assertThat(cluster.targets()).doesNotContainKey(Rings.D);
     }
 
     @Test
-    void hintsForANodeThatWasReplacedWhileThisOneWasDownGoToAllOwners() {
+    void redirectsHintsForTargetReplacedDuringDowntime() {
         cluster.takeDown(Rings.D);
-        keepMany(Rings.D, 0, 30);
+        storeMany(Rings.D, 0, 30);
         cluster.world.kill(Rings.A);
         cluster.adoptAll(Rings.WITHOUT_D);
         cluster.world.start(Rings.A);
 
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
         for (NodeId owner : List.of(Rings.B, Rings.C, Rings.E)) {
-            assertThat(cluster.heldBy(owner)).hasSize(30);
+            assertThat(cluster.cellsOn(owner)).hasSize(30);
         }
     }
 
     @Test
-    void thatThereIsNoRoomForMoreDoesNotKeepHintsFromGoingToAllOwners() {
-        cluster.settings = with(7, 8, new HintBounds(5_000, 5_000, 8 << 20, 1 << 20, 0.1));
+    void redirectionIgnoresSizeLimits() {
+        cluster.settings = with(7, 8, new HintLimits(5_000, 5_000, 8 << 20, 1 << 20, 0.1));
         restart();
         cluster.takeDown(Rings.D);
-        int kept = 0;
-        while (cluster.keepNow(Rings.D, Rings.key(kept), cluster.written())) {
-            kept++;
+        int stored = 0;
+        while (cluster.storeAndWait(Rings.D, Rings.key(stored), cluster.newCell())) {
+            stored++;
         }
 
         cluster.adoptAll(Rings.WITHOUT_D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
-        assertThat(kept).isGreaterThan(20);
-        assertThat(cluster.heldBy(Rings.E)).hasSize(kept);
+        assertThat(stored).isGreaterThan(20);
+        assertThat(cluster.cellsOn(Rings.E)).hasSize(stored);
     }
 
     @Test
-    void aHintLargerThanWhatMayWaitIsKept() {
-        cluster.settings = with(7, 8, new HintBounds(1 << 20, 1 << 20, 8 << 20, 1_000, 0.1));
+    void storesSingleHintLargerThanPendingLimit() {
+        cluster.settings = with(7, 8, new HintLimits(1 << 20, 1 << 20, 8 << 20, 1_000, 0.1));
         restart();
         cluster.takeDown(Rings.D);
 
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written(Duration.ZERO, 100_000)))
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell(Duration.ZERO, 100_000)))
                 .isTrue();
         cluster.world.start(Rings.D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
-        assertThat(cluster.heldBy(Rings.D)).containsKey(Rings.key(1));
+        assertThat(cluster.cellsOn(Rings.D)).containsKey(Rings.key(1));
     }
 
     @Test
-    void hintsForANodeThatIsThereAndOwnsNothingAnyMoreGoToAllOwners() {
+    void redirectsHintsWhenLiveTargetLosesOwnership() {
         cluster.takeDown(Rings.D);
-        keepMany(Rings.D, 0, 10);
+        storeMany(Rings.D, 0, 10);
         cluster.world.start(Rings.D);
         cluster.rings.put(
                 Rings.A,
@@ -904,110 +936,113 @@ class HintShardTest {
             cluster.adopt(id, cluster.ringOf(Rings.A));
         }
 
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
-        assertThat(cluster.heldBy(Rings.D)).isEmpty();
-        assertThat(cluster.heldBy(Rings.E)).hasSize(10);
+        assertThat(cluster.cellsOn(Rings.D)).isEmpty();
+        assertThat(cluster.cellsOn(Rings.E)).hasSize(10);
     }
 
     @Test
-    void aNodeThatGoesByANewerRingIsAskedForItAndTheHintWaits() {
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written())).isTrue();
+    void keepsHintWhileFetchingNewerRing() {
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell()))
+                .isTrue();
         for (NodeId id : List.of(Rings.B, Rings.C, Rings.D, Rings.E)) {
             cluster.adopt(id, Rings.WITHOUT_D);
         }
 
         cluster.await(() -> cluster.askedForNewerRing.contains(Rings.D));
         cluster.world.run(Duration.ofSeconds(30));
-        assertThat(cluster.shard().statistics().held()).isEqualTo(1);
+        assertThat(cluster.shard().statistics().queued()).isEqualTo(1);
         cluster.adopt(Rings.A, Rings.WITHOUT_D);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
-        assertThat(cluster.heldBy(Rings.E)).containsKey(Rings.key(1));
+        assertThat(cluster.cellsOn(Rings.E)).containsKey(Rings.key(1));
     }
 
     @Test
-    void aHintForAnOwnerByARingThisNodeHasYetToHearOfIsNotGivenToOthers() {
+    void doesNotRedirectHintForOwnerInNewerRing() {
         cluster.takeDown(Rings.E);
-        assertThat(cluster.keepNow(Rings.E, Rings.key(1), cluster.written())).isTrue();
+        assertThat(cluster.storeAndWait(Rings.E, Rings.key(1), cluster.newCell()))
+                .isTrue();
         cluster.world.run(Duration.ofSeconds(30));
 
         cluster.adoptAll(Rings.WITHOUT_D);
         cluster.world.start(Rings.E);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
         assertThat(cluster.arrived).extracting(HintWorld.Arrived::at).containsExactly(Rings.E);
     }
 
     @Test
-    void anOwnerThatTheKeysCacheDoesNotHaveIsToldNoMoreThanTwice() {
+    void redirectsOnlyOnceWhenTargetIsNotAReplica() {
         Failure noOwner = new Failure.StaleRing(1, Failure.Effect.NONE);
-        cluster.manner(Rings.D, write -> noOwner);
-        cluster.manner(Rings.C, write -> noOwner);
+        cluster.behaviour(Rings.D, write -> noOwner);
+        cluster.behaviour(Rings.C, write -> noOwner);
 
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), cluster.written())).isTrue();
-        cluster.awaitNothingHeld();
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell()))
+                .isTrue();
+        cluster.awaitEmptyQueue();
 
-        assertThat(cluster.heldBy(Rings.B)).hasSize(1);
+        assertThat(cluster.cellsOn(Rings.B)).hasSize(1);
         assertThat(cluster.arrivedAt(Rings.C)).hasSize(1);
         assertThat(cluster.arrivedAt(Rings.D)).hasSize(1);
     }
 
-    // ---- how fast
+    // ---- send rate
 
     @Test
-    void handingOverKeepsToItsRateAndGetsFasterAsItGoesWell() {
-        cluster.settings = with(handover(20_000, 80_000, Duration.ofMillis(100)));
+    void deliveryRespectsRateLimitAndRampsUp() {
+        cluster.settings = with(delivery(20_000, 80_000, Duration.ofMillis(100)));
         restart();
         cluster.takeDown(Rings.D);
-        keepMany(Rings.D, 0, 300, 1_000);
+        storeMany(Rings.D, 0, 300, 1_000);
 
         cluster.world.start(Rings.D);
         cluster.await(() -> !cluster.arrived.isEmpty());
         long begun = cluster.world.nowNanos();
         cluster.world.run(Duration.ofMillis(900));
         assertThat(cluster.arrived).hasSizeBetween(25, 60);
-        cluster.awaitNothingHeld();
+        cluster.awaitEmptyQueue();
 
         double seconds = (cluster.world.nowNanos() - begun) / 1e9;
         assertThat(seconds).isBetween(3.75, 8.0);
     }
 
     @Test
-    void thePageTellsOfEachNode() {
+    void reportsStatusPerTarget() {
         cluster.takeDown(Rings.D);
-        Cell oldest = cluster.written(Duration.ofSeconds(9), 10);
-        assertThat(cluster.keepNow(Rings.D, Rings.key(1), oldest)).isTrue();
-        keepMany(Rings.D, 2, 3);
+        Cell oldest = cluster.newCell(Duration.ofSeconds(9), 10);
+        assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), oldest)).isTrue();
+        storeMany(Rings.D, 2, 3);
 
-        HintedNode away = Objects.requireNonNull(cluster.targets().get(Rings.D));
+        HintedNode status = Objects.requireNonNull(cluster.targets().get(Rings.D));
 
-        assertThat(away.hints()).isEqualTo(4);
-        assertThat(away.isAlive()).isFalse();
-        assertThat(away.oldestMillis()).isEqualTo(oldest.version().wallMillis());
-        assertThat(away.bytes()).isEqualTo(cluster.shard().statistics().heldBytes());
+        assertThat(status.hints()).isEqualTo(4);
+        assertThat(status.isAlive()).isFalse();
+        assertThat(status.oldestMillis()).isEqualTo(oldest.version().wallMillis());
+        assertThat(status.bytes()).isEqualTo(cluster.shard().statistics().queuedBytes());
     }
 
-    // ---- in short
+    // ---- helpers
 
     private void restart() {
         cluster.world.kill(Rings.A);
         cluster.world.start(Rings.A);
     }
 
-    private static HintSettings with(int shard, int shards, HintBounds bounds) {
-        return new HintSettings(shard, shards, HintWorld.WINDOW, 2 << 10, 20, 16 << 10, bounds, HintWorld.HANDOVER);
+    private static HintSettings with(int shard, int shards, HintLimits bounds) {
+        return new HintSettings(shard, shards, HintWorld.WINDOW, 2 << 10, 20, 16 << 10, bounds, HintWorld.DELIVERY);
     }
 
-    private static HintSettings with(HintDeliverySettings handover) {
-        return new HintSettings(7, 8, HintWorld.WINDOW, 64 << 10, 20, 16 << 10, HintWorld.BOUNDS, handover);
+    private static HintSettings with(HintDeliverySettings delivery) {
+        return new HintSettings(7, 8, HintWorld.WINDOW, 64 << 10, 20, 16 << 10, HintWorld.BOUNDS, delivery);
     }
 
-    private static HintDeliverySettings handover(long firstBytesPerSecond, long mostBytesPerSecond, Duration retry) {
+    private static HintDeliverySettings delivery(long initialBytesPerSecond, long maxBytesPerSecond, Duration retry) {
         return new HintDeliverySettings(
-                firstBytesPerSecond,
+                initialBytesPerSecond,
                 5_000,
-                mostBytesPerSecond,
+                maxBytesPerSecond,
                 8,
                 4 << 10,
                 Duration.ofMillis(500),
@@ -1017,17 +1052,17 @@ class HintShardTest {
                 3);
     }
 
-    private void keepMany(NodeId target, int first, int many) {
-        keepMany(target, first, many, 50);
+    private void storeMany(NodeId target, int first, int count) {
+        storeMany(target, first, count, 50);
     }
 
-    private void keepMany(NodeId target, int first, int many, int bytes) {
-        List<Said> said = new ArrayList<>();
-        for (int i = first; i < first + many; i++) {
-            said.add(cluster.keep(target, Rings.key(i), cluster.written(Duration.ZERO, bytes)));
+    private void storeMany(NodeId target, int first, int count, int bytes) {
+        List<StoreResult> acks = new ArrayList<>();
+        for (int i = first; i < first + count; i++) {
+            acks.add(cluster.store(target, Rings.key(i), cluster.newCell(Duration.ZERO, bytes)));
         }
-        cluster.await(() -> said.stream().allMatch(one -> one.isKept != null));
-        assertThat(said).allMatch(one -> Objects.requireNonNull(one.isKept) && one.times == 1);
+        cluster.await(() -> acks.stream().allMatch(one -> one.isStored != null));
+        assertThat(acks).allMatch(one -> Objects.requireNonNull(one.isStored) && one.times == 1);
     }
 
     private static Set<Integer> partitionsOf(Iterable<Key> keys) {

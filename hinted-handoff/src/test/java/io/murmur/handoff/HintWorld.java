@@ -33,12 +33,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Node a keeps hints on a simulated disk; the others take writes as replicas do, and each goes by a ring of its own. */
+/**
+ * A simulated cluster in which node a stores hints and the other nodes act as replicas. Each node has its own view of
+ * the ring.
+ */
 final class HintWorld {
 
     static final Duration WINDOW = Duration.ofMinutes(10);
 
-    static final HintDeliverySettings HANDOVER = new HintDeliverySettings(
+    static final HintDeliverySettings DELIVERY = new HintDeliverySettings(
             1 << 20,
             16 << 10,
             8 << 20,
@@ -50,21 +53,21 @@ final class HintWorld {
             Duration.ofSeconds(5),
             3);
 
-    static final HintBounds BOUNDS = new HintBounds(1 << 20, 2 << 20, 8 << 20, 1 << 20, 0.1);
+    static final HintLimits BOUNDS = new HintLimits(1 << 20, 2 << 20, 8 << 20, 1 << 20, 0.1);
 
-    static final HintSettings SETTINGS = new HintSettings(7, 8, WINDOW, 2 << 10, 20, 16 << 10, BOUNDS, HANDOVER);
+    static final HintSettings SETTINGS = new HintSettings(7, 8, WINDOW, 2 << 10, 20, 16 << 10, BOUNDS, DELIVERY);
 
-    /** A write as it arrived. */
+    /** A write that a replica received. */
     record Arrived(NodeId at, NodeId from, PeerRequest.Write write, long wallMillis) {}
 
-    /** How a replica deals with a write. */
+    /** Scripts a replica's response to a write. */
     @FunctionalInterface
-    interface Manner {
-        Manner TAKES_IT = write -> null;
+    interface Behaviour {
+        Behaviour ACCEPT = write -> null;
 
-        /** The refusal, {@link #SILENCE} for none at all, or null to take it. */
+        /** Returns the failure to reply with, {@link #SILENCE} to send no reply, or null to accept the write. */
         @Nullable
-        Failure refusal(PeerRequest.Write write);
+        Failure rejection(PeerRequest.Write write);
     }
 
     static final Failure SILENCE = new Failure.Timeout(0, 0, Failure.Effect.UNKNOWN);
@@ -73,15 +76,15 @@ final class HintWorld {
     HintSettings settings;
     final Map<NodeId, Ring> rings = new LinkedHashMap<>();
     final Map<NodeId, TreeMap<Key, Cell>> held = new LinkedHashMap<>();
-    final Map<NodeId, Manner> manners = new LinkedHashMap<>();
+    final Map<NodeId, Behaviour> behaviours = new LinkedHashMap<>();
     final List<Arrived> arrived = new ArrayList<>();
     final List<NodeId> askedForNewerRing = new ArrayList<>();
-    final List<Integer> owed = new ArrayList<>();
-    UnaryOperator<Disk> diskSeenAs = disk -> disk;
+    final List<Integer> repairRequests = new ArrayList<>();
+    UnaryOperator<Disk> diskWrapper = disk -> disk;
     private final Map<NodeId, NodeEnvironment> environment = new LinkedHashMap<>();
     private @Nullable HintShard shard;
     private @Nullable PeerCalls calls;
-    private boolean isReadBack;
+    private boolean isReplayed;
     private int counter;
 
     HintWorld(long seed) {
@@ -95,18 +98,18 @@ final class HintWorld {
             world.addNode(id, Rings.name(id));
             rings.put(id, Rings.FIRST);
             held.put(id, new TreeMap<>());
-            manners.put(id, Manner.TAKES_IT);
+            behaviours.put(id, Behaviour.ACCEPT);
         }
         world.publish(Rings.FIRST);
         world.startAll();
     }
 
-    private SimulatedProcess start(NodeEnvironment own) throws IOException {
-        environment.put(own.id(), own);
-        return own.id().equals(Rings.A) ? keeper(own) : replica(own);
+    private SimulatedProcess start(NodeEnvironment nodeEnvironment) throws IOException {
+        environment.put(nodeEnvironment.id(), nodeEnvironment);
+        return nodeEnvironment.id().equals(Rings.A) ? hintingNode(nodeEnvironment) : replica(nodeEnvironment);
     }
 
-    private SimulatedProcess keeper(NodeEnvironment own) throws IOException {
+    private SimulatedProcess hintingNode(NodeEnvironment nodeEnvironment) throws IOException {
         RingSource ring = new RingSource() {
             @Override
             public Ring current() {
@@ -114,81 +117,82 @@ final class HintWorld {
             }
 
             @Override
-            public void newerAt(NodeId node) {
+            public void fetchNewerFrom(NodeId node) {
                 askedForNewerRing.add(node);
             }
         };
-        PeerCalls awaited = new PeerCalls(settings.shard(), ring, own.random());
-        calls = awaited;
+        PeerCalls peerCalls = new PeerCalls(settings.shard(), ring, nodeEnvironment.random());
+        calls = peerCalls;
         HintEnvironment all = new HintEnvironment(
-                own.id(),
-                own.clock(),
-                own.timers(),
-                own.network(),
-                awaited,
+                nodeEnvironment.id(),
+                nodeEnvironment.clock(),
+                nodeEnvironment.timers(),
+                nodeEnvironment.network(),
+                peerCalls,
                 node -> {
-                    assertThat(isReadBack).as("asked on the shard's thread").isTrue();
-                    return own.liveness().isAlive(node);
+                    assertThat(isReplayed).as("no liveness check during replay").isTrue();
+                    return nodeEnvironment.liveness().isAlive(node);
                 },
-                own.random(),
+                nodeEnvironment.random(),
                 ring,
-                diskSeenAs.apply(own.disk()),
-                own.background(),
+                diskWrapper.apply(nodeEnvironment.disk()),
+                nodeEnvironment.background(),
                 task -> {
-                    assertThat(isReadBack).as("begun before all has been read").isTrue();
-                    own.shard().execute(task);
+                    assertThat(isReplayed).as("no shard task during replay").isTrue();
+                    nodeEnvironment.shard().execute(task);
                 },
-                own.fatal());
-        isReadBack = false;
-        HintShard opened = HintShard.open(all, settings, owed::add);
-        isReadBack = true;
+                nodeEnvironment.fatal());
+        isReplayed = false;
+        HintShard opened = HintShard.open(all, settings, repairRequests::add);
+        isReplayed = true;
         opened.start();
         shard = opened;
         return (from, message) -> {
             switch (message) {
-                case PeerReply reply -> awaited.receive(from, reply);
-                case PeerRequest.Write write -> take(own, from, write);
-                default -> throw new AssertionError("not of a handover: " + message);
+                case PeerReply reply -> peerCalls.receive(from, reply);
+                case PeerRequest.Write write -> handleWrite(nodeEnvironment, from, write);
+                default -> throw new AssertionError("unexpected message: " + message);
             }
         };
     }
 
-    private SimulatedProcess replica(NodeEnvironment own) {
+    private SimulatedProcess replica(NodeEnvironment nodeEnvironment) {
         return (from, message) -> {
             switch (message) {
-                case PeerRequest.Write write -> take(own, from, write);
-                default -> throw new AssertionError("not of a handover: " + message);
+                case PeerRequest.Write write -> handleWrite(nodeEnvironment, from, write);
+                default -> throw new AssertionError("unexpected message: " + message);
             }
         };
     }
 
-    private void take(NodeEnvironment own, NodeId from, PeerRequest.Write write) {
-        NodeId id = own.id();
-        if (write.deadlineNanos() <= own.clock().monotonicNanos()) {
+    private void handleWrite(NodeEnvironment nodeEnvironment, NodeId from, PeerRequest.Write write) {
+        NodeId id = nodeEnvironment.id();
+        if (write.deadlineNanos() <= nodeEnvironment.clock().monotonicNanos()) {
             return;
         }
-        arrived.add(new Arrived(id, from, write, own.clock().wallMillis()));
+        arrived.add(new Arrived(id, from, write, nodeEnvironment.clock().wallMillis()));
         Ring ring = ringOf(id);
         int partition = ring.partitionOf(write.key().slot());
-        if (write.epoch() > ring.since(partition)) {
-            // It would be parked until this node has that ring.
+        if (write.epoch() > ring.ownershipEpoch(partition)) {
+            // A real replica would park the request until it has that ring.
             return;
         }
-        Failure refusal = write.epoch() != ring.since(partition) || !ring.isOwner(id, partition, ring.replicas())
-                ? new Failure.StaleRing(ring.epoch(), Failure.Effect.NONE)
-                : Objects.requireNonNull(manners.get(id)).refusal(write);
-        if (refusal != null) {
-            if (!refusal.equals(SILENCE)) {
-                own.network().send(from, new PeerReply.Refused(write.id(), ring.epoch(), refusal));
+        Failure rejection =
+                write.epoch() != ring.ownershipEpoch(partition) || !ring.isOwner(id, partition, ring.replicas())
+                        ? new Failure.StaleRing(ring.epoch(), Failure.Effect.NONE)
+                        : Objects.requireNonNull(behaviours.get(id)).rejection(write);
+        if (rejection != null) {
+            if (!rejection.equals(SILENCE)) {
+                nodeEnvironment.network().send(from, new PeerReply.Refused(write.id(), ring.epoch(), rejection));
             }
             return;
         }
-        Cell now = heldBy(id).merge(write.key(), write.cell(), Cell::mergePresent);
+        Cell now = cellsOn(id).merge(write.key(), write.cell(), Cell::mergePresent);
         Version superseding = now.equals(write.cell()) ? null : now.version();
-        own.network().send(from, new PeerReply.WriteReply(write.id(), ring.epoch(), superseding));
+        nodeEnvironment.network().send(from, new PeerReply.WriteReply(write.id(), ring.epoch(), superseding));
     }
 
-    /** The requests of the shard under test that wait for answers. */
+    /** Returns the in-flight requests of the shard under test. */
     PeerCalls calls() {
         return Objects.requireNonNull(calls);
     }
@@ -208,16 +212,16 @@ final class HintWorld {
         Rings.ALL.forEach(id -> adopt(id, ring));
     }
 
-    void manner(NodeId id, Manner manner) {
-        manners.put(id, manner);
+    void behaviour(NodeId id, Behaviour behaviour) {
+        behaviours.put(id, behaviour);
     }
 
-    /** Of the life the keeper is in. */
+    /** Returns the shard of node a's current process. */
     HintShard shard() {
         return Objects.requireNonNull(shard);
     }
 
-    TreeMap<Key, Cell> heldBy(NodeId id) {
+    TreeMap<Key, Cell> cellsOn(NodeId id) {
         return Objects.requireNonNull(held.get(id));
     }
 
@@ -241,10 +245,10 @@ final class HintWorld {
         }
     }
 
-    // ---- content
+    // ---- test data
 
-    /** A cell written now, or so long ago. */
-    Cell written(Duration ago, int bytes) {
+    /** Creates a cell with the given age and value size. */
+    Cell newCell(Duration ago, int bytes) {
         long timestamp = ((clock().wallMillis() - ago.toMillis()) << 16) + (++counter % (1 << 16));
         byte[] value = new byte[bytes];
         for (int i = 0; i < bytes; i++) {
@@ -253,37 +257,37 @@ final class HintWorld {
         return new Cell.Live(new Version(timestamp, Rings.B), Cell.NEVER, value);
     }
 
-    Cell written() {
-        return written(Duration.ZERO, 50);
+    Cell newCell() {
+        return newCell(Duration.ZERO, 50);
     }
 
-    // ---- keeping
+    // ---- storing hints
 
-    /** What was said of a hint; null while nothing was. */
-    static final class Said {
+    /** Records the callback of a store request. The result is null until the callback runs. */
+    static final class StoreResult {
         @Nullable
-        Boolean isKept;
+        Boolean isStored;
 
         int times;
     }
 
-    Said keep(NodeId target, Key key, Cell cell) {
-        Said said = new Said();
-        shard().keep(target, key, cell, isKept -> {
-            said.isKept = isKept;
-            said.times++;
+    StoreResult store(NodeId target, Key key, Cell cell) {
+        StoreResult result = new StoreResult();
+        shard().store(target, key, cell, isStored -> {
+            result.isStored = isStored;
+            result.times++;
         });
-        return said;
+        return result;
     }
 
-    /** Keeps a cell, and waits for what is said. */
-    boolean keepNow(NodeId target, Key key, Cell cell) {
-        Said said = keep(target, key, cell);
-        await(() -> said.isKept != null);
-        return Objects.requireNonNull(said.isKept);
+    /** Stores a hint, waits for the result, and returns whether it was stored. */
+    boolean storeAndWait(NodeId target, Key key, Cell cell) {
+        StoreResult result = store(target, key, cell);
+        await(() -> result.isStored != null);
+        return Objects.requireNonNull(result.isStored);
     }
 
-    /** Takes a node down, and waits until that is known. */
+    /** Kills a node and waits until the failure is detected. */
     void takeDown(NodeId id) {
         world.kill(id);
         world.run(Duration.ofSeconds(2));
@@ -310,12 +314,12 @@ final class HintWorld {
 
     void await(BooleanSupplier condition, Duration atMost) {
         if (!world.runUntil(condition, atMost)) {
-            throw new AssertionError("not within " + atMost.toSeconds() + " simulated seconds");
+            throw new AssertionError("condition not met within " + atMost.toSeconds() + " simulated seconds");
         }
         assertThat(world.violations()).isEmpty();
     }
 
-    void awaitNothingHeld() {
-        await(() -> shard().statistics().held() == 0);
+    void awaitEmptyQueue() {
+        await(() -> shard().statistics().queued() == 0);
     }
 }

@@ -5,7 +5,7 @@ import io.murmur.simulation.ForwardingDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A disk whose files take so many appends, and says nothing of it before. */
+/** A disk that fails after a given number of appends, while still reporting free space. */
 final class LimitedDisk extends ForwardingDisk {
 
     private int appends;

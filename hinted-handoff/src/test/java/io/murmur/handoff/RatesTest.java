@@ -12,41 +12,41 @@ class RatesTest {
 
     private static final long SECOND = 1_000_000_000;
 
-    private final SendRate rate = new SendRate(HintWorld.HANDOVER, 0);
+    private final HintSendRate rate = new HintSendRate(HintWorld.DELIVERY, 0);
 
     @Test
-    void aQuarterOfASecondsWorthAnsweredQuicklyDoublesTheRateUpToItsCap() {
-        rate.answered((1 << 18) - 1, 1_000);
+    void fastRepliesDoubleRateUpToMaximum() {
+        rate.onAcknowledged((1 << 18) - 1, 1_000);
         assertThat(rate.bytesPerSecond()).isEqualTo(1 << 20);
-        rate.answered(1, 1_000);
+        rate.onAcknowledged(1, 1_000);
         assertThat(rate.bytesPerSecond()).isEqualTo(2 << 20);
         for (int i = 0; i < 100; i++) {
-            rate.answered(4 << 20, 1_000);
+            rate.onAcknowledged(4 << 20, 1_000);
         }
         assertThat(rate.bytesPerSecond()).isEqualTo(8 << 20);
     }
 
     @Test
-    void slowAnswersDoNotRaiseTheRate() {
+    void slowRepliesDoNotRaiseRate() {
         for (int i = 0; i < 100; i++) {
-            rate.answered(1 << 17, 1_000);
-            rate.answered(1 << 17, SendRate.QUICK_NANOS + 1);
+            rate.onAcknowledged(1 << 17, 1_000);
+            rate.onAcknowledged(1 << 17, HintSendRate.QUICK_NANOS + 1);
         }
         assertThat(rate.bytesPerSecond()).isEqualTo(1 << 20);
     }
 
     @Test
-    void tooMuchHalvesTheRateDownToItsLeast() {
-        rate.wasTooMuch();
+    void overloadHalvesRateDownToMinimum() {
+        rate.onOverload();
         assertThat(rate.bytesPerSecond()).isEqualTo(1 << 19);
         for (int i = 0; i < 100; i++) {
-            rate.wasTooMuch();
+            rate.onOverload();
         }
         assertThat(rate.bytesPerSecond()).isEqualTo(16 << 10);
     }
 
     @Test
-    void whatIsSentKeepsToTheRateAndIdleTimesSaveNothingUp() {
+    void limitsRateWithoutBurstAfterIdleTime() {
         assertThat(rate.reserve(1 << 20, 10 * SECOND)).isZero();
         assertThat(rate.reserve(1 << 20, 10 * SECOND)).isEqualTo(Duration.ofSeconds(1));
         assertThat(rate.reserve(1 << 20, 100 * SECOND)).isZero();
@@ -54,31 +54,31 @@ class RatesTest {
     }
 
     @Test
-    void anAllowanceIsASecondsWorthAndIsEarnedAgain() {
-        Allowance allowance = new Allowance(10, 1_000, 0);
+    void tokenBucketAllowsOneSecondBurstAndRefills() {
+        HintTokenBucket allowance = new HintTokenBucket(10, 1_000, 0);
         for (int i = 0; i < 10; i++) {
-            assertThat(allowance.take(10, 0)).isTrue();
+            assertThat(allowance.tryAcquire(10, 0)).isTrue();
         }
-        assertThat(allowance.take(10, 0)).isFalse();
-        assertThat(allowance.take(10, SECOND / 10)).isTrue();
-        assertThat(allowance.take(10, SECOND / 10)).isFalse();
-        assertThat(allowance.take(2_500, 100 * SECOND)).isTrue();
-        assertThat(allowance.take(1, 101 * SECOND)).isFalse();
-        assertThat(allowance.take(1, 102 * SECOND)).isTrue();
+        assertThat(allowance.tryAcquire(10, 0)).isFalse();
+        assertThat(allowance.tryAcquire(10, SECOND / 10)).isTrue();
+        assertThat(allowance.tryAcquire(10, SECOND / 10)).isFalse();
+        assertThat(allowance.tryAcquire(2_500, 100 * SECOND)).isTrue();
+        assertThat(allowance.tryAcquire(1, 101 * SECOND)).isFalse();
+        assertThat(allowance.tryAcquire(1, 102 * SECOND)).isTrue();
     }
 
     @Test
-    void backingOffDoublesUpToItsBound() {
+    void backoffDoublesUpToMaximum() {
         Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5), new Random(1));
 
         for (int failures = 0; failures < 40; failures++) {
-            Duration most = Duration.ofMillis(Math.min(5_000, 100L << Math.min(failures, 20)));
-            assertThat(backoff.after(failures)).isBetween(most.dividedBy(2), most);
+            Duration max = Duration.ofMillis(Math.min(5_000, 100L << Math.min(failures, 20)));
+            assertThat(backoff.after(failures)).isBetween(max.dividedBy(2), max);
         }
     }
 
     @Test
-    void theWindowIsJudgedByWhenTheCellArrives() {
+    void windowCheckIncludesDeliveryTime() {
         HintWindow window = new HintWindow(1_000);
         Version version = new Version(5_000L << 16, Rings.A);
 
@@ -97,8 +97,8 @@ class RatesTest {
 
         assertThat(one.bounds().bytesPerTarget()).isEqualTo(1L << 30);
         assertThat(quarter.bounds().bytesPerTarget()).isEqualTo(1L << 28);
-        assertThat(one.handover().firstBytesPerSecond()).isEqualTo(1 << 20);
-        assertThat(quarter.handover().firstBytesPerSecond()).isEqualTo(1 << 18);
+        assertThat(one.delivery().initialBytesPerSecond()).isEqualTo(1 << 20);
+        assertThat(quarter.delivery().initialBytesPerSecond()).isEqualTo(1 << 18);
         assertThat(one.window()).isEqualTo(Duration.ofHours(3));
     }
 }

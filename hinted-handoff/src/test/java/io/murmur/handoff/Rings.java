@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 
-/** Node a owns nothing and keeps hints; b, c and d own all there is, until e takes the place of d. */
+/** Test rings. Node a owns no partitions and stores hints. Nodes b, c and d own all partitions, until e replaces d. */
 final class Rings {
 
     static final NodeId A = new NodeId(0xA, 1);

@@ -17,11 +17,13 @@ final class Drain {
 
     private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
 
-    /** A client that lives hangs up as soon as it has its answers; one that does not must not hold up the end. */
-    private static final long CLIENTS_LEAVE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /**
+     * How long to wait for clients to disconnect. Healthy clients do so after their last reply, and stalled ones must
+     * not delay shutdown.
+     */
+    private static final long CLIENT_DISCONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** So often is looked whether calls on their way have ended. */
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private final List<EngineShard> shards;
     private final Clock clock;
@@ -40,30 +42,30 @@ final class Drain {
         CountDownLatch drained = new CountDownLatch(shards.size());
         long now = clock.monotonicNanos();
         long deadline = now + timeout.toNanos();
-        long clientsDeadline = Math.min(deadline, now + CLIENTS_LEAVE_NANOS);
+        long clientsDeadline = Math.min(deadline, now + CLIENT_DISCONNECT_TIMEOUT_NANOS);
         for (EngineShard shard : shards) {
             shard.loop().execute(() -> checkDrained(shard, drained, clientsDeadline, deadline));
         }
         try {
             if (!drained.await(timeout.toMillis() + 1000, TimeUnit.MILLISECONDS)) {
-                LOG.warn("gave up waiting for calls on their way");
+                LOG.warn("timed out waiting for requests in flight (timeouts.drain); continuing shutdown");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** While a client is there, another call may come. */
+    /** Polls until a shard is idle. Also waits for connected clients, because they may still send requests. */
     private void checkDrained(EngineShard shard, CountDownLatch drained, long clientsDeadline, long deadline) {
         long now = clock.monotonicNanos();
         boolean hasClients = server.hasClients() || (redis != null && redis.count() > 0);
-        boolean isAwaited = hasClients && now - clientsDeadline < 0;
-        boolean isAnswering = redis != null && redis.isAnswering();
-        boolean isDone = shard.quorum().pendingCalls() == 0 && !isAwaited && !isAnswering;
+        boolean isWaitingForClients = hasClients && now - clientsDeadline < 0;
+        boolean hasPendingReplies = redis != null && redis.hasPendingReplies();
+        boolean isDone = shard.quorum().pendingCalls() == 0 && !isWaitingForClients && !hasPendingReplies;
         if (isDone || now - deadline > 0) {
             drained.countDown();
         } else {
-            shard.loop().timers().after(LOOK_AGAIN, () -> checkDrained(shard, drained, clientsDeadline, deadline));
+            shard.loop().timers().after(POLL_INTERVAL, () -> checkDrained(shard, drained, clientsDeadline, deadline));
         }
     }
 }

@@ -15,14 +15,14 @@ import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.storage.StoreSettings;
 import java.time.Duration;
 
-/** Settings of a node's engine, made of its configuration. */
+/** Derives the engine's settings from the node configuration. */
 final class EngineConfiguration {
 
-    /** How long owners may take to say which version of a key they hold. */
-    private static final Duration COPIES_TIMEOUT = Duration.ofMillis(500);
+    /** How long to wait for replies when inspecting the replicas of a key. */
+    private static final Duration INSPECTION_TIMEOUT = Duration.ofMillis(500);
 
-    /** A question and its report cost about as much as the reads of so many keys. */
-    private static final int KEYS_WORTH_A_REPORT = 4;
+    /** Requesting a change report costs about as much as reading this number of keys. */
+    private static final int MIN_KEYS_PER_REPORT = 4;
 
     private final NodeConfiguration configuration;
     private final Caches caches;
@@ -32,10 +32,7 @@ final class EngineConfiguration {
         this.caches = caches;
     }
 
-    /**
-     * @param caches that the node is to know
-     * @param generation which life of the node this is
-     */
+    /** @param generation a number that increases with each start of the node */
     static EngineSettings of(NodeConfiguration configuration, Caches caches, NodeId self, long generation) {
         EngineConfiguration parts = new EngineConfiguration(configuration, caches);
         Member member = new Member(
@@ -54,8 +51,8 @@ final class EngineConfiguration {
                 index -> HintSettings.of(index, configuration.shards()).withWindow(configuration.hintWindow()),
                 parts::sync,
                 configuration.hints(),
-                COPIES_TIMEOUT,
-                KEYS_WORTH_A_REPORT);
+                INSPECTION_TIMEOUT,
+                MIN_KEYS_PER_REPORT);
     }
 
     /** Returns the shard that a slot belongs to. */

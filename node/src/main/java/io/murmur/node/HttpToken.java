@@ -15,36 +15,43 @@ import java.security.SecureRandom;
 import java.util.Base64;
 
 /**
- * Token that every change over HTTP has to show. As the settings say, or else made at the first start and kept in the data folder, where only the
- * node's own user may read it: so whoever may read the node's data may change its cluster.
+ * The bearer token required by HTTP requests that change state. Unless configured, it is generated at the first start
+ * and stored in the data directory, readable only by the node's OS user. Access to the node's data therefore implies
+ * permission to administer the cluster.
  *
- * @param where for people who look for it
+ * @param location a sentence for error messages that explains where to find the token
  */
-public record HttpToken(Secret secret, String where) {
+public record HttpToken(Secret secret, String location) {
 
-    /** In the data folder. */
+    /** Name of the generated token file in the data directory. */
     public static final String FILE = "http-token";
 
     private static final int RANDOM_BYTES = 32;
 
-    /** @throws IOException with one line for the operator */
+    /**
+     * Returns the configured or stored token, or generates one.
+     *
+     * @throws IOException if the token file is unreadable or invalid
+     */
     static HttpToken of(NodeConfiguration configuration) throws IOException {
-        Secret set = configuration.httpToken();
+        Secret configured = configuration.httpToken();
         Path file = configuration.httpTokenFile();
-        if (set != null) {
-            return new HttpToken(set, "the token is what the setting http.token of this node says");
+        if (configured != null) {
+            return new HttpToken(configured, "the token is the value of this node's setting http.token");
         }
         if (file != null) {
-            return new HttpToken(read(file, "correct http.token-file"), "the token is " + in(file));
+            return new HttpToken(read(file, "correct http.token-file"), "the token is " + describeLocation(file));
         }
-        Path own = configuration.data().resolve(FILE);
-        if (!Files.exists(own)) {
-            make(own);
+        Path defaultFile = configuration.data().resolve(FILE);
+        if (!Files.exists(defaultFile)) {
+            generate(defaultFile);
         }
-        return new HttpToken(read(own, "remove it, and a new one is made"), "the token is " + in(own));
+        return new HttpToken(
+                read(defaultFile, "delete the file to generate a new token"),
+                "the token is " + describeLocation(defaultFile));
     }
 
-    private static String in(Path file) {
+    private static String describeLocation(Path file) {
         return "in the file " + file.toAbsolutePath().normalize() + " on this node's machine";
     }
 
@@ -52,16 +59,16 @@ public record HttpToken(Secret secret, String where) {
         try {
             return new Secret(Setting.token(Files.readString(file).strip()));
         } catch (IllegalArgumentException e) {
-            throw new IOException(file + " holds no token: " + e.getMessage() + "; " + remedy, e);
+            throw new IOException(file + " does not contain a valid token: " + e.getMessage() + "; " + remedy, e);
         } catch (NoSuchFileException e) {
-            throw new IOException("there is no file " + file + " that holds the token; " + remedy, e);
+            throw new IOException("the token file " + file + " does not exist; " + remedy, e);
         } catch (IOException e) {
-            throw new IOException("the token's file " + file + " cannot be read: " + e + "; " + remedy, e);
+            throw new IOException("the token file " + file + " cannot be read: " + e + "; " + remedy, e);
         }
     }
 
-    /** Whole or not at all, and never readable for others. */
-    private static void make(Path file) throws IOException {
+    /** Writes a random token to a file atomically, with owner-only permissions from the start. */
+    private static void generate(Path file) throws IOException {
         byte[] random = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
         boolean isPosix = FileSystems.getDefault().supportedFileAttributeViews().contains("posix");

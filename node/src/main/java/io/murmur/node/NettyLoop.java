@@ -11,22 +11,23 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Netty event loop as the parts of a node see it.
+ * Adapts a Netty event loop to the engine's loop and timer interfaces.
  *
- * <p>Each call sets timers and cancels them a moment later, which in Netty's heap of tasks is dear. So new timers wait in a list until the first of them is due,
- * {@link #YOUNG_NANOS} at most, and only those that are still wanted then go to Netty.
+ * <p>Most request timers are cancelled shortly after they are set, which is expensive in Netty's priority queue. New
+ * timers are therefore buffered until the first one is due, for at most {@link #MAX_BUFFER_NANOS}. Only timers that are
+ * still active are then scheduled with Netty.
  */
 final class NettyLoop implements Loop, Timers {
 
-    private static final long YOUNG_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long MAX_BUFFER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final EventLoop loop;
-    private final List<LazyTimer> young = new ArrayList<>();
+    private final List<LazyTimer> buffered = new ArrayList<>();
 
-    /** Hands the young timers to Netty; null while there are none. */
-    private @Nullable ScheduledFuture<?> handOver;
+    /** The task that schedules the buffered timers with Netty, or null if the buffer is empty. */
+    private @Nullable ScheduledFuture<?> flush;
 
-    private long handOverNanos;
+    private long flushNanos;
 
     NettyLoop(EventLoop loop) {
         this.loop = loop;
@@ -56,25 +57,25 @@ final class NettyLoop implements Loop, Timers {
             timer.schedule(now);
             return timer;
         }
-        young.add(timer);
-        long waitNanos = Math.min(delayNanos, YOUNG_NANOS);
-        if (handOver == null || now + waitNanos - handOverNanos < 0) {
-            if (handOver != null) {
-                handOver.cancel(false);
+        buffered.add(timer);
+        long waitNanos = Math.min(delayNanos, MAX_BUFFER_NANOS);
+        if (flush == null || now + waitNanos - flushNanos < 0) {
+            if (flush != null) {
+                flush.cancel(false);
             }
-            handOverNanos = now + waitNanos;
-            handOver = loop.schedule(this::handOver, waitNanos, TimeUnit.NANOSECONDS);
+            flushNanos = now + waitNanos;
+            flush = loop.schedule(this::flush, waitNanos, TimeUnit.NANOSECONDS);
         }
         return timer;
     }
 
-    private void handOver() {
-        handOver = null;
+    private void flush() {
+        flush = null;
         long now = System.nanoTime();
-        for (LazyTimer timer : young) {
+        for (LazyTimer timer : buffered) {
             timer.schedule(now);
         }
-        young.clear();
+        buffered.clear();
     }
 
     private final class LazyTimer implements Timer {

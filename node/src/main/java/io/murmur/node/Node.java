@@ -5,23 +5,23 @@ import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineEnvironment;
 import io.murmur.engine.EngineShard;
-import io.murmur.engine.Interception;
+import io.murmur.engine.EngineTestHooks;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.control.CacheAdmin;
-import io.murmur.node.control.Control;
+import io.murmur.node.control.ControlLoop;
 import io.murmur.node.control.LoadMeter;
 import io.murmur.node.control.Readiness;
 import io.murmur.node.http.HttpAccess;
 import io.murmur.node.http.HttpServer;
 import io.murmur.node.http.Routes;
+import io.murmur.node.http.dashboard.DashboardEventsEndpoint;
 import io.murmur.node.http.dashboard.DashboardFiles;
-import io.murmur.node.http.dashboard.DashboardPages;
-import io.murmur.node.http.pages.NodePages;
-import io.murmur.node.http.pages.NodeView;
+import io.murmur.node.http.endpoints.NodeEndpoints;
+import io.murmur.node.http.endpoints.NodeView;
 import io.murmur.node.memory.HeapShares;
 import io.murmur.node.net.DescriptorShares;
 import io.murmur.node.net.PeerLinks;
@@ -42,16 +42,16 @@ import io.murmur.redis.RespPort;
 import io.murmur.redis.RespSettings;
 import io.murmur.redis.backend.Backend;
 import io.murmur.redis.server.RespServer;
-import io.murmur.security.RefusalLog;
+import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
 import io.murmur.storage.ReplicaStore;
 import io.murmur.storage.file.FileDisk;
-import io.murmur.storage.identity.Identity;
-import io.murmur.storage.identity.Lives;
+import io.murmur.storage.identity.GenerationHistory;
+import io.murmur.storage.identity.NodeIdFile;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.Connection;
-import io.murmur.transport.Opening;
+import io.murmur.transport.ConnectionSettings;
 import io.murmur.transport.SystemClock;
 import io.murmur.transport.Transport;
 import io.netty.bootstrap.Bootstrap;
@@ -79,11 +79,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node, put together here and taken apart in the reverse order. Several may run in one process.
+ * A running node. Creates all components and closes them in reverse order. One process may run several nodes.
  *
- * <p>Threads: {@code shards} event loops that own the data and the connections, one acceptor that serves HTTP as well, one for the commit
- * log, one for gossip and the ring, one that makes pages of what the others know, a few for table reads, flushes and compaction. None of
- * them is ever interrupted.
+ * <p>Threads: {@code shards} event loops own the data and the connections. There is one thread each for accepting
+ * connections and serving HTTP, the commit log, hints, gossip and the ring, and building HTTP responses. Small pools
+ * run SSTable reads, flushes and compaction. No thread is ever interrupted.
  */
 public final class Node implements NodeView, AutoCloseable {
 
@@ -92,20 +92,23 @@ public final class Node implements NodeView, AutoCloseable {
     private static final int BACKGROUND_THREADS = 3;
     private static final int CONNECT_TIMEOUT_MILLIS = 500;
 
-    private static final int THREADS_END_SECONDS = 10;
+    private static final int THREAD_SHUTDOWN_TIMEOUT_SECONDS = 10;
 
-    /** How soon long requests go on once the store has caught up. */
-    private static final int LOOK_AGAIN_MILLIS = 20;
+    /** How often to check whether the store has caught up, so that waiting large requests can resume. */
+    private static final int MEMORY_POLL_MILLIS = 20;
 
-    /** How long a long request waits for room before it is refused: clients of Redis often give up after 2 s, and send it again. */
-    private static final Duration LONGEST_WAIT_FOR_ROOM = Duration.ofSeconds(1);
+    /**
+     * How long a large request waits for memory before it is rejected. Redis clients often time out and retry after 2
+     * s.
+     */
+    private static final Duration MAX_MEMORY_WAIT = Duration.ofSeconds(1);
 
     private final NodeConfiguration configuration;
     private final Clock clock;
     private final FileDisk disk;
     private final @Nullable Security security;
     private final NodeId self;
-    private final Lives lives;
+    private final GenerationHistory generations;
     private final EventLoopGroup acceptor;
     private final EventLoopGroup loops;
     private final EventLoopGroup controlLoop;
@@ -117,7 +120,7 @@ public final class Node implements NodeView, AutoCloseable {
     private final Engine engine;
     private final Caches caches;
     private final CacheAdmin cacheAdmin;
-    private final Control control;
+    private final ControlLoop control;
     private final Server server;
     private final HttpServer http;
     private final @Nullable RespPort resp;
@@ -129,8 +132,11 @@ public final class Node implements NodeView, AutoCloseable {
     private final LongAdder droppedMessages = new LongAdder();
     private final AtomicBoolean stopping = new AtomicBoolean();
 
-    /** Whether whoever goes on from this data folder is this node, wherever that is. */
-    private boolean endsInOrder;
+    /**
+     * Whether to record a clean shutdown, which lets the next process with this data directory claim the node's
+     * identity at any address.
+     */
+    private boolean isCleanShutdown;
 
     /** Starts a node with {@code clock} as its system clock; see {@link #start}. */
     Node(NodeConfiguration configuration, Clock clock, Fatal fatal) throws IOException {
@@ -146,11 +152,11 @@ public final class Node implements NodeView, AutoCloseable {
             if (security != null) {
                 teardown.add(security::close);
             }
-            this.self = Identity.loadOrMake(disk);
-            this.lives = Lives.begin(disk, clock.wallMillis());
+            this.self = NodeIdFile.loadOrCreate(disk);
+            this.generations = GenerationHistory.start(disk, clock.wallMillis());
             teardown.add(() -> {
-                if (endsInOrder) {
-                    lives.close();
+                if (isCleanShutdown) {
+                    generations.close();
                 }
             });
             this.acceptor = Transport.loops(1, configuration.name() + "-acceptor");
@@ -166,11 +172,18 @@ public final class Node implements NodeView, AutoCloseable {
             for (int index = 0; index < configuration.shards(); index++) {
                 shardLoops.add(loops.next());
             }
-            this.control = new Control(
-                    configuration, self, lives, controlLoop.next(), reads, fatal, this::engine, shardLinks::connectTo);
+            this.control = new ControlLoop(
+                    configuration,
+                    self,
+                    generations,
+                    controlLoop.next(),
+                    reads,
+                    fatal,
+                    this::engine,
+                    shardLinks::connectTo);
             ByteBudget requestBytes = new ByteBudget(
                     HeapShares.ofThisJvm(configuration.shards()).requestBytes(),
-                    LONGEST_WAIT_FOR_ROOM,
+                    MAX_MEMORY_WAIT,
                     () -> engine().store().isBehind());
             DescriptorShares descriptors = descriptorShares();
             this.server = new Server(
@@ -178,31 +191,31 @@ public final class Node implements NodeView, AutoCloseable {
                     self,
                     clock,
                     this::ringIfFormed,
-                    () -> Objects.requireNonNullElse(control.awaitedByClients(), ""),
-                    control::judge,
+                    () -> Objects.requireNonNullElse(control.notServingReason(), ""),
+                    control::verifyIdentity,
                     security,
                     requestBytes,
                     clientBuffers(),
                     descriptors);
             long start = clock.monotonicNanos();
             this.engine = Engine.open(
-                    EngineConfiguration.of(configuration, caches, self, lives.generation()),
+                    EngineConfiguration.of(configuration, caches, self, generations.generation()),
                     environment(fatal),
-                    Interception.NONE,
+                    EngineTestHooks.NONE,
                     control);
-            // The loops end before the store, so that nothing is written behind its last sync.
+            // Stop the event loops before closing the store, so that nothing is written after its final sync.
             teardown.add(engine.store()::close);
             teardown.add(this::shutDownLoops);
             long millis = (clock.monotonicNanos() - start) / 1_000_000;
             LOG.info("recovered {} in {} ms as {}", configuration.data(), millis, self);
-            // Flushes tell nobody; while nobody waits this is nothing.
-            httpLoop().scheduleWithFixedDelay(requestBytes::lookAgain, 0, LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+            // Poll, because flushes send no notification. The check is cheap while no request is waiting.
+            httpLoop().scheduleWithFixedDelay(requestBytes::grantWaiters, 0, MEMORY_POLL_MILLIS, TimeUnit.MILLISECONDS);
             this.readiness = new Readiness(configuration, self, engine, control, disk, pageThread, stopping::get);
             this.cacheAdmin = new CacheAdmin(engine, caches, clock, httpLoop());
             HttpToken token = HttpToken.of(configuration);
             this.http = new HttpServer(
                     routes(),
-                    new HttpAccess(token.secret().value(), token.where(), security),
+                    new HttpAccess(token.secret().value(), token.location(), security),
                     HttpServer.Bounds.DEFAULT.withConnections(descriptors.httpConnections()));
             http.listen(
                     httpLoop(),
@@ -214,7 +227,7 @@ public final class Node implements NodeView, AutoCloseable {
                     shardLinks,
                     HeapShares.ofThisJvm(configuration.shards()).pubSubBytes());
             pubSub.start(shardLoops.getFirst());
-            server.listen(acceptor, loops, new ClientRequests(engine, cacheAdmin, this::answered));
+            server.listen(acceptor, loops, new RequestDispatcher(engine, cacheAdmin, this::onReply));
             RespSettings respSettings = configuration.resp();
             this.resp = respSettings == null
                     ? null
@@ -239,7 +252,7 @@ public final class Node implements NodeView, AutoCloseable {
                     }
                 });
             }
-            control.start(opening(), droppedMessages, server, http.port(), respPort(), loadMeter());
+            control.start(connectionSettings(), droppedMessages, server, http.port(), respPort(), loadMeter());
         } catch (IOException | RuntimeException e) {
             teardown.run(e);
             throw e;
@@ -268,7 +281,8 @@ public final class Node implements NodeView, AutoCloseable {
     private static void warnIfReduced(RespSettings redis, DescriptorShares descriptors) {
         if (descriptors.respConnections() < redis.maxConnections()) {
             LOG.warn(
-                    "resp.max-connections is reduced from {} to {}, because the process may open only {} files; raise 'ulimit -n'",
+                    "resp.max-connections is reduced from {} to {}, because the process may open only {}"
+                            + " files; raise 'ulimit -n'",
                     redis.maxConnections(),
                     descriptors.respConnections(),
                     descriptors.limit());
@@ -279,7 +293,7 @@ public final class Node implements NodeView, AutoCloseable {
         return new ClientBuffers(
                 HeapShares.ofThisJvm(configuration.shards()).clientBufferBytes(),
                 clock::monotonicNanos,
-                new RefusalLog(LOG, clock::monotonicNanos)::note);
+                new RejectionLog(LOG, clock::monotonicNanos)::log);
     }
 
     private Backend redisBackend() {
@@ -293,13 +307,13 @@ public final class Node implements NodeView, AutoCloseable {
                         engine.clock(),
                         caches,
                         engine,
-                        () -> readiness().isThere(),
+                        () -> readiness().isReady(),
                         this::respPort));
     }
 
     private void listenForRedisClients(RespPort redis, int port) throws IOException {
         shards().forEach(shard ->
-                shard.loop().execute(() -> shard.cache().expiries().tell(redis::expired)));
+                shard.loop().execute(() -> shard.cache().expiries().setListener(redis::expired)));
         redis.listen(
                 acceptor,
                 loops,
@@ -313,29 +327,32 @@ public final class Node implements NodeView, AutoCloseable {
                 Executors.newFixedThreadPool(count, new DefaultThreadFactory(configuration.name() + "-" + role, true));
         teardown.add(() -> {
             threads.shutdown();
-            if (!threads.awaitTermination(THREADS_END_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("a {} thread is still at work; what it was writing will be written anew", role);
+            if (!threads.awaitTermination(THREAD_SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn(
+                        "a {} thread did not stop in time; its unfinished writes will be redone after a restart", role);
             }
         });
         return threads;
     }
 
     /**
-     * Starts a node: recovers its data, listens, connects to the others. Ready when {@link #awaitReady} says so.
+     * Starts a node: recovers its data, opens its ports and connects to its peers. Use {@link #awaitReady} to wait
+     * until it has joined the ring.
      *
-     * @param fatal what to do when the disk can no longer be trusted
-     * @throws IOException with one line for the operator: folder or port cannot be had
+     * @param fatal handles unrecoverable errors, such as a disk failure
+     * @throws IOException if the data directory or a port is unavailable
      */
     public static Node start(NodeConfiguration configuration, Fatal fatal) throws IOException {
         return new Node(configuration, new SystemClock(), fatal);
     }
 
     private EngineEnvironment environment(Fatal fatal) {
-        List<EngineEnvironment.OfShard> worlds = new ArrayList<>();
+        List<EngineEnvironment.ShardEnvironment> shardEnvironments = new ArrayList<>();
         for (EventLoop loop : shardLoops) {
-            PeerLinks own = links(loop);
-            shardLinks.add(loop, own);
-            worlds.add(new EngineEnvironment.OfShard(new NettyLoop(loop), own, own, random()));
+            PeerLinks peerLinks = links(loop);
+            shardLinks.add(loop, peerLinks);
+            shardEnvironments.add(
+                    new EngineEnvironment.ShardEnvironment(new NettyLoop(loop), peerLinks, peerLinks, random()));
         }
         return new EngineEnvironment(
                 clock,
@@ -345,15 +362,15 @@ public final class Node implements NodeView, AutoCloseable {
                 reads,
                 background,
                 hintThread,
-                worlds,
+                shardEnvironments,
                 control.environment(new NettyLoop(controlLoop.next()), random()));
     }
 
     /** Returns all routes of the HTTP port. */
     Routes routes() {
-        return NodePages.of(this)
+        return NodeEndpoints.of(this)
                 .add(new DashboardFiles())
-                .add(new DashboardPages(this, httpLoop(), DashboardPages.TICK));
+                .add(new DashboardEventsEndpoint(this, httpLoop(), DashboardEventsEndpoint.TICK));
     }
 
     private static Random random() {
@@ -364,7 +381,7 @@ public final class Node implements NodeView, AutoCloseable {
         return new PeerLinks(
                 self,
                 loop,
-                opening(),
+                connectionSettings(),
                 droppedMessages,
                 node -> engine().membership().isConvicted(node),
                 new PeerLinks.Listener() {
@@ -374,13 +391,13 @@ public final class Node implements NodeView, AutoCloseable {
                     }
 
                     @Override
-                    public void met(NodeId node, String address) {
-                        // The control loop has links of its own, and keeps the books.
+                    public void onConnected(NodeId node, String address) {
+                        // The control loop tracks peers through its own connections.
                     }
 
                     @Override
-                    public void missed(String address, Connection.Obstacle why, String reason) {
-                        // Likewise.
+                    public void onConnectionFailed(String address, Connection.FailureKind cause, String reason) {
+                        // The control loop tracks connection failures through its own connections.
                     }
                 },
                 server);
@@ -391,9 +408,9 @@ public final class Node implements NodeView, AutoCloseable {
         return engine;
     }
 
-    private void answered(ClientRequest request, ClientReply reply) {
+    private void onReply(ClientRequest request, ClientReply reply) {
         if (resp != null) {
-            resp.answered(request, reply);
+            resp.onRequestCompleted(request, reply);
         }
     }
 
@@ -402,7 +419,7 @@ public final class Node implements NodeView, AutoCloseable {
         return shardLinks;
     }
 
-    /** What this node says of itself when it greets another. */
+    /** Creates the handshake message that identifies this node to a peer. */
     private Handshake.Hello hello() {
         Ring ring = engine.ring();
         return new Handshake.Hello(
@@ -411,22 +428,22 @@ public final class Node implements NodeView, AutoCloseable {
                 self,
                 configuration.name(),
                 null,
-                lives.claim(ring == null ? null : ring.cluster(), configuration.address()));
+                generations.claim(ring == null ? null : ring.cluster(), configuration.address()));
     }
 
-    private Opening opening() {
+    private ConnectionSettings connectionSettings() {
         Bootstrap bootstrap = new Bootstrap()
                 .channel(Transport.channel())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
-        return new Opening(
+        return new ConnectionSettings(
                 this::hello,
-                server::objection,
+                server::checkHandshake,
                 bootstrap,
-                security == null ? null : security::dialling,
+                security == null ? null : security::newPeerTlsHandler,
                 clock,
                 PeerMessageCodec::new,
-                WireWriter.sharing());
+                WireWriter.zeroCopy());
     }
 
     @Override
@@ -460,7 +477,7 @@ public final class Node implements NodeView, AutoCloseable {
     }
 
     @Override
-    public Control control() {
+    public ControlLoop control() {
         return control;
     }
 
@@ -473,7 +490,7 @@ public final class Node implements NodeView, AutoCloseable {
         return readiness;
     }
 
-    /** Waits until this node is a member of a ring; false when that takes longer. */
+    /** Waits until this node is a ring member. Returns false on timeout. */
     public boolean awaitReady(long timeout, TimeUnit unit) throws InterruptedException {
         return control.awaitMembership(timeout, unit);
     }
@@ -543,15 +560,15 @@ public final class Node implements NodeView, AutoCloseable {
         return droppedMessages.sum();
     }
 
-    /** Stops gracefully: takes nothing new, finishes what is on its way, makes everything durable, closes. Blocks. */
+    /** Shuts down gracefully: stops accepting connections, finishes requests in flight and syncs all data. Blocks. */
     @Override
     public void close() throws IOException {
         if (!stopping.compareAndSet(false, true)) {
             return;
         }
-        LOG.info("stopping: finishing calls on their way");
-        endsInOrder = control.isKnown();
-        control.farewell();
+        LOG.info("stopping: waiting for requests in flight");
+        isCleanShutdown = control.isIdentityConfirmed();
+        control.announceShutdown();
         server.drain();
         if (resp != null) {
             resp.drain();
@@ -565,7 +582,7 @@ public final class Node implements NodeView, AutoCloseable {
         stopHints();
         shardLinks.close();
         control.close();
-        IOException failure = new IOException("it did not stop cleanly");
+        IOException failure = new IOException("the node did not stop cleanly");
         teardown.run(failure);
         if (failure.getSuppressed().length > 0) {
             throw failure;
@@ -579,14 +596,14 @@ public final class Node implements NodeView, AutoCloseable {
         controlLoop.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
-    /** What owners still miss is left to them as hints, and all that is being written of hints is written to its end. */
+    /** Stores hints for unacknowledged writes, and waits until they are durable. */
     private void stopHints() {
         try {
-            engine.stopShards().get(THREADS_END_SECONDS, TimeUnit.SECONDS);
+            engine.stopShards().get(THREAD_SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            LOG.warn("gave up waiting for hints that are being written");
+            LOG.warn("timed out waiting for hints to be written; continuing shutdown");
         } catch (ExecutionException e) {
-            LOG.warn("the hints did not stop", e);
+            LOG.warn("failed to stop hinted handoff", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Steps by which a node gives back what it has taken, the latest first. */
+/** Releases a node's resources in reverse order of acquisition. */
 final class Teardown {
 
-    /** One of them. */
+    /** Releases one resource. */
     interface Step {
         void run() throws IOException, InterruptedException;
     }
@@ -18,7 +18,7 @@ final class Teardown {
         steps.push(step);
     }
 
-    /** Runs all; what fails is told to the exception and hinders nothing else. */
+    /** Runs all steps, even if some fail. Adds their exceptions to {@code failure} as suppressed exceptions. */
     void run(Exception failure) {
         while (!steps.isEmpty()) {
             try {

@@ -5,15 +5,16 @@
  * ({@code cli}) starts it. Dependencies point one way, from {@code Node} down this list:
  *
  * <ul>
- *   <li>{@code http.dashboard} and {@code http.pages}: the dashboard and the HTTP API, served by {@code http}.
+ *   <li>{@code http.dashboard} and {@code http.endpoints}: the dashboard and the HTTP API, served by {@code http}.
  *   <li>{@code control}: membership, readiness and cache administration.
  *   <li>{@code net}: the port for Java clients and other nodes, and the outgoing connections to other nodes.
  *   <li>{@code config}: the settings.
  * </ul>
  *
  * <p>The other classes here serve only {@code Node}. {@link io.murmur.node.EngineConfiguration} and
- * {@link io.murmur.node.NettyLoop} provide the engine's settings and event loops, {@link io.murmur.node.ClientRequests}
- * dispatches incoming messages, and {@link io.murmur.node.Drain} and {@link io.murmur.node.Teardown} implement shutdown.
+ * {@link io.murmur.node.NettyLoop} provide the engine's settings and event loops,
+ * {@link io.murmur.node.RequestDispatcher} dispatches incoming messages, and {@link io.murmur.node.Drain} and
+ * {@link io.murmur.node.Teardown} implement shutdown.
  */
 @NullMarked
 package io.murmur.node;

@@ -7,7 +7,7 @@
     </encoder>
   </appender>
   <logger name="io.netty" level="WARN"/>
-  <!-- Its failures become one line of the command; its debug lines have the headers of requests, with tokens. -->
+  <!-- Commands report AWS SDK failures themselves, and the SDK's debug output contains credentials. -->
   <logger name="software.amazon.awssdk" level="OFF"/>
   <root level="${murmur.log:-INFO}">
     <appender-ref ref="console"/>

@@ -25,7 +25,7 @@ class AllKilledTest {
     private static final int NODES = 3;
     private static final int WRITERS = 8;
     private static final int KEYS = 40;
-    private static final int FEWEST_WRITES = 300;
+    private static final int MIN_WRITES = 300;
     private static final CallOptions OPTIONS =
             CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(2)).withLevel(ConsistencyLevel.QUORUM);
     private static final CallOptions ATOMIC = CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(2));
@@ -58,14 +58,14 @@ class AllKilledTest {
             for (int kill = 1; kill <= kills; kill++) {
                 try (MurmurClient client = NodeProcesses.client(cluster)) {
                     BlockingCache<String, String> cache = TestCluster.strings(client);
-                    AtomicBoolean isOver = new AtomicBoolean();
+                    AtomicBoolean isStopped = new AtomicBoolean();
                     List<Thread> threads = writers.stream()
-                            .map(writer -> Thread.ofPlatform().daemon().start(() -> writer.write(cache, isOver)))
+                            .map(writer -> Thread.ofPlatform().daemon().start(() -> writer.write(cache, isStopped)))
                             .toList();
-                    int until = acknowledged.get() + FEWEST_WRITES + random.nextInt(FEWEST_WRITES);
+                    int until = acknowledged.get() + MIN_WRITES + random.nextInt(MIN_WRITES);
                     Await.until("more acknowledged writes", () -> acknowledged.get() >= until);
                     killAll(cluster);
-                    isOver.set(true);
+                    isStopped.set(true);
                     for (Thread thread : threads) {
                         thread.join();
                     }
@@ -92,7 +92,7 @@ class AllKilledTest {
         }
     }
 
-    /** Starts three nodes with memtables and log segments so small that flushes and merges run when they die. */
+    /** Starts three nodes with tiny memtables and log segments, so that kills interrupt flushes and compactions. */
     static LocalCluster cluster(Path folder) throws Exception {
         return NodeProcesses.started(
                 folder,
@@ -102,36 +102,36 @@ class AllKilledTest {
                 "storage.log-segment-bytes=1MiB");
     }
 
-    /** Writes ever greater numbers to keys of its own, and counts with a counter of its own. */
+    /** Writes increasing numbers to its own keys and increments its own counter. */
     private final class Writer {
         private final int number;
         private final String padding;
-        private final long[] acknowledgedOfKey = new long[KEYS];
+        private final long[] lastAcknowledgedByKey = new long[KEYS];
         private long last;
-        private long counted;
-        private long tried;
+        private long acknowledgedIncrements;
+        private long attemptedIncrements;
 
         Writer(int number) {
             this.number = number;
             this.padding = ".".repeat(500 * number);
         }
 
-        void write(BlockingCache<String, String> cache, AtomicBoolean isOver) {
-            while (!isOver.get()) {
+        void write(BlockingCache<String, String> cache, AtomicBoolean isStopped) {
+            while (!isStopped.get()) {
                 last++;
                 int key = (int) (last % KEYS);
                 try {
                     if (key == 0) {
-                        tried++;
+                        attemptedIncrements++;
                         cache.increment("counter-" + number, 1, ATOMIC);
-                        counted++;
+                        acknowledgedIncrements++;
                     } else {
                         cache.put(key(key), last + padding, OPTIONS);
-                        acknowledgedOfKey[key] = last;
+                        lastAcknowledgedByKey[key] = last;
                     }
                     acknowledged.incrementAndGet();
                 } catch (MurmurException e) {
-                    // Then nothing was promised.
+                    // An unacknowledged write may or may not have been applied.
                 }
             }
         }
@@ -142,19 +142,19 @@ class AllKilledTest {
 
         void check(BlockingCache<String, String> cache, String when) {
             for (int key = 1; key < KEYS; key++) {
-                if (acknowledgedOfKey[key] > 0) {
+                if (lastAcknowledgedByKey[key] > 0) {
                     String found = cache.get(key(key), OPTIONS).orElse("0").replace(".", "");
                     assertThat(Long.parseLong(found))
                             .as("%s %s", key(key), when)
-                            .isBetween(acknowledgedOfKey[key], last);
+                            .isBetween(lastAcknowledgedByKey[key], last);
                 }
             }
-            if (counted > 0) {
+            if (acknowledgedIncrements > 0) {
                 String found = cache.get("counter-" + number, OPTIONS.withLevel(ConsistencyLevel.SERIAL))
                         .orElse("0");
                 assertThat(Long.parseLong(found))
                         .as("counter-%s %s", number, when)
-                        .isBetween(counted, tried);
+                        .isBetween(acknowledgedIncrements, attemptedIncrements);
             }
         }
     }

@@ -43,17 +43,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Atomic operations of several clients on three node processes, while one after the other is killed or stopped; then their histories. */
+/**
+ * Verifies that concurrent atomic operations stay linearizable while three node processes are killed or paused in turn.
+ */
 class AtomicProcessesTest {
 
     private static final int NODES = 3;
     private static final int CLIENTS_PER_NODE = 2;
-    private static final int MAX_DISTURBANCES = 24;
-    private static final int OPERATIONS_BETWEEN = 400;
-    private static final int OPERATIONS_MEANWHILE = 200;
+    private static final int MAX_FAULTS = 24;
+    private static final int OPERATIONS_BETWEEN_FAULTS = 400;
+    private static final int OPERATIONS_DURING_FAULT = 200;
 
-    /** Then the clients turn to a further key: histories are no longer than can be checked. */
-    private static final int OPERATIONS_A_KEY = 400;
+    /** Clients switch to a new key after this many operations, which keeps each history short enough to check. */
+    private static final int OPERATIONS_PER_KEY = 400;
 
     private static final CallOptions OPTIONS = CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(2));
     private static final CallOptions PLAIN = OPTIONS.withLevel(ConsistencyLevel.QUORUM);
@@ -65,27 +67,27 @@ class AtomicProcessesTest {
     private final AtomicInteger operations = new AtomicInteger();
     private final AtomicInteger done = new AtomicInteger();
     private final AtomicInteger unknown = new AtomicInteger();
-    private final AtomicBoolean isOver = new AtomicBoolean();
+    private final AtomicBoolean isStopped = new AtomicBoolean();
 
     @Test
     @Tag("slow")
-    void whatRealProcessesDidIsLinearizable() throws Exception {
-        disturbAndCheck(3);
+    void historiesAreLinearizableAfterKillsAndPauses() throws Exception {
+        injectFaultsAndCheck(3);
     }
 
     @Test
     @Tag("soak")
     void historiesAreLinearizableAfterManyKillsAndPauses() throws Exception {
-        disturbAndCheck(12);
+        injectFaultsAndCheck(12);
     }
 
     /** Continues past the given number of faults until one of them has left the outcome of an operation unknown. */
-    private void disturbAndCheck(int disturbances) throws Exception {
+    private void injectFaultsAndCheck(int faults) throws Exception {
         try (LocalCluster cluster = NodeProcesses.started(folder, NODES, "resp.hold-sockets=false")) {
             List<MurmurClient> clients = new ArrayList<>();
             List<Thread> threads = new ArrayList<>();
             for (int node = 0; node < NODES; node++) {
-                MurmurClient client = nextTo(cluster, node);
+                MurmurClient client = clientPreferring(cluster, node);
                 clients.add(client);
                 for (int i = 0; i < CLIENTS_PER_NODE; i++) {
                     int number = threads.size() + 1;
@@ -93,11 +95,11 @@ class AtomicProcessesTest {
                 }
             }
 
-            for (int i = 0; i < disturbances || (unknown.get() == 0 && i < MAX_DISTURBANCES); i++) {
-                disturb(cluster, i % NODES, i % 2 == 0);
+            for (int i = 0; i < faults || (unknown.get() == 0 && i < MAX_FAULTS); i++) {
+                injectFault(cluster, i % NODES, i % 2 == 0);
             }
 
-            isOver.set(true);
+            isStopped.set(true);
             for (Thread thread : threads) {
                 thread.join();
             }
@@ -105,15 +107,15 @@ class AtomicProcessesTest {
             clients.forEach(MurmurClient::close);
         }
 
-        assertThat(done.get()).as("operations done").isGreaterThan(disturbances * OPERATIONS_BETWEEN);
+        assertThat(done.get()).as("operations done").isGreaterThan(faults * OPERATIONS_BETWEEN_FAULTS);
         assertThat(unknown.get()).as("outcomes unknown").isPositive();
         LinearizabilityCheck check = new LinearizabilityCheck(Duration.ZERO);
         history.forEach(
                 (key, all) -> assertThat(check.check(List.copyOf(all))).as(key).isEqualTo(new Verdict.Linearizable()));
     }
 
-    /** One that turns to this node as long as that answers, so that all of them coordinate. */
-    private static MurmurClient nextTo(LocalCluster cluster, int node) {
+    /** Creates a client that prefers the given node, so that every node acts as a coordinator. */
+    private static MurmurClient clientPreferring(LocalCluster cluster, int node) {
         MurmurClient.Builder builder = MurmurClient.builder().zone("zone-" + LocalCluster.name(node));
         for (int seed = 0; seed < NODES; seed++) {
             builder.seed(cluster.address(seed));
@@ -121,16 +123,17 @@ class AtomicProcessesTest {
         return builder.build();
     }
 
-    private void disturb(LocalCluster cluster, int node, boolean isKilled) throws IOException, InterruptedException {
-        awaitMore(OPERATIONS_BETWEEN);
+    private void injectFault(LocalCluster cluster, int node, boolean isKilled)
+            throws IOException, InterruptedException {
+        awaitOperations(OPERATIONS_BETWEEN_FAULTS);
         if (isKilled) {
             cluster.kill(node);
-            awaitMore(OPERATIONS_MEANWHILE);
+            awaitOperations(OPERATIONS_DURING_FAULT);
             cluster.start(node);
             cluster.awaitReady(node);
         } else {
             signal(cluster, node, "STOP");
-            awaitMore(OPERATIONS_MEANWHILE);
+            awaitOperations(OPERATIONS_DURING_FAULT);
             signal(cluster, node, "CONT");
         }
     }
@@ -141,23 +144,24 @@ class AtomicProcessesTest {
                 .isZero();
     }
 
-    private void awaitMore(int count) {
+    private void awaitOperations(int count) {
         int until = operations.get() + count;
         Await.until(count + " more operations", () -> operations.get() >= until);
     }
 
-    // ---- the clients
+    // ---- Client workload
 
     private void work(MurmurClient client, int number) {
         BlockingCache<String, String> cache = TestCluster.strings(client);
         Random random = new Random(number);
         String lastSeen = null;
-        for (int i = 1; !isOver.get(); i++) {
-            String key = "key-" + operations.get() / OPERATIONS_A_KEY;
+        for (int i = 1; !isStopped.get(); i++) {
+            String key = "key-" + operations.get() / OPERATIONS_PER_KEY;
             RegisterAction action = action(random, lastSeen, number, i);
-            RegisterOperation operation = call(cache, key, action, "client-" + number);
-            if (operation.result() instanceof Done answered && !(action instanceof Write || action instanceof Delete)) {
-                lastSeen = answered.answer();
+            RegisterOperation operation = executeAndRecord(cache, key, action, "client-" + number);
+            if (operation.result() instanceof Done completed
+                    && !(action instanceof Write || action instanceof Delete)) {
+                lastSeen = completed.returnValue();
             }
         }
     }
@@ -176,7 +180,7 @@ class AtomicProcessesTest {
         };
     }
 
-    private RegisterOperation call(
+    private RegisterOperation executeAndRecord(
             BlockingCache<String, String> cache, String key, RegisterAction action, String client) {
         long from = System.nanoTime();
         Result result = result(cache, key, action);
@@ -193,7 +197,7 @@ class AtomicProcessesTest {
 
     private static Result result(BlockingCache<String, String> cache, String key, RegisterAction action) {
         try {
-            return new Done(answer(cache, key, action));
+            return new Done(execute(cache, key, action));
         } catch (MurmurException e) {
             return e.effect() == Effect.NONE || action instanceof Read
                     ? new NotDone(String.valueOf(e.getMessage()))
@@ -201,7 +205,7 @@ class AtomicProcessesTest {
         }
     }
 
-    private static @Nullable String answer(BlockingCache<String, String> cache, String key, RegisterAction action) {
+    private static @Nullable String execute(BlockingCache<String, String> cache, String key, RegisterAction action) {
         return switch (action) {
             case Read ignored ->
                 cache.get(key, OPTIONS.withLevel(ConsistencyLevel.SERIAL)).orElse(null);
@@ -214,10 +218,10 @@ class AtomicProcessesTest {
                 yield null;
             }
             case Increment increment -> Long.toString(cache.increment(key, increment.by(), OPTIONS));
-            case PutIfAbsent put -> found(cache.putIfAbsent(key, put.value(), OPTIONS), null);
+            case PutIfAbsent put -> previousValue(cache.putIfAbsent(key, put.value(), OPTIONS), null);
             case CompareAndSet set -> {
                 String expected = Objects.requireNonNull(set.expected());
-                yield found(cache.compareAndSet(key, expected, set.replacement(), OPTIONS), expected);
+                yield previousValue(cache.compareAndSet(key, expected, set.replacement(), OPTIONS), expected);
             }
             case GetAndSet set -> cache.getAndPut(key, set.value(), OPTIONS).orElse(null);
             case Remove ignored -> cache.getAndRemove(key, OPTIONS).orElse(null);
@@ -226,15 +230,15 @@ class AtomicProcessesTest {
         };
     }
 
-    private static @Nullable String found(Change<String> change, @Nullable String expected) {
+    private static @Nullable String previousValue(Change<String> change, @Nullable String expected) {
         return change.applied() ? expected : change.found().orElse(null);
     }
 
-    /** What is there in the end, which nothing that was acknowledged is missing from. */
+    /** Adds a final read of every key to its history, so that the checker detects lost writes. */
     private void readAll(MurmurClient client) {
         BlockingCache<String, String> cache = TestCluster.strings(client);
         for (String key : List.copyOf(history.keySet())) {
-            RegisterOperation read = call(cache, key, new Read(), "reader");
+            RegisterOperation read = executeAndRecord(cache, key, new Read(), "reader");
             assertThat(read.result()).isInstanceOf(Done.class);
         }
     }

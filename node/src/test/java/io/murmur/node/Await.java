@@ -4,24 +4,24 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits on conditions. */
+/** Polls a condition until it holds or a timeout expires. */
 public final class Await {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(40);
 
     private Await() {}
 
-    /** Returns as soon as the condition holds; fails, naming it, when it does not within the tests' patience. */
-    public static void until(String what, BooleanSupplier condition) {
-        until(what, PATIENCE, condition);
+    /** Waits up to 40 seconds for the condition, then fails with the given description. */
+    public static void until(String description, BooleanSupplier condition) {
+        until(description, WAIT_TIMEOUT, condition);
     }
 
-    /** The same with another patience. */
-    public static void until(String what, Duration patience, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    /** Waits up to the given timeout for the condition, then fails with the given description. */
+    public static void until(String description, Duration timeout, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("not within " + patience.toSeconds() + " s: " + what);
+                throw new AssertionError("not within " + timeout.toSeconds() + " s: " + description);
             }
             LockSupport.parkNanos(2_000_000);
         }

@@ -11,7 +11,7 @@ import io.murmur.client.MurmurClient;
 import io.murmur.engine.EngineShard;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Key;
-import io.murmur.node.backup.BackupFolder;
+import io.murmur.node.backup.BackupRepository;
 import io.murmur.node.backup.ChangeArchive;
 import io.murmur.node.cli.Main;
 import io.murmur.quorum.replica.DecisionPause;
@@ -45,11 +45,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Backups as an operator makes and restores them, and dump files of Redis. */
+/** Tests the {@code backup} commands and the import of Redis RDB files. */
 @Timeout(120)
 class BackupTest {
 
-    /** Before the backup under load begins. */
+    /** Number of writes to acknowledge before the backup under load starts. */
     private static final int WRITES = Integer.getInteger("writes", 500);
 
     private static final int BATCH = 100;
@@ -60,34 +60,34 @@ class BackupTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
-    /** Types a command; returns its exit code. */
-    private int type(String... words) {
+    /** Runs a CLI command and returns its exit code. */
+    private int runCli(String... words) {
         out.getBuffer().setLength(0);
         err.getBuffer().setLength(0);
         CommandLine line = Main.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
         return line.execute(words);
     }
 
-    private int type(Node asked, String... words) {
+    private int runCli(Node node, String... words) {
         String[] all = Arrays.copyOf(words, words.length + 2);
         all[words.length] = "--http";
-        all[words.length + 1] = "127.0.0.1:" + asked.httpPort();
-        return type(all);
+        all[words.length + 1] = "127.0.0.1:" + node.httpPort();
+        return runCli(all);
     }
 
-    /** Makes a backup that leaves out no node for being slow; returns the exit code. */
-    private int createBackup(Node asked) {
-        return type(asked, "backup", "create", backups(), "--grace", "20000");
+    /** Creates a backup with a grace period long enough that no slow node is skipped. Returns the exit code. */
+    private int createBackup(Node node) {
+        return runCli(node, "backup", "create", backups(), "--grace", "20000");
     }
 
-    /** Starts a, b and c. A backup finds the HTTP ports of the others by what a has heard of them. */
+    /** Starts nodes a, b and c, and waits until a knows all HTTP ports through gossip, because a backup needs them. */
     private TestCluster threeNodes() throws Exception {
         TestCluster cluster = TestCluster.started(folder.resolve("first"), "a", "b", "c");
         Await.until(
-                "a has heard of all HTTP ports",
+                "node a knows all HTTP ports",
                 () -> cluster.node("a")
                                 .engine()
-                                .look(view -> view.endpoints().stream()
+                                .queryCluster(view -> view.endpoints().stream()
                                         .filter(endpoint ->
                                                 endpoint.state().attributes().httpPort() != 0)
                                         .count())
@@ -101,31 +101,31 @@ class BackupTest {
     }
 
     @Test
-    void whatWasAcknowledgedBeforeIsThereOnAClusterOfAnotherSize() throws Exception {
+    void restoresAcknowledgedWritesToClusterOfDifferentSize() throws Exception {
         AtomicInteger acknowledged = new AtomicInteger();
         Instant start = Instant.now();
         int before;
         try (TestCluster cluster = threeNodes();
                 MurmurClient client = cluster.client();
                 RespClient redis = new RespClient(cluster.node("b").respPort())) {
-            assertThat(type(cluster.node("a"), "cache", "create", "orders", "--ttl", "1h"))
+            assertThat(runCli(cluster.node("a"), "cache", "create", "orders", "--ttl", "1h"))
                     .isZero();
-            redis.say("HSET hash a 1 b 2");
-            redis.say("SET removed 1");
-            redis.say("DEL removed");
-            redis.say("SET cleared 1");
-            redis.say("MURMUR CACHE orders");
-            redis.say("SET cleared 1");
-            redis.say("FLUSHDB");
-            redis.say("SADDEX set EX 1000 MEMBERS 2 x y");
+            redis.run("HSET hash a 1 b 2");
+            redis.run("SET removed 1");
+            redis.run("DEL removed");
+            redis.run("SET cleared 1");
+            redis.run("MURMUR CACHE orders");
+            redis.run("SET cleared 1");
+            redis.run("FLUSHDB");
+            redis.run("SADDEX set EX 1000 MEMBERS 2 x y");
             try (ChangeFeed<String, String> feed = audit(client)) {
                 feed.next(Duration.ofMinutes(1));
                 feed.acknowledge();
             }
             BlockingCache<String, String> cache = TestCluster.strings(client);
-            AtomicBoolean isOver = new AtomicBoolean();
+            AtomicBoolean isStopped = new AtomicBoolean();
             Thread writer = Thread.ofPlatform().start(() -> {
-                while (!isOver.get()) {
+                while (!isStopped.get()) {
                     if (cache.putAll(batch(acknowledged.get())).failed().isEmpty()) {
                         acknowledged.addAndGet(BATCH);
                     }
@@ -137,7 +137,7 @@ class BackupTest {
             }
             before = acknowledged.get();
             assertThat(createBackup(cluster.node("a"))).as(err.toString()).isZero();
-            isOver.set(true);
+            isStopped.set(true);
             writer.join();
             assertThat(acknowledged.get()).isGreaterThan(before);
             System.out.printf(
@@ -149,27 +149,28 @@ class BackupTest {
         try (TestCluster cluster = TestCluster.started(folder.resolve("second"), "d");
                 MurmurClient client = cluster.client();
                 RespClient redis = new RespClient(cluster.node("d").respPort())) {
-            assertThat(type(cluster.node("d"), "backup", "restore", backups()))
+            assertThat(runCli(cluster.node("d"), "backup", "restore", backups()))
                     .as(err.toString())
                     .isZero();
             BlockingCache<String, String> cache = TestCluster.strings(client);
             for (int first = 0; first < before; first += BATCH) {
                 assertThat(cache.getAll(batch(first).keySet()).done()).isEqualTo(batch(first));
             }
-            assertThat(redis.say("HGETALL hash")).isEqualTo("[\"a\", \"1\", \"b\", \"2\"]");
-            assertThat(redis.say("EXISTS removed")).isEqualTo("0");
-            assertThat(redis.say("EXISTS cleared")).isEqualTo("1");
-            redis.say("MURMUR CACHE orders");
-            assertThat(redis.say("KEYS *")).isEqualTo("[\"set\"]");
-            long left = Long.parseLong(redis.say("STTL set MEMBERS 1 x").replaceAll("[\\[\\]]", ""));
-            assertThat(left)
+            assertThat(redis.run("HGETALL hash")).isEqualTo("[\"a\", \"1\", \"b\", \"2\"]");
+            assertThat(redis.run("EXISTS removed")).isEqualTo("0");
+            assertThat(redis.run("EXISTS cleared")).isEqualTo("1");
+            redis.run("MURMUR CACHE orders");
+            assertThat(redis.run("KEYS *")).isEqualTo("[\"set\"]");
+            long ttl = Long.parseLong(redis.run("STTL set MEMBERS 1 x").replaceAll("[\\[\\]]", ""));
+            assertThat(ttl)
                     .isBetween(998 - Duration.between(start, Instant.now()).toSeconds(), 1000L);
             Instant setAt = Instant.now();
-            redis.say("SET new 1");
-            long leftOfNew = Long.parseLong(redis.say("TTL new"));
-            assertThat(leftOfNew)
+            redis.run("SET new 1");
+            long newKeyTtl = Long.parseLong(redis.run("TTL new"));
+            assertThat(newKeyTtl)
                     .isBetween(3599 - Duration.between(setAt, Instant.now()).toSeconds(), 3600L);
-            // The group may have been told of keys after the backup, which are gone now.
+            // The consumer group must start over: it may have seen keys that were written after the backup and are now
+            // gone.
             try (ChangeFeed<String, String> feed = audit(client)) {
                 assertThat(feed.next(Duration.ofMinutes(1))).first().isInstanceOf(EntryChange.StartedOver.class);
             }
@@ -187,7 +188,7 @@ class BackupTest {
     }
 
     @Test
-    void aBackupThatIsMadeDuringTransfersHasTheirSum() throws Exception {
+    void backupDuringTransfersPreservesTotal() throws Exception {
         try (TestCluster cluster = threeNodes();
                 RespClient redis = new RespClient(cluster.node("b").respPort())) {
             transfer(redis);
@@ -197,58 +198,58 @@ class BackupTest {
                 transfer(redis);
             }
             assertThat(backup.get()).as(err.toString()).isZero();
-            assertThat(out.toString()).contains("3 nodes").contains("changes of several keys waited for");
+            assertThat(out.toString()).contains("3 nodes").contains("transactions were paused for");
         }
         try (TestCluster cluster = TestCluster.started(folder.resolve("second"), "d");
                 RespClient redis = new RespClient(cluster.node("d").respPort())) {
-            assertThat(type(cluster.node("d"), "backup", "restore", backups()))
+            assertThat(runCli(cluster.node("d"), "backup", "restore", backups()))
                     .as(err.toString())
                     .isZero();
-            assertThat(redis.say("MGET {a}from {a}to")).matches("\\[\"-(\\d+)\", \"\\1\"]");
+            assertThat(redis.run("MGET {a}from {a}to")).matches("\\[\"-(\\d+)\", \"\\1\"]");
         }
     }
 
     private static void transfer(RespClient redis) throws IOException {
-        redis.say("MULTI");
-        redis.say("DECR {a}from");
-        redis.say("INCR {a}to");
-        redis.say("EXEC");
+        redis.run("MULTI");
+        redis.run("DECR {a}from");
+        redis.run("INCR {a}to");
+        redis.run("EXEC");
     }
 
     @Test
-    void aNodeThatHasStoredADecisionInItsPauseSaysSo() throws Exception {
+    void nodeReportsTransactionDecidedDuringPause() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
             EngineShard shard = cluster.node("a").engine().shardOf(Key.of("default", "{a}to"));
             DecisionPause pause = shard.quorum().decisionPause();
             for (boolean isTransfer : List.of(false, true)) {
                 CompletableFuture<Void> paused = new CompletableFuture<>();
-                shard.loop().execute(() -> pause.begin(Duration.ZERO, () -> paused.complete(null)));
+                shard.loop().execute(() -> pause.start(Duration.ZERO, () -> paused.complete(null)));
                 paused.get();
-                redis.say("INCR {a}to");
+                redis.run("INCR {a}to");
                 if (isTransfer) {
                     transfer(redis);
                 }
-                assertThat(shard.ask(same -> pause.end()).get()).isEqualTo(!isTransfer);
+                assertThat(shard.query(same -> pause.end()).get()).isEqualTo(!isTransfer);
             }
         }
     }
 
     @Test
-    void aNodeThatCouldNotRenewItsSnapshotEndsItsPauseAndMakesTheNextBackup() throws Exception {
+    void nodeResumesAndBacksUpAfterFailedSnapshotRenewal() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a")) {
             Node node = cluster.node("a");
-            JsonNode made = Http.json(post(node, "/snapshots"));
-            String snapshot = "/snapshots/" + made.path("id").asText();
+            JsonNode created = Http.json(post(node, "/snapshots"));
+            String snapshot = "/snapshots/" + created.path("id").asText();
             Path table = node.configuration()
                     .data()
                     .resolve("tables")
-                    .resolve(made.at("/files/0/name").asText());
+                    .resolve(created.at("/files/0/name").asText());
             assertThat(post(node, snapshot + "/pause").statusCode()).isEqualTo(200);
 
-            Path away = Files.move(table, folder.resolve("away"));
+            Path moved = Files.move(table, folder.resolve("away"));
             assertThat(post(node, snapshot + "/renew").statusCode()).isEqualTo(500);
-            Files.move(away, table);
+            Files.move(moved, table);
 
             assertThat(post(node, snapshot + "/resume").statusCode()).isEqualTo(200);
             post(node, snapshot + "/end");
@@ -261,19 +262,20 @@ class BackupTest {
     }
 
     @Test
-    void aMinorityOfTheOwnersMayBeAway() throws Exception {
+    void backupToleratesMinorityOfReplicasDown() throws Exception {
         try (TestCluster cluster = threeNodes()) {
             cluster.stop("c");
             assertThat(createBackup(cluster.node("a"))).as(err.toString()).isZero();
-            assertThat(out.toString()).contains("without c: ").contains("2 nodes");
+            assertThat(out.toString()).contains("skipped node c: ").contains("2 nodes");
             cluster.stop("b");
             assertThat(createBackup(cluster.node("a"))).isEqualTo(1);
-            assertThat(err.toString()).contains("no backup was made: of some keys of cache 'default' too many owners");
+            assertThat(err.toString())
+                    .contains("backup failed: some keys of cache 'default' have too many unavailable replicas");
         }
     }
 
     @Test
-    void theNextBackupFetchesWhatIsNewAndADamagedFileIsNamed() throws Exception {
+    void backupIsIncrementalAndVerifyReportsCorruptFile() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");
                 MurmurClient client = cluster.client()) {
             TestCluster.strings(client).put("key", "value");
@@ -281,17 +283,18 @@ class BackupTest {
             Path damaged = onlyTable();
             assertThat(createBackup(cluster.node("a"))).isZero();
             assertThat(out.toString()).contains("of which 0 B were fetched");
-            assertThat(type("backup", "verify", backups())).isZero();
+            assertThat(runCli("backup", "verify", backups())).isZero();
 
             byte[] bytes = Files.readAllBytes(damaged);
             bytes[bytes.length / 2] ^= 1;
             Files.write(damaged, bytes);
-            assertThat(type("backup", "verify", backups())).isEqualTo(1);
+            assertThat(runCli("backup", "verify", backups())).isEqualTo(1);
             assertThat(out.toString()).contains(damaged + " is damaged or missing");
-            assertThat(type(cluster.node("a"), "backup", "restore", backups())).isEqualTo(1);
+            assertThat(runCli(cluster.node("a"), "backup", "restore", backups()))
+                    .isEqualTo(1);
             assertThat(err.toString()).contains("nothing was restored").contains(damaged.toString());
 
-            List<String> names = type("backup", "list", backups()) == 0
+            List<String> names = runCli("backup", "list", backups()) == 0
                     ? out.toString()
                             .lines()
                             .skip(1)
@@ -299,61 +302,61 @@ class BackupTest {
                             .toList()
                     : List.of();
             assertThat(names).hasSize(2);
-            assertThat(type("backup", "remove", backups(), "--backup", names.get(0)))
+            assertThat(runCli("backup", "remove", backups(), "--backup", names.get(0)))
                     .isZero();
             assertThat(damaged).exists();
-            assertThat(type("backup", "remove", backups(), "--backup", names.get(1)))
+            assertThat(runCli("backup", "remove", backups(), "--backup", names.get(1)))
                     .isZero();
             assertThat(damaged).doesNotExist();
         }
     }
 
     @Test
-    void oneCacheOfAnIncrementalBackupIsRestoredOnThreeNodesInThreeZones() throws Exception {
+    void restoresSingleCacheFromIncrementalBackup() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
-            type(cluster.node("a"), "cache", "create", "orders");
-            redis.say("SET other 1");
-            redis.say("MURMUR CACHE orders");
-            redis.say("MSET kept 1 changed 1");
+            runCli(cluster.node("a"), "cache", "create", "orders");
+            redis.run("SET other 1");
+            redis.run("MURMUR CACHE orders");
+            redis.run("MSET kept 1 changed 1");
             assertThat(createBackup(cluster.node("a"))).isZero();
             Path first = onlyTable();
             FileTime fetched = Files.getLastModifiedTime(first);
-            redis.say("SET changed 2");
+            redis.run("SET changed 2");
             assertThat(createBackup(cluster.node("a"))).isZero();
             assertThat(out.toString()).doesNotContain("of which 0 B were fetched");
             assertThat(Files.getLastModifiedTime(first)).isEqualTo(fetched);
         }
         try (TestCluster cluster = TestCluster.started(folder.resolve("second"), "d", "e", "f");
                 RespClient redis = new RespClient(cluster.node("f").respPort())) {
-            assertThat(type(cluster.node("d"), "backup", "restore", backups(), "--cache", "orders"))
+            assertThat(runCli(cluster.node("d"), "backup", "restore", backups(), "--cache", "orders"))
                     .as(err.toString())
                     .isZero();
 
-            assertThat(redis.say("EXISTS other")).isEqualTo("0");
-            redis.say("MURMUR CACHE orders");
-            assertThat(redis.say("MGET kept changed")).isEqualTo("[\"1\", \"2\"]");
+            assertThat(redis.run("EXISTS other")).isEqualTo("0");
+            redis.run("MURMUR CACHE orders");
+            assertThat(redis.run("MGET kept changed")).isEqualTo("[\"1\", \"2\"]");
         }
     }
 
     @Test
-    void aDamagedListOfABackupIsNamedAndAUrlIsNoFolder() throws Exception {
+    void rejectsCorruptManifestAndUnsupportedUrl() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a")) {
             assertThat(createBackup(cluster.node("a"))).isZero();
-            assertThat(type(cluster.node("a"), "backup", "create", "gs://bucket/shop"))
+            assertThat(runCli(cluster.node("a"), "backup", "create", "gs://bucket/shop"))
                     .isEqualTo(1);
-            assertThat(err.toString()).contains("not at another URL");
+            assertThat(err.toString()).contains("unsupported URL scheme");
         }
         Path list = Path.of(
                 backups(),
                 "backups",
-                new BackupFolder(Path.of(backups())).names().getFirst() + ".json");
+                new BackupRepository(Path.of(backups())).names().getFirst() + ".json");
         String whole = Files.readString(list);
 
         for (String damaged :
                 List.of(whole.replace("default", "defaulu"), whole.substring(0, whole.length() / 2), "")) {
             Files.writeString(list, damaged);
-            assertThat(type("backup", "verify", backups())).isEqualTo(1);
+            assertThat(runCli("backup", "verify", backups())).isEqualTo(1);
             assertThat(err.toString()).contains(list + " is damaged");
         }
     }
@@ -367,50 +370,49 @@ class BackupTest {
     }
 
     @Test
-    void theKeysOfARedisAreTakenOver() throws Exception {
+    void importsRedisDumpFile() throws Exception {
         Path dump = folder.resolve("redis.rdb");
         try (InputStream sample = Objects.requireNonNull(getClass().getResourceAsStream("/redis-7.0.15.rdb"))) {
             Files.copy(sample, dump);
         }
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
-            assertThat(type(cluster.node("a"), "import", dump.toString()))
+            assertThat(runCli(cluster.node("a"), "import", dump.toString()))
                     .as(err.toString())
                     .isZero();
             assertThat(out.toString().lines())
                     .containsExactly(
                             "8 keys were written to cache 'default' and its databases default.db3",
-                            "1 libraries of functions were left out",
-                            "1 streams were left out");
-            assertThat(redis.say("GET text")).isEqualTo("\"hello\"");
-            assertThat(redis.say("LRANGE list 0 -1")).isEqualTo("[\"a\", \"b\"]");
-            assertThat(redis.say("ZSCORE zset a")).isEqualTo("\"1.5\"");
-            assertThat(redis.say("EXPIRETIME text")).isEqualTo("4102444800");
-            redis.say("SELECT 3");
-            assertThat(redis.say("DBSIZE")).isEqualTo("1");
+                            "1 function libraries were skipped",
+                            "1 streams were skipped");
+            assertThat(redis.run("GET text")).isEqualTo("\"hello\"");
+            assertThat(redis.run("LRANGE list 0 -1")).isEqualTo("[\"a\", \"b\"]");
+            assertThat(redis.run("ZSCORE zset a")).isEqualTo("\"1.5\"");
+            assertThat(redis.run("EXPIRETIME text")).isEqualTo("4102444800");
+            redis.run("SELECT 3");
+            assertThat(redis.run("DBSIZE")).isEqualTo("1");
 
             String backups = folder.resolve("databases").toString();
-            assertThat(type(cluster.node("a"), "backup", "create", backups)).isZero();
+            assertThat(runCli(cluster.node("a"), "backup", "create", backups)).isZero();
             cluster.node("a").cacheAdmin().drop("default.db3").join();
-            assertThat(type(cluster.node("a"), "backup", "restore", backups, "--cache", "default"))
+            assertThat(runCli(cluster.node("a"), "backup", "restore", backups, "--cache", "default"))
                     .isZero();
-            assertThat(redis.say("DBSIZE")).isEqualTo("1");
+            assertThat(redis.run("DBSIZE")).isEqualTo("1");
 
-            redis.say("FLUSHALL");
-            redis.say("SELECT 0");
-            assertThat(type(cluster.node("a"), "import", dump.toString(), "--database", "3"))
+            redis.run("FLUSHALL");
+            redis.run("SELECT 0");
+            assertThat(runCli(cluster.node("a"), "import", dump.toString(), "--database", "3"))
                     .isZero();
-            assertThat(redis.say("DBSIZE")).isEqualTo("1");
-            assertThat(type(cluster.node("a"), "import", dump.toString(), "--cache", "none"))
+            assertThat(redis.run("DBSIZE")).isEqualTo("1");
+            assertThat(runCli(cluster.node("a"), "import", dump.toString(), "--cache", "none"))
                     .isEqualTo(1);
         }
     }
 
     @Test
-    void nothingOfADamagedDumpFileIsWrittenAndAHugeSetIsLeftOutByName() throws Exception {
+    void importRejectsCorruptDumpAndSkipsOversizedSet() throws Exception {
         int members = (1 << 20) + 1;
-        // Version 9; a string, a set of empty members, a string; the end, and a checksum of 0, which says that there is
-        // none.
+        // RDB version 9: a string, a set of empty members, a string, the EOF marker and checksum 0 (disabled).
         byte[] dump = ByteBuffer.allocate(members + 36)
                 .put("REDIS0009\0\1a\1x\2\1s\200".getBytes(StandardCharsets.ISO_8859_1))
                 .putInt(members)
@@ -420,76 +422,76 @@ class BackupTest {
         Path file = folder.resolve("dump.rdb");
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
-            assertThat(type(cluster.node("a"), "import", file.toString())).isEqualTo(1);
-            assertThat(err.toString()).contains("there is no file " + file);
+            assertThat(runCli(cluster.node("a"), "import", file.toString())).isEqualTo(1);
+            assertThat(err.toString()).contains("cannot read " + file);
 
             Files.write(file, Arrays.copyOf(dump, dump.length - 1));
-            assertThat(type(cluster.node("a"), "import", file.toString())).isEqualTo(1);
-            assertThat(redis.say("EXISTS a b")).isEqualTo("0");
+            assertThat(runCli(cluster.node("a"), "import", file.toString())).isEqualTo(1);
+            assertThat(redis.run("EXISTS a b")).isEqualTo("0");
             assertThat(err.toString()).contains("nothing was written: " + file + " is damaged");
 
             Files.write(file, dump);
-            assertThat(type(cluster.node("a"), "import", file.toString())).isEqualTo(1);
+            assertThat(runCli(cluster.node("a"), "import", file.toString())).isEqualTo(1);
             assertThat(err.toString()).contains("'s': a value with more than 1048576 elements");
             assertThat(out.toString()).contains("2 keys were written");
-            assertThat(redis.say("MGET a b")).isEqualTo("[\"x\", \"y\"]");
+            assertThat(redis.run("MGET a b")).isEqualTo("[\"x\", \"y\"]");
         }
     }
 
     @Test
     @Tag("slow")
-    void aCacheIsRestoredAsItWasAtAMoment() throws Exception {
+    void restoresCacheToPointInTime() throws Exception {
         Instant beforeTheMistake;
-        Instant afterIt;
+        Instant afterTheMistake;
         String script;
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
-            redis.say("MSET kept 1 changed 1 deleted 1");
-            script = redis.ask("SCRIPT", "LOAD", "return 7").replace("\"", "");
-            follow(cluster.node("a"));
+            redis.run("MSET kept 1 changed 1 deleted 1");
+            script = redis.execute("SCRIPT", "LOAD", "return 7").replace("\"", "");
+            archiveChanges(cluster.node("a"));
             assertThat(createBackup(cluster.node("a"))).isZero();
-            redis.say("SET changed 2 EX 1000");
-            redis.say("DEL deleted");
-            redis.say("HSET hash a 1");
-            beforeTheMistake = follow(cluster.node("a"));
-            redis.say("FLUSHDB");
-            redis.say("SET changed 3");
-            afterIt = follow(cluster.node("a"));
+            redis.run("SET changed 2 EX 1000");
+            redis.run("DEL deleted");
+            redis.run("HSET hash a 1");
+            beforeTheMistake = archiveChanges(cluster.node("a"));
+            redis.run("FLUSHDB");
+            redis.run("SET changed 3");
+            afterTheMistake = archiveChanges(cluster.node("a"));
         }
 
         try (TestCluster cluster = TestCluster.started(folder.resolve("second"), "d");
                 RespClient redis = new RespClient(cluster.node("d").respPort())) {
             ToIntFunction<Instant> restore =
-                    moment -> type(cluster.node("d"), "backup", "restore", backups(), "--to", moment.toString());
-            assertThat(restore.applyAsInt(afterIt)).as(err.toString()).isZero();
-            assertThat(redis.say("EXISTS kept hash deleted")).isEqualTo("0");
-            assertThat(redis.say("GET changed")).isEqualTo("\"3\"");
-            assertThat(redis.say("EVALSHA " + script + " 0")).isEqualTo("7");
-            assertThat(out.toString()).contains("of a MULTI or script after that it may have a part");
+                    moment -> runCli(cluster.node("d"), "backup", "restore", backups(), "--to", moment.toString());
+            assertThat(restore.applyAsInt(afterTheMistake)).as(err.toString()).isZero();
+            assertThat(redis.run("EXISTS kept hash deleted")).isEqualTo("0");
+            assertThat(redis.run("GET changed")).isEqualTo("\"3\"");
+            assertThat(redis.run("EVALSHA " + script + " 0")).isEqualTo("7");
+            assertThat(out.toString()).contains("a later MULTI or script may be partially restored");
 
             assertThat(restore.applyAsInt(beforeTheMistake)).as(err.toString()).isZero();
-            assertThat(redis.say("MGET kept changed")).isEqualTo("[\"1\", \"2\"]");
-            assertThat(redis.say("TTL changed")).matches("9\\d\\d");
-            assertThat(redis.say("EXISTS deleted")).isEqualTo("0");
-            assertThat(redis.say("HGET hash a")).isEqualTo("\"1\"");
+            assertThat(redis.run("MGET kept changed")).isEqualTo("[\"1\", \"2\"]");
+            assertThat(redis.run("TTL changed")).matches("9\\d\\d");
+            assertThat(redis.run("EXISTS deleted")).isEqualTo("0");
+            assertThat(redis.run("HGET hash a")).isEqualTo("\"1\"");
 
-            assertThat(restore.applyAsInt(afterIt.plusSeconds(3600))).isEqualTo(1);
-            assertThat(err.toString()).contains("nothing was restored").contains("say --to ");
+            assertThat(restore.applyAsInt(afterTheMistake.plusSeconds(3600))).isEqualTo(1);
+            assertThat(err.toString()).contains("nothing was restored").contains("use --to ");
         }
     }
 
-    /** Runs the command until it has saved all that was written so far, and returns a moment after that. */
-    private Instant follow(Node node) throws Exception {
+    /** Runs {@code backup follow} until all writes so far are archived, and returns a time after that. */
+    private Instant archiveChanges(Node node) throws Exception {
         Instant written = Instant.now();
-        Thread command = Thread.ofPlatform().start(() -> type(node, "backup", "follow", backups()));
-        ChangeArchive archive = new BackupFolder(Path.of(backups())).changes("default");
+        Thread command = Thread.ofPlatform().start(() -> runCli(node, "backup", "follow", backups()));
+        ChangeArchive archive = new BackupRepository(Path.of(backups())).changes("default");
         try (RespClient redis = new RespClient(node.respPort())) {
-            // Owners report a change within a second.
+            // Replicas report a change within a second.
             while (archive.last()
                     .filter(last -> last.completeUntil().isAfter(written.plusSeconds(1)))
                     .isEmpty()) {
                 assertThat(command.isAlive()).as(err.toString()).isTrue();
-                redis.say("INCR busy");
+                redis.run("INCR busy");
             }
         }
         command.interrupt();

@@ -28,13 +28,13 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
 
-/** Headless Chromium, as somebody uses it who looks at a page. */
+/** Drives headless Chromium for the dashboard tests. */
 final class Browser implements AutoCloseable {
 
-    /** How a page is looked at. */
+    /** The viewport size, in pixels, and the color scheme to emulate. */
     record Screen(int width, int height, boolean isDark) {
 
-        static final Screen DESK = new Screen(1280, 900, false);
+        static final Screen DESKTOP = new Screen(1280, 900, false);
         static final Screen PHONE = new Screen(360, 780, false);
 
         Screen dark() {
@@ -52,22 +52,22 @@ final class Browser implements AutoCloseable {
         this.driver = driver;
     }
 
-    /** Started; where there is none the test is left out and says so, or fails when a browser is required. */
+    /** Starts Chromium. If it is not installed, skips the test, or fails it if {@code browser.required} is set. */
     static Browser start() {
-        Path browser = first(BROWSERS);
-        Path chromedriver = first(DRIVERS);
+        Path browser = firstExecutable(BROWSERS);
+        Path chromedriver = firstExecutable(DRIVERS);
         if (browser == null || chromedriver == null) {
-            String why =
-                    "no Chromium with its driver here (Debian: chromium, chromium-driver): the picture is not tested";
-            System.err.println(why);
+            String reason =
+                    "cannot test the dashboard: install Chromium and its driver (Debian: chromium, chromium-driver)";
+            System.err.println(reason);
             if (Boolean.getBoolean("browser.required")) {
-                fail(why);
+                fail(reason);
             }
-            Assumptions.abort(why);
+            Assumptions.abort(reason);
         }
         ChromeOptions options = new ChromeOptions();
         options.setBinary(Objects.requireNonNull(browser).toFile());
-        // In a container root runs it, and /dev/shm is small.
+        // In a container, Chromium runs as root and /dev/shm is small.
         options.addArguments(
                 "--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--disable-gpu", "--hide-scrollbars");
         LoggingPreferences logs = new LoggingPreferences();
@@ -80,12 +80,12 @@ final class Browser implements AutoCloseable {
         return new Browser(new ChromeDriver(service, options));
     }
 
-    private static @Nullable Path first(List<Path> paths) {
+    private static @Nullable Path firstExecutable(List<Path> paths) {
         return paths.stream().filter(Files::isExecutable).findFirst().orElse(null);
     }
 
-    /** Emulates a screen; a page that is open sees it change. */
-    void look(Screen screen) {
+    /** Emulates the given screen, also for a page that is already open. */
+    void emulate(Screen screen) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of(
@@ -97,20 +97,20 @@ final class Browser implements AutoCloseable {
                         1,
                         "mobile",
                         screen.width() < 500));
-        prefer("prefers-color-scheme", screen.isDark() ? "dark" : "light");
+        emulateMediaFeature("prefers-color-scheme", screen.isDark() ? "dark" : "light");
     }
 
-    void prefer(String feature, String value) {
+    void emulateMediaFeature(String feature, String value) {
         driver.executeCdpCommand(
                 "Emulation.setEmulatedMedia", Map.of("features", List.of(Map.of("name", feature, "value", value))));
     }
 
-    /** Has a script run before those of each page that is opened from now on. */
-    void runFirst(String script) {
+    /** Registers a script that runs before the scripts of every page opened later. */
+    void addInitScript(String script) {
         driver.executeCdpCommand("Page.addScriptToEvaluateOnNewDocument", Map.of("source", script));
     }
 
-    /** Opens the picture that a node serves, and waits until it is drawn. */
+    /** Opens a node's dashboard and waits until it is rendered. */
     void open(int httpPort) {
         driver.get("http://127.0.0.1:" + httpPort + "/");
         await("the page is live", "document.body.dataset.link === 'live'");
@@ -119,31 +119,31 @@ final class Browser implements AutoCloseable {
 
     /** Evaluates JavaScript in the page. */
     @Nullable
-    Object ask(String expression) {
+    Object evaluate(String expression) {
         return driver.executeScript("return " + expression);
     }
 
-    boolean is(String expression) {
-        return Boolean.TRUE.equals(ask(expression));
+    boolean isTrue(String expression) {
+        return Boolean.TRUE.equals(evaluate(expression));
     }
 
     long number(String expression) {
-        return ((Number) Objects.requireNonNull(ask("Math.round(" + expression + ")"))).longValue();
+        return ((Number) Objects.requireNonNull(evaluate("Math.round(" + expression + ")"))).longValue();
     }
 
-    /** Waits for something of the page. */
-    void await(String what, String expression) {
-        Await.until(what, () -> is(expression));
+    /** Waits until a JavaScript expression is true. */
+    void await(String description, String expression) {
+        Await.until(description, () -> isTrue(expression));
     }
 
-    /** Waits until the first such element has this in its text. */
+    /** Waits until the text of the first element that matches {@code css} contains {@code part}. */
     void awaitText(String css, String part) {
         Await.until(
-                "'" + part + "' in " + css + ", which has '" + textOrNothing(css) + "'",
-                () -> textOrNothing(css).contains(part));
+                "'" + part + "' in " + css + ", which has '" + textOrEmpty(css) + "'",
+                () -> textOrEmpty(css).contains(part));
     }
 
-    private String textOrNothing(String css) {
+    private String textOrEmpty(String css) {
         return String.valueOf(driver.executeScript(
                 "const found = document.querySelector(arguments[0]); return found === null ? '' : found.innerText;",
                 css));
@@ -162,7 +162,7 @@ final class Browser implements AutoCloseable {
     }
 
     void click(String css) {
-        Await.until(css + " is there to be clicked", () -> {
+        Await.until(css + " is clickable", () -> {
             try {
                 element(css).click();
                 return true;
@@ -172,28 +172,28 @@ final class Browser implements AutoCloseable {
         });
     }
 
-    /** Moves the pointer to a place within an element, in pixels from its middle, and clicks there. */
+    /** Clicks at an offset, in pixels, from the center of an element. */
     void clickAt(String css, int x, int y) {
         new Actions(driver).moveToElement(element(css), x, y).click().perform();
     }
 
-    void pointAt(String css, int x, int y) {
+    void hoverAt(String css, int x, int y) {
         new Actions(driver).moveToElement(element(css), x, y).perform();
     }
 
-    /** Types into whatever has the focus. */
+    /** Sends keystrokes to the focused element. */
     void type(CharSequence... keys) {
         new Actions(driver).sendKeys(keys).perform();
     }
 
-    /** What has the focus: its id, or its name within the list. */
+    /** Returns the ID of the focused element, or else its CSS class or tag name. */
     String focused() {
-        return String.valueOf(
-                ask("document.activeElement.id || document.activeElement.className || document.activeElement.tagName"));
+        return String.valueOf(evaluate(
+                "document.activeElement.id || document.activeElement.className || document.activeElement.tagName"));
     }
 
-    /** What axe-core finds to be serious or critical in the page as it is now, one line each. */
-    List<String> barriers() {
+    /** Returns the serious and critical accessibility violations that axe-core finds, one per line. */
+    List<String> accessibilityViolations() {
         driver.executeScript(axe());
         Object found = driver.executeAsyncScript("const done = arguments[arguments.length - 1];"
                 + "axe.run(document, {resultTypes: ['violations']}).then(result => done(result.violations"
@@ -205,8 +205,8 @@ final class Browser implements AutoCloseable {
         return lines;
     }
 
-    /** How many rules axe-core has checked and found kept: that it looked at all. */
-    long rulesKept() {
+    /** Returns the number of axe-core rules that passed, which proves that the audit ran. */
+    long passedAccessibilityRules() {
         driver.executeScript(axe());
         return ((Number)
                         Objects.requireNonNull(driver.executeAsyncScript("const done = arguments[arguments.length - 1];"
@@ -222,8 +222,10 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** What the page has said on its console since the last call: errors, and what its policy has refused. */
-    List<String> complaints() {
+    /**
+     * Returns the console warnings and errors since the previous call, including Content Security Policy violations.
+     */
+    List<String> consoleErrors() {
         try (Stream<LogEntry> entries = driver.manage().logs().get(LogType.BROWSER).getAll().stream()) {
             return entries.filter(entry -> entry.getLevel().intValue() >= Level.WARNING.intValue())
                     .map(LogEntry::getMessage)
@@ -231,8 +233,8 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** A picture of the page as it is on the screen. */
-    void shoot(Path file) throws IOException {
+    /** Saves a PNG screenshot of the viewport. */
+    void screenshot(Path file) throws IOException {
         String png = String.valueOf(driver.executeCdpCommand("Page.captureScreenshot", Map.of("format", "png"))
                 .get("data"));
         Files.createDirectories(file.getParent());

@@ -3,7 +3,7 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.fixtures.RespClient;
-import io.murmur.node.backup.BackupFolder;
+import io.murmur.node.backup.BackupRepository;
 import io.murmur.node.backup.ChangeArchive;
 import io.murmur.node.backup.ChangeSegment;
 import io.murmur.node.backup.TestBucket;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups at {@code s3://}, as an operator makes and restores them. */
+/** Tests the {@code backup} commands against an S3 bucket. */
 @Timeout(180)
 @ExtendWith(TestBucket.Extension.class)
 @Tag("slow")
@@ -43,14 +43,14 @@ class BucketBackupTest {
 
     private final StringWriter out = new StringWriter();
 
-    /** Types {@code backup} and these words, expects an exit code, and returns what was printed. */
+    /** Runs a {@code backup} subcommand, asserts its exit code and returns its output. */
     private String backup(int exitCode, String... words) {
         out.getBuffer().setLength(0);
-        assertThat(type(out, words)).as(out.toString()).isEqualTo(exitCode);
+        assertThat(runCli(out, words)).as(out.toString()).isEqualTo(exitCode);
         return out.toString();
     }
 
-    private static int type(StringWriter to, String... words) {
+    private static int runCli(StringWriter to, String... words) {
         return Main.commandLine()
                 .setOut(new PrintWriter(to))
                 .setErr(new PrintWriter(to))
@@ -62,12 +62,12 @@ class BucketBackupTest {
     }
 
     @Test
-    void aFolderIsCopiedToABucketAndGoesOnThereAndIsCopiedBack(TestBucket bucket) throws Exception {
+    void backupsCanBeCopiedBetweenDirectoryAndBucket(TestBucket bucket) throws Exception {
         Path local = folder.resolve("local");
         String url = bucket.url("shop");
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
-            redis.say("MSET kept 1 changed 1");
+            redis.run("MSET kept 1 changed 1");
             backup(0, "create", local.toString(), http(cluster));
             try (Stream<Path> files = Files.walk(local)) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -78,14 +78,14 @@ class BucketBackupTest {
             backup(0, "verify", url);
             assertThat(backup(0, "create", url, http(cluster))).contains("of which 0 B were fetched");
 
-            redis.say("SET changed 2");
+            redis.run("SET changed 2");
             backup(0, "create", url, http(cluster));
-            assertThat(copied).isNotEmpty().allMatch(bucket::isAsPut);
+            assertThat(copied).isNotEmpty().allMatch(bucket::isUnchangedSincePut);
             assertThat(bucket.keys("shop/tables/")).hasSizeGreaterThan(copied.size());
 
-            redis.say("FLUSHDB");
+            redis.run("FLUSHDB");
             backup(0, "restore", url, http(cluster), "--temp-folder=" + downloads);
-            assertThat(redis.say("MGET kept changed")).isEqualTo("[\"1\", \"2\"]");
+            assertThat(redis.run("MGET kept changed")).isEqualTo("[\"1\", \"2\"]");
             assertThat(downloads).isEmptyDirectory();
         }
         for (String key : bucket.keys("")) {
@@ -107,11 +107,11 @@ class BucketBackupTest {
     }
 
     @Test
-    void aDamagedAndAMissingObjectAreNamedAndNothingIsRestored(TestBucket bucket) throws Exception {
+    void restoreReportsCorruptAndMissingObjectsAndWritesNothing(TestBucket bucket) throws Exception {
         String url = bucket.url("");
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
-            redis.say("SET key 1");
+            redis.run("SET key 1");
             backup(0, "create", url, http(cluster));
             String missing = bucket.keys("tables/").getFirst();
             String damaged = bucket.keys("tables/").getLast();
@@ -119,7 +119,7 @@ class BucketBackupTest {
             bytes[bytes.length / 2] ^= 1;
             bucket.put(damaged, bytes);
             bucket.delete(missing);
-            redis.say("SET key 2");
+            redis.run("SET key 2");
 
             assertThat(backup(1, "verify", url))
                     .contains(bucket.url(damaged) + " is damaged or missing", "delete the damaged files")
@@ -130,10 +130,10 @@ class BucketBackupTest {
                             bucket.url(damaged),
                             bucket.url(missing),
                             "delete the damaged files");
-            // Before any table is looked at.
+            // The cache name is validated before any SSTable is read.
             assertThat(backup(1, "restore", url, http(cluster), "--cache=mistyped"))
                     .contains("the backup has no cache 'mistyped'");
-            assertThat(redis.say("GET key")).isEqualTo("\"2\"");
+            assertThat(redis.run("GET key")).isEqualTo("\"2\"");
             assertThat(downloads).isEmptyDirectory();
 
             bucket.delete(damaged);
@@ -143,46 +143,46 @@ class BucketBackupTest {
     }
 
     @Test
-    void aCacheIsRestoredToAMomentAndAFollowerEndsWhenAnotherHasCome(TestBucket bucket) throws Exception {
+    void restoresToPointInTimeAndArchiverExitsOnLostLock(TestBucket bucket) throws Exception {
         String url = bucket.url("shop");
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
-            redis.say("MSET kept 1 changed 1");
+            redis.run("MSET kept 1 changed 1");
             backup(0, "create", url, http(cluster));
-            redis.say("SET changed 2");
+            redis.run("SET changed 2");
             Instant written = Instant.now();
-            StringWriter said = new StringWriter();
-            FutureTask<Integer> follower = new FutureTask<>(() -> type(said, "follow", url, http(cluster)));
-            ChangeArchive archive = BackupFolder.at(url).changes("default");
-            Thread following = Thread.ofPlatform().daemon().start(follower);
+            StringWriter output = new StringWriter();
+            FutureTask<Integer> archiver = new FutureTask<>(() -> runCli(output, "follow", url, http(cluster)));
+            ChangeArchive archive = BackupRepository.at(url).changes("default");
+            Thread archiverThread = Thread.ofPlatform().daemon().start(archiver);
             Instant moment;
             try {
-                // Owners report a change within a second.
+                // Replicas report a change within a second.
                 while (last(archive)
                         .filter(file -> file.completeUntil().isAfter(written.plusSeconds(1)))
                         .isEmpty()) {
-                    // Without a change the next file would come only after a minute.
+                    // Without a write, the next segment would be saved only after a minute.
                     Optional<ChangeSegment> seen = last(archive);
-                    redis.say("INCR busy");
+                    redis.run("INCR busy");
                     Await.until(
                             "the next file is saved",
                             Duration.ofMinutes(1),
-                            () -> follower.isDone() || !last(archive).equals(seen));
-                    assertThat(follower).as(said.toString()).isNotDone();
+                            () -> archiver.isDone() || !last(archive).equals(seen));
+                    assertThat(archiver).as(output.toString()).isNotDone();
                 }
                 moment = Instant.now();
 
                 bucket.put("shop/changes/cache-default/lock", new byte[1]);
-                redis.say("FLUSHDB");
-                assertThat(follower.get()).isEqualTo(4);
+                redis.run("FLUSHDB");
+                assertThat(archiver.get()).isEqualTo(4);
             } finally {
-                following.interrupt();
-                following.join();
+                archiverThread.interrupt();
+                archiverThread.join();
             }
-            assertThat(said.toString()).contains("another process saves changes to " + url);
+            assertThat(output.toString()).contains("another process is archiving changes to " + url);
 
             backup(0, "restore", url, http(cluster), "--to", moment.toString());
-            assertThat(redis.say("MGET kept changed")).isEqualTo("[\"1\", \"2\"]");
+            assertThat(redis.run("MGET kept changed")).isEqualTo("[\"1\", \"2\"]");
             assertThat(backup(0, "list", url)).contains("changes of cache 'default' were saved until");
             backup(0, "verify", url);
         }
@@ -197,30 +197,30 @@ class BucketBackupTest {
     }
 
     @Test
-    void eachWrongSettingGivesOneLineWithoutSecrets(TestBucket bucket) throws IOException {
-        assertRefused("s3://no-such-bucket/shop", "there is no bucket 'no-such-bucket' at http://localhost:");
-        assertRefused("s3://key:" + TestBucket.SECRET + "@bucket/shop", "without a host or credentials");
+    void reportsInvalidSettingsInOneLineWithoutSecrets(TestBucket bucket) throws IOException {
+        assertRejected("s3://no-such-bucket/shop", "there is no bucket 'no-such-bucket' at http://localhost:");
+        assertRejected("s3://key:" + TestBucket.SECRET + "@bucket/shop", "without a host or credentials");
 
         bucket.set("aws.secretAccessKey", TestBucket.SECRET + "-not");
-        assertRefused(bucket.url("shop"), "refused the credentials (SignatureDoesNotMatch); check AWS_ACCESS_KEY_ID");
+        assertRejected(bucket.url("shop"), "rejected the credentials (SignatureDoesNotMatch); check AWS_ACCESS_KEY_ID");
         bucket.set("aws.accessKeyId", "stranger");
-        assertRefused(bucket.url("shop"), "refused the credentials (InvalidAccessKeyId)");
+        assertRejected(bucket.url("shop"), "rejected the credentials (InvalidAccessKeyId)");
 
-        // The port stays taken, and nothing listens there.
+        // Reserve a port on which nothing listens.
         try (Socket taken = new Socket()) {
             taken.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             String endpoint = "http://127.0.0.1:" + taken.getLocalPort();
             bucket.set("aws.endpointUrlS3", endpoint);
-            assertRefused(bucket.url("shop"), "the request to " + endpoint + " failed");
+            assertRejected(bucket.url("shop"), "the request to " + endpoint + " failed");
         }
         bucket.set("aws.endpointUrlS3", "store.example");
-        assertRefused(bucket.url("shop"), "AWS_ENDPOINT_URL is like https://host:port");
+        assertRejected(bucket.url("shop"), "AWS_ENDPOINT_URL has the form https://host:port");
         bucket.set("aws.endpointUrlS3", "http://127.0.0.1:1");
         bucket.set("aws.sessionToken", TestBucket.SECRET + "\nsecond line");
-        assertRefused(bucket.url("shop"), "characters that are not allowed");
+        assertRejected(bucket.url("shop"), "characters that are not allowed");
     }
 
-    private void assertRefused(String url, String why) {
-        assertThat(backup(1, "create", url)).hasLineCount(1).contains(why).doesNotContain(TestBucket.SECRET);
+    private void assertRejected(String url, String reason) {
+        assertThat(backup(1, "create", url)).hasLineCount(1).contains(reason).doesNotContain(TestBucket.SECRET);
     }
 }

@@ -82,13 +82,13 @@ class ClientLimitsTest {
                 "all clients are gone", () -> metric("murmur_resp_connections") + metric("murmur_connections") == 0);
     }
 
-    private <T extends AutoCloseable> T keep(T connection) {
+    private <T extends AutoCloseable> T closeAfterTest(T connection) {
         connections.add(connection);
         return connection;
     }
 
     private RespClient redis() throws IOException {
-        return keep(new RespClient(cluster.respPort(0)));
+        return closeAfterTest(new RespClient(cluster.respPort(0)));
     }
 
     private static double metric(String name) {
@@ -109,34 +109,34 @@ class ClientLimitsTest {
     @Test
     void idleConnectionsOnAllPortsLeaveDescriptorsForStorageAndPeers() throws IOException {
         RespClient writer = redis();
-        int maxClients = Integer.parseInt(writer.say("CONFIG GET maxclients").replaceAll("\\D", ""));
+        int maxClients = Integer.parseInt(writer.run("CONFIG GET maxclients").replaceAll("\\D", ""));
         assertThat(maxClients).isBetween(8, 200);
         for (int client = 1; client < FLOOD; client++) {
             if (client < maxClients) {
-                assertThat(redis().say("PING")).isEqualTo("PONG");
+                assertThat(redis().run("PING")).isEqualTo("PONG");
             } else {
                 assertThat(redis().receive()).isEqualTo("(error) ERR max number of clients reached");
             }
         }
-        Message answer;
+        Message reply;
         do {
-            answer = handshake(null);
-        } while (answer instanceof Handshake.Welcome);
-        assertThat(String.valueOf(answer)).contains("max number of clients reached");
+            reply = handshake(null);
+        } while (reply instanceof Handshake.Welcome);
+        assertThat(String.valueOf(reply)).contains("max number of clients reached");
         assertThat(handshake(new NodeId(1, 2))).isInstanceOf(Handshake.Welcome.class);
         for (int idle = 0; idle < FLOOD; idle++) {
-            keep(new Socket(InetAddress.getLoopbackAddress(), cluster.port(0)));
-            keep(new Socket(InetAddress.getLoopbackAddress(), cluster.httpPort(0)));
+            closeAfterTest(new Socket(InetAddress.getLoopbackAddress(), cluster.port(0)));
+            closeAfterTest(new Socket(InetAddress.getLoopbackAddress(), cluster.httpPort(0)));
         }
 
         for (int key = 0; key < 10; key++) {
-            assertThat(writer.ask("SET", "key" + key, "v".repeat(40_000))).isEqualTo("OK");
+            assertThat(writer.execute("SET", "key" + key, "v".repeat(40_000))).isEqualTo("OK");
         }
         assertThat(metric("process_open_fds")).isLessThan(360);
     }
 
     private @Nullable Message handshake(@Nullable NodeId node) throws IOException {
-        RawConnection connection = keep(new RawConnection(cluster.port(0)));
+        RawConnection connection = closeAfterTest(new RawConnection(cluster.port(0)));
         connection.send(RawConnection.hello(node, "test"));
         return connection.receive();
     }
@@ -144,16 +144,16 @@ class ClientLimitsTest {
     @Test
     void disconnectsSubscribersThatNeverReadAndServesOneThatDoes() throws IOException {
         for (int slow = 0; slow < 50; slow++) {
-            assertThat(redis().say("SUBSCRIBE news")).contains("subscribe");
+            assertThat(redis().run("SUBSCRIBE news")).contains("subscribe");
         }
         RespClient reader = redis();
-        reader.say("SUBSCRIBE news");
+        reader.run("SUBSCRIBE news");
         RespClient publisher = redis();
         double evictedBefore = metric("murmur_evicted_clients_total");
 
         String message = "m".repeat(10_000);
         for (int i = 0; i < 1_000; i++) {
-            publisher.ask("PUBLISH", "news", message);
+            publisher.execute("PUBLISH", "news", message);
             assertThat(reader.receive()).contains(message);
         }
 
@@ -163,7 +163,7 @@ class ClientLimitsTest {
     @Test
     void disconnectsJavaClientsThatNeverRead() throws IOException {
         RespClient other = redis();
-        assertThat(other.ask("SET", "large", "v".repeat(50_000))).isEqualTo("OK");
+        assertThat(other.execute("SET", "large", "v".repeat(50_000))).isEqualTo("OK");
         double evictedBefore = metric("murmur_evicted_clients_total");
         byte[][] requests = new byte[600][];
         long deadline = new SystemClock().monotonicNanos() + TimeUnit.SECONDS.toNanos(30);
@@ -172,11 +172,11 @@ class ClientLimitsTest {
                 id -> RawConnection.frame(new ClientRequest.Get(id, 0, deadline, Key.of("default", "large"), null)));
 
         for (int slow = 0; slow < 12; slow++) {
-            keep(RawConnection.greeted(cluster.port(0))).send(requests);
+            closeAfterTest(RawConnection.connectAsClient(cluster.port(0))).send(requests);
         }
 
         Await.until("a client is disconnected", () -> metric("murmur_evicted_clients_total") > evictedBefore);
-        assertThat(other.say("STRLEN large")).isEqualTo("50000");
+        assertThat(other.run("STRLEN large")).isEqualTo("50000");
     }
 
     @ParameterizedTest
@@ -185,7 +185,7 @@ class ClientLimitsTest {
         RespClient client = redis();
         String key = "k".repeat(100);
         String value = "v".repeat(valueBytes);
-        assertThat(client.ask("SET", key, value)).isEqualTo("OK");
+        assertThat(client.execute("SET", key, value)).isEqualTo("OK");
 
         client.sendRaw(("GET " + key + "\r\n").repeat(commands).getBytes(UTF_8));
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes with security on: what they say to one another goes over mutual TLS, and certificates and users change while they run. */
+/** Tests mutual TLS between three nodes, and the reloading of certificates and users at run time. */
 @Timeout(120)
 class ClusterOverTlsTest {
 
@@ -38,7 +38,7 @@ class ClusterOverTlsTest {
         log = new LogLines("io.murmur");
         files = new SecurityFiles(folder);
         cluster = new TestCluster(folder, List.of("a", "b", "c"), files.settings());
-        cluster.clientsAre(builder -> builder.tls(files.file("ca.pem")).credentials("alice", "alicealice"));
+        cluster.configureClients(builder -> builder.tls(files.file("ca.pem")).credentials("alice", "alicealice"));
         for (String name : List.of("a", "b", "c")) {
             files.ca().issue(name);
             cluster.start(name, files.certificate(name));
@@ -62,12 +62,12 @@ class ClusterOverTlsTest {
     }
 
     @Test
-    void aNodeOfAForeignAuthorityDoesNotJoin() throws Exception {
-        Authority foreign = new Authority(folder, "foreign-ca");
+    void nodeWithUntrustedCaCannotJoin() throws Exception {
+        TestCertificateAuthority foreign = new TestCertificateAuthority(folder, "foreign-ca");
         foreign.issue("d");
         cluster.add("d");
         try (MurmurClient client = cluster.client()) {
-            Node stranger = cluster.start(
+            Node foreignNode = cluster.start(
                     "d",
                     "tls.certificate",
                     files.file("d.pem").toString(),
@@ -76,18 +76,19 @@ class ClusterOverTlsTest {
                     "tls.trust",
                     files.file("foreign-ca.pem").toString());
 
-            // As each side has it: the one dials and does not trust who answers, who hears so.
-            log.await("cannot reach 127.0.0.1:" + cluster.port("a"), "is of no authority that is trusted here");
-            log.await("refused 127.0.0.1", "it does not accept the certificate shown to it");
+            // Both sides log the failure: the new node distrusts the seed's certificate, and the seed receives the TLS
+            // alert.
+            log.await("cannot reach 127.0.0.1:" + cluster.port("a"), "is not signed by a trusted CA");
+            log.await("rejected 127.0.0.1", "it rejected our certificate");
             assertServes(client);
-            assertThat(stranger.readiness().isThere()).isFalse();
+            assertThat(foreignNode.readiness().isReady()).isFalse();
             assertThat(client.nodes()).hasSize(3);
         }
         cluster.stop("d");
     }
 
     @Test
-    void aNodeThatWasAwayIsTakenBackAndSpokenToOverTls() throws Exception {
+    void restartedNodeReconnectsOverTls() throws Exception {
         try (MurmurClient client = cluster.client()) {
             cluster.stop("b");
             TestCluster.strings(client).put("away", "kept", CallOptions.at(ConsistencyLevel.QUORUM));
@@ -99,20 +100,20 @@ class ClusterOverTlsTest {
     }
 
     @Test
-    void newCertificatesCountForNewConnectionsAndBrokenOnesForNone() throws Exception {
+    void reloadsValidCertificatesAndIgnoresInvalidOnes() throws Exception {
         try (MurmurClient old = cluster.client()) {
-            // A new authority, trusted beside the old one first, as anybody does who renews without a stop.
-            Authority renewed = new Authority(folder, "new-ca");
+            // Trust the new CA alongside the old one first, as in any rotation without downtime.
+            TestCertificateAuthority renewed = new TestCertificateAuthority(folder, "new-ca");
             String both = Files.readString(files.file("ca.pem")) + Files.readString(files.file("new-ca.pem"));
             Files.writeString(files.file("ca.pem"), both);
             cluster.reloadSecurityFiles();
-            log.await("the certificates have changed and count from now on (reload 1)");
+            log.await("the certificates were reloaded (reload 1)");
             renewed.issue("a");
             renewed.issue("b");
             renewed.issue("c");
             cluster.reloadSecurityFiles();
 
-            Await.until("a client that trusts the new authority alone is let in", () -> {
+            Await.until("a client that trusts only the new CA connects", () -> {
                 try (MurmurClient client = MurmurClient.builder()
                         .seed("127.0.0.1:" + cluster.port("a"))
                         .tls(files.file("new-ca.pem"))
@@ -127,7 +128,7 @@ class ClusterOverTlsTest {
 
             Files.writeString(files.file("a.key"), Files.readString(files.file("b.key")));
             cluster.reloadSecurityFiles();
-            log.await("ERROR the certificates have changed and cannot be used", "a.key (tls.key) is not the key of");
+            log.await("ERROR the certificates could not be reloaded", "a.key (tls.key) is not the key of");
             try (MurmurClient client = cluster.client()) {
                 assertServes(client);
             }
@@ -135,27 +136,27 @@ class ClusterOverTlsTest {
     }
 
     @Test
-    void rightsChangeUnderAnOpenConnectionAndWhoIsNoUserAnyMoreIsClosed() {
+    void appliesPermissionChangesAndDisconnectsRemovedUser() {
         try (MurmurClient client = cluster.client()) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
             cache.put("key", "value");
 
-            files.users(SecurityFiles.user("alice", "{ default: [read] }"));
+            files.writeUsers(SecurityFiles.user("alice", "{ default: [read] }"));
             cluster.reloadSecurityFiles();
-            // With another hash of the same password she would have to come again.
-            log.await("refused 127.0.0.1", "user 'alice' has a new secret");
+            // The new salt changes the password hash, so the user must authenticate again.
+            log.await("rejected 127.0.0.1", "user 'alice' has a new password or token");
             Await.until("writes are forbidden", () -> isForbidden(() -> cache.put("probe", "other")));
             assertThat(cache.get("key")).contains("value");
 
-            files.users("users: none");
+            files.writeUsers("users: none");
             cluster.reloadSecurityFiles();
-            log.await("ERROR the users have changed and cannot be used", "must be a list of users");
+            log.await("ERROR the users could not be reloaded", "must be a list of users");
             assertThat(cache.get("key")).contains("value");
 
-            files.users(SecurityFiles.tokenUser());
+            files.writeUsers(SecurityFiles.tokenUser());
             cluster.reloadSecurityFiles();
-            log.await("refused 127.0.0.1", "user 'alice' is no user any more");
-            Await.until("no node has her", () -> client.connectedNodes() == 0);
+            log.await("rejected 127.0.0.1", "user 'alice' has been removed");
+            Await.until("the user is disconnected", () -> client.connectedNodes() == 0);
             // The client keeps trying to connect until the timeout of the request.
             CallOptions brief = CallOptions.DEFAULT.withTimeout(Duration.ofMillis(300));
             Await.until(
@@ -178,22 +179,22 @@ class ClusterOverTlsTest {
     }
 
     @Test
-    void anOpenConnectionStaysWhenItsRightsAloneChange() throws IOException {
+    void keepsConnectionOpenWhenOnlyPermissionsChange() throws IOException {
         String entry = SecurityFiles.user("alice", "{ default: [read, write] }");
-        files.users(entry);
+        files.writeUsers(entry);
         cluster.reloadSecurityFiles();
-        Await.until("the new hash counts", () -> linesWith("the users have changed") == 3);
+        Await.until("the new hash is loaded", () -> linesWith("the users have changed") == 3);
         try (MurmurClient client = cluster.client()) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
             cache.put("key", "value");
 
-            files.users(entry.replace("[read, write]", "[read]"));
+            files.writeUsers(entry.replace("[read, write]", "[read]"));
             cluster.reloadSecurityFiles();
 
             Await.until("writes are forbidden", () -> isForbidden(() -> cache.put("probe", "other")));
             assertThat(cache.get("key")).contains("value");
             assertThat(client.connectedNodes()).isEqualTo(3);
-            assertThat(linesWith("has a new secret")).isZero();
+            assertThat(linesWith("has a new password or token")).isZero();
         }
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.fixtures.RespClient;
-import io.murmur.node.control.Control;
+import io.murmur.node.control.ControlLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -20,8 +20,8 @@ class ClusterSettingsTest {
     private Path folder = Path.of(".");
 
     @Test
-    void restartWithOtherFixedSettingsIsRefused() throws Exception {
-        try (TestCluster cluster = TestCluster.founded(folder, Map.of("caches", "other"), "a")) {
+    void rejectsRestartWithDifferentClusterWideSettings() throws Exception {
+        try (TestCluster cluster = TestCluster.formedAndStopped(folder, Map.of("caches", "other"), "a")) {
             String[] changes =
                     "partitions 32 replicas 1 hint-window 90m max-clock-drift 2s resp.cache other resp.cache-by-prefix on"
                             .split(" ");
@@ -42,14 +42,14 @@ class ClusterSettingsTest {
     }
 
     @Test
-    void newNodeWithOtherFixedSettingStopsInsteadOfJoining() throws Exception {
+    void nodeWithDifferentClusterWideSettingStopsInsteadOfJoining() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a")) {
             cluster.add("b");
             CompletableFuture<String> stopped = new CompletableFuture<>();
             try (Node node = Node.start(
                     cluster.configuration("b", "replicas", "1"), (reason, cause) -> stopped.complete(reason))) {
                 assertThat(stopped.get(60, TimeUnit.SECONDS)).contains("replicas is 1 on this node but 3");
-                assertThat(node.readiness().whyNot()).contains("replicas is 1");
+                assertThat(node.readiness().notReadyReason()).contains("replicas is 1");
             }
             assertThat(Objects.requireNonNull(cluster.node("a").ringIfFormed()).participants())
                     .hasSize(1);
@@ -59,24 +59,24 @@ class ClusterSettingsTest {
     @Test
     void nodeUsesCacheDefinitionsOfClusterAndLogsDifferences() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, Map.of("caches", "sessions"), "a", "b", "c");
-                LogLines log = new LogLines(Control.class.getName())) {
+                LogLines log = new LogLines(ControlLoop.class.getName())) {
             cluster.stop("c");
-            Node deviant = cluster.start("c", "caches", "default:replicas=1:ttl=1s,extra", "weight", "2");
+            Node misconfigured = cluster.start("c", "caches", "default:replicas=1:ttl=1s,extra", "weight", "2");
             cluster.awaitConnected();
 
-            assertThat(deviant.caches().all())
+            assertThat(misconfigured.caches().all())
                     .containsExactlyInAnyOrderElementsOf(
                             cluster.node("a").caches().all());
             log.await("WARN", "using the cluster's settings for cache 'default'");
             log.await("WARN", "ignoring the configured cache 'extra'");
             log.await("WARN", "using weight 1 from the ring instead of the configured 2");
-            try (RespClient first = new RespClient(deviant.respPort());
+            try (RespClient first = new RespClient(misconfigured.respPort());
                     RespClient second = new RespClient(cluster.node("a").respPort())) {
                 for (int lock = 0; lock < 30; lock++) {
-                    assertThat(first.say("SET lock" + lock + " 1 NX")).isEqualTo("OK");
-                    assertThat(second.say("SET lock" + lock + " 2 NX")).isEqualTo("nil");
+                    assertThat(first.run("SET lock" + lock + " 1 NX")).isEqualTo("OK");
+                    assertThat(second.run("SET lock" + lock + " 2 NX")).isEqualTo("nil");
                 }
-                assertThat(second.say("TTL lock0")).isEqualTo("-1");
+                assertThat(second.run("TTL lock0")).isEqualTo("-1");
             }
         }
     }

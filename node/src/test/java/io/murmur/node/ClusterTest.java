@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes in three zones, in one process, over real sockets and files. */
+/** Tests a cluster of three in-process nodes in three zones, with real sockets and files. */
 class ClusterTest {
 
     private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
@@ -47,11 +47,11 @@ class ClusterTest {
     private Path folder = Path.of(".");
 
     @Test
-    void whatIsWrittenAtQuorumThroughOneNodeIsReadAtQuorumThroughAnother() throws Exception {
+    void quorumWriteIsVisibleToQuorumReadOnAnotherNode() throws Exception {
         TestCluster cluster = CLUSTER.get();
         for (String writer : List.of("a", "b", "c")) {
             try (MurmurClient client = cluster.client();
-                    RawConnection reader = RawConnection.greeted(cluster.port("a"))) {
+                    RawConnection reader = RawConnection.connectAsClient(cluster.port("a"))) {
                 BlockingCache<String, String> cache = TestCluster.strings(client);
                 cache.put("key", writer, QUORUM);
 
@@ -62,7 +62,7 @@ class ClusterTest {
     }
 
     @Test
-    void aDeletedValueIsGoneAndAnExpiredOneToo() throws Exception {
+    void deletedAndExpiredValuesAreAbsent() throws Exception {
         TestCluster cluster = CLUSTER.get();
         try (MurmurClient client = cluster.client()) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
@@ -76,9 +76,9 @@ class ClusterTest {
         }
     }
 
-    /** Has a cluster of its own: an atomic operation that is retried within 50 ms of a clear has an unknown outcome. */
+    /** Uses a dedicated cluster, because an atomic operation retried within 50 ms of a clear has an unknown outcome. */
     @Test
-    void whatManyClientsCountAddsUpAndOneOfThemIsFirst() throws Exception {
+    void concurrentIncrementsAddUpAndOnePutIfAbsentWins() throws Exception {
         int clients = 6;
         int times = 20;
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
@@ -111,10 +111,10 @@ class ClusterTest {
     }
 
     @Test
-    void batchesAreSplitByShardAndComeBackInTheOrderOfTheirKeys() throws Exception {
+    void batchesAcrossShardsPreserveKeyOrder() throws Exception {
         TestCluster cluster = CLUSTER.get();
         try (MurmurClient client = cluster.client();
-                RawConnection raw = RawConnection.greeted(cluster.port("b"))) {
+                RawConnection raw = RawConnection.connectAsClient(cluster.port("b"))) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
             Map<String, String> entries = new TreeMap<>();
             for (int i = 0; i < 300; i++) {
@@ -135,7 +135,7 @@ class ClusterTest {
     }
 
     @Test
-    void aStoppedNodeIsNotMissedAtQuorumAndCatchesUpWhenItIsBack() throws Exception {
+    void quorumToleratesStoppedNodeWhichCatchesUpOnRestart() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
                 MurmurClient client = cluster.client()) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
@@ -151,14 +151,14 @@ class ClusterTest {
             Read<String> read = cache.read("key", CallOptions.at(ConsistencyLevel.ALL));
             assertThat(read.value()).contains("new");
             assertThat(cluster.node("c").self()).isEqualTo(identity);
-            try (RawConnection returned = RawConnection.greeted(cluster.port("c"))) {
+            try (RawConnection returned = RawConnection.connectAsClient(cluster.port("c"))) {
                 assertThat(Requests.get(returned, "key", Level.ONE)).isEqualTo("new");
             }
         }
     }
 
     @Test
-    void whatWasAcknowledgedIsThereAfterAllNodesHaveStoppedAndReturned() throws Exception {
+    void acknowledgedWritesSurviveFullRestart() throws Exception {
         TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
         try (MurmurClient client = cluster.client()) {
             for (int i = 0; i < 100; i++) {
@@ -169,7 +169,7 @@ class ClusterTest {
 
         for (String name : List.of("a", "b", "c")) {
             assertThat(cluster.start(name).awaitReady(0, TimeUnit.SECONDS))
-                    .as("the ring is kept, so nobody is waited for")
+                    .as("ready immediately with the stored ring")
                     .isTrue();
         }
         cluster.awaitConnected();
@@ -194,49 +194,49 @@ class ClusterTest {
     }
 
     @Test
-    void whoHasAMembersNameAtAnotherAddressIsAnotherNodeAndMakesNoRingOfItsOwn() throws Exception {
+    void newNodeWithMemberNameNeitherJoinsNorFormsRing() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
                 MurmurClient client = cluster.client()) {
-            NodeId former = cluster.node("c").self();
+            NodeId previous = cluster.node("c").self();
             cluster.stop("c");
             delete(folder.resolve("c"));
 
             cluster.add("elsewhere");
-            Node stranger = cluster.start("c", "port", String.valueOf(cluster.port("elsewhere")));
+            Node foreignNode = cluster.start("c", "port", String.valueOf(cluster.port("elsewhere")));
 
-            Await.until("it is told why it is no member", () -> {
-                String reason = stranger.readiness().whyNot();
-                return reason != null && reason.contains(former.toString()) && reason.contains("'replace'");
+            Await.until("the node reports why it cannot join", () -> {
+                String reason = foreignNode.readiness().notReadyReason();
+                return reason != null && reason.contains(previous.toString()) && reason.contains("'replace'");
             });
-            assertThat(stranger.self()).isNotEqualTo(former);
-            Ring ring = Objects.requireNonNull(stranger.ringIfFormed());
-            assertThat(ring.member(stranger.self())).isNull();
-            assertThat(ring.member(former)).isNotNull();
+            assertThat(foreignNode.self()).isNotEqualTo(previous);
+            Ring ring = Objects.requireNonNull(foreignNode.ringIfFormed());
+            assertThat(ring.member(foreignNode.self())).isNull();
+            assertThat(ring.member(previous)).isNotNull();
             awaitUnavailableAtAll(TestCluster.strings(client), "value");
             TestCluster.strings(client).put("key", "value", QUORUM);
         }
     }
 
     @Test
-    void aMemberThatLostItsFolderTakesItsPlaceByReplace() throws Exception {
+    void nodeWithLostDataRejoinsWithReplace() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
                 MurmurClient client = cluster.client()) {
             for (int i = 0; i < 100; i++) {
                 TestCluster.strings(client).put("key-" + i, "value-" + i, QUORUM);
             }
-            NodeId former = cluster.node("c").self();
+            NodeId previous = cluster.node("c").self();
             cluster.stop("c");
             delete(folder.resolve("c"));
 
             Node fresh = cluster.start("c", "replace", "c");
 
             assertThat(fresh.awaitReady(60, TimeUnit.SECONDS))
-                    .as(fresh.readiness().whyNot())
+                    .as(fresh.readiness().notReadyReason())
                     .isTrue();
             Await.until(
-                    "the former is gone",
-                    () -> Objects.requireNonNull(fresh.ringIfFormed()).member(former) == null);
-            try (RawConnection raw = RawConnection.greeted(cluster.port("c"))) {
+                    "the replaced node is removed",
+                    () -> Objects.requireNonNull(fresh.ringIfFormed()).member(previous) == null);
+            try (RawConnection raw = RawConnection.connectAsClient(cluster.port("c"))) {
                 for (int i = 0; i < 100; i++) {
                     assertThat(Requests.get(raw, "key-" + i, Level.ONE)).isEqualTo("value-" + i);
                 }
@@ -245,7 +245,7 @@ class ClusterTest {
     }
 
     @Test
-    void aFourthNodeJoinsAndLeavesWhileAClientGoesOn() throws Exception {
+    void servesRequestsWhileFourthNodeJoinsAndLeaves() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
                 MurmurClient client = cluster.client()) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
@@ -260,11 +260,11 @@ class ClusterTest {
                 int call = calls.getAndIncrement();
                 cache.put("while-joining-" + call, "value", QUORUM);
                 assertThat(cache.get("key-" + call % 300, QUORUM)).contains("value-" + call % 300);
-                return joined.readiness().isThere();
+                return joined.readiness().isReady();
             });
             assertThat(ownedBy(cluster, "d", joined.self())).isEqualTo(12);
 
-            joined.engine().change(new RingChange.Leave(joined.self()), (ring, refusal) -> {});
+            joined.engine().change(new RingChange.Leave(joined.self()), (ring, rejection) -> {});
             Await.until("d has left", () -> {
                 int call = calls.getAndIncrement();
                 cache.put("while-leaving-" + call, "value", QUORUM);
@@ -277,7 +277,10 @@ class ClusterTest {
         }
     }
 
-    /** A client retries until its timeout, so that is short. A stall of the machine then gives a timeout, which is retried. */
+    /**
+     * Waits until a write at ALL fails as unavailable. The timeout is short because the client retries until it
+     * expires. A timeout caused by a machine stall is retried.
+     */
     private static void awaitUnavailableAtAll(BlockingCache<String, String> cache, String value) {
         CallOptions brief = CallOptions.at(ConsistencyLevel.ALL).withTimeout(Duration.ofMillis(300));
         Await.until("a write at ALL is unavailable", () -> {

@@ -22,17 +22,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes that are killed while they evict and while a cache is cleared, and one that is away through both. */
+/** Kills a node process during eviction and a clear, while another node is down for both. */
 @Tag("soak")
 class EvictingProcessesTest {
 
     private static final int KEYS = 600;
-    private static final int BUDGET = 200;
-    private static final int KILLED = 1;
-    private static final int AWAY = 2;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final int MAX_ENTRIES = 200;
+    private static final int KILLED_NODE = 1;
+    private static final int STALE_NODE = 2;
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final CallOptions QUORUM =
-            CallOptions.at(ConsistencyLevel.QUORUM).withTimeout(PATIENCE).withTimeToLive(Duration.ofHours(1));
+            CallOptions.at(ConsistencyLevel.QUORUM).withTimeout(WAIT_TIMEOUT).withTimeToLive(Duration.ofHours(1));
     private static final List<String> EVICTING = List.of("lfu", "lru", "ttl");
     private static final String CLEARED = "default";
 
@@ -40,7 +40,7 @@ class EvictingProcessesTest {
     Path folder = Path.of("");
 
     @Test
-    void nothingOldComesBackFromANodeThatWasAway() throws Exception {
+    void staleNodeDoesNotResurrectEvictedOrClearedValues() throws Exception {
         try (LocalCluster cluster = AllKilledTest.cluster(folder);
                 MurmurClient client = NodeProcesses.client(cluster)) {
             fill(client, CLEARED, "old", QUORUM.withLevel(ConsistencyLevel.ALL));
@@ -52,33 +52,33 @@ class EvictingProcessesTest {
                         .join();
                 fill(client, name, "old", QUORUM.withLevel(ConsistencyLevel.ALL));
             }
-            cluster.kill(AWAY);
+            cluster.kill(STALE_NODE);
             EVICTING.forEach(name -> fill(client, name, "new", QUORUM));
-            EVICTING.forEach(name -> client.changeCache(name, CacheOptions.DEFAULT.withMaxEntries(BUDGET))
+            EVICTING.forEach(name -> client.changeCache(name, CacheOptions.DEFAULT.withMaxEntries(MAX_ENTRIES))
                     .join());
 
-            Await.until("evictions have begun", PATIENCE, () -> count(client, "ttl") < KEYS);
-            CompletableFuture<Receipt> broken = cache(client, CLEARED).clear();
-            cluster.kill(KILLED);
-            cluster.start(KILLED);
-            cluster.awaitReady(KILLED);
+            Await.until("eviction starts", WAIT_TIMEOUT, () -> count(client, "ttl") < KEYS);
+            CompletableFuture<Receipt> interruptedClear = cache(client, CLEARED).clear();
+            cluster.kill(KILLED_NODE);
+            cluster.start(KILLED_NODE);
+            cluster.awaitReady(KILLED_NODE);
             cluster.awaitReady(0);
-            Await.until("the clear has ended", PATIENCE, broken::isDone);
-            // One that was acknowledged has to hold by itself.
-            if (broken.isCompletedExceptionally()) {
+            Await.until("the clear has ended", WAIT_TIMEOUT, interruptedClear::isDone);
+            // Repeat only a failed clear: an acknowledged one must survive the kill.
+            if (interruptedClear.isCompletedExceptionally()) {
                 cache(client, CLEARED)
-                        .clear(CallOptions.DEFAULT.withTimeout(PATIENCE))
+                        .clear(CallOptions.DEFAULT.withTimeout(WAIT_TIMEOUT))
                         .join();
             }
             for (String name : EVICTING) {
-                Await.until(name + " is within its budget", PATIENCE, () -> count(client, name) <= BUDGET);
+                Await.until(name + " is within its limit", WAIT_TIMEOUT, () -> count(client, name) <= MAX_ENTRIES);
             }
 
-            // Every quorum has the node with the old values now, and most hints for it are out of reach.
+            // From here on, every quorum includes the stale node, and most of its hints are unreachable.
             cluster.kill(0);
-            cluster.start(AWAY);
-            cluster.awaitReady(AWAY);
-            cluster.awaitReady(KILLED);
+            cluster.start(STALE_NODE);
+            cluster.awaitReady(STALE_NODE);
+            cluster.awaitReady(KILLED_NODE);
 
             assertThat(values(client, CLEARED)).isEmpty();
             for (String name : EVICTING) {
@@ -98,13 +98,13 @@ class EvictingProcessesTest {
                 .forEach(CompletableFuture::join);
     }
 
-    /** Listing is no use of a value. */
+    /** Counts entries by listing keys, which does not count as an access for eviction. */
     private static int count(MurmurClient client, String name) {
         return Iterables.size(cache(client, name).blocking().keys());
     }
 
     private static List<String> values(MurmurClient client, String name) {
-        CallOptions read = CallOptions.at(ConsistencyLevel.QUORUM).withTimeout(PATIENCE);
+        CallOptions read = CallOptions.at(ConsistencyLevel.QUORUM).withTimeout(WAIT_TIMEOUT);
         return IntStream.range(0, KEYS)
                 .mapToObj(key -> cache(client, name).blocking().get("key-" + key, read))
                 .flatMap(Optional::stream)

@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 
-/** Makes frames that are wrong in every way: in their length, checksum or body, cut short, or right in form and nonsense in meaning. */
+/** Generates invalid frames: with a corrupt length, checksum or body, truncated, or well-formed but meaningless. */
 final class FrameFuzzer {
 
     private final SplittableRandom random;
@@ -59,7 +59,7 @@ final class FrameFuzzer {
                 RawConnection.hello(node, "fuzz"),
                 new Handshake.Welcome(1, "murmur", node, "fuzz", 1, null),
                 new Handshake.Rejected("no"),
-                new Handshake.Farewell(),
+                new Handshake.GoAway(),
                 Requests.get(1, "key", Level.QUORUM),
                 Requests.put(2, "key", new byte[20], Level.ONE),
                 new ClientRequest.Delete(3, 1, deadline, key, new Level.Count(2)),
@@ -82,7 +82,7 @@ final class FrameFuzzer {
                 new ClientReply.One(9, 1, new ClientReply.Failed(new Failure.Overloaded("here"))),
                 new PeerRequest.Write(10, 1, deadline, key, live),
                 new PeerRequest.Write(26, 1, deadline, key, live, new Origin(version, 0, false)),
-                new PeerReply.Recalled(27, 1, version),
+                new PeerReply.DuplicateWrite(27, 1, version),
                 new PeerRequest.Write(11, 1, deadline, key, new Cell.Tombstone(version)),
                 new PeerRequest.Read(12, 1, deadline, key),
                 new PeerRequest.ReadDigest(13, 1, deadline, key),
@@ -106,8 +106,9 @@ final class FrameFuzzer {
     }
 
     private static Trace trace(Key key, NodeId node) {
-        Trace.Answer refused = new Trace.Answer.Refused(new Failure.StorageFailed("full", Failure.Effect.UNKNOWN));
-        Trace.Step step = new Trace.Step(node, Trace.Ask.HINT, node, Trace.Reason.ABSENCE, 1, 10, 20, refused);
+        Trace.StepResponse rejected =
+                new Trace.StepResponse.Refused(new Failure.StorageFailed("full", Failure.Effect.UNKNOWN));
+        Trace.Step step = new Trace.Step(node, Trace.Action.HINT, node, Trace.Reason.ABSENCE, 1, 10, 20, rejected);
         return new Trace(
                 Trace.Kind.PUT,
                 key,
@@ -121,27 +122,27 @@ final class FrameFuzzer {
                 0);
     }
 
-    /** The next frame, or what pretends to be one. */
+    /** Returns the next fuzzed frame. */
     byte[] next() {
         byte[] frame = wellFormed.get(random.nextInt(wellFormed.size())).clone();
         return switch (random.nextInt(6)) {
             case 0 -> randomBytes(1 + random.nextInt(200));
-            case 1 -> broken(frame);
-            case 2 -> sealed(mutated(frame));
-            case 3 -> sealed(concatenated(new byte[8], randomBytes(1 + random.nextInt(100))));
+            case 1 -> flipBit(frame);
+            case 2 -> withValidHeader(mutated(frame));
+            case 3 -> withValidHeader(concatenated(new byte[8], randomBytes(1 + random.nextInt(100))));
             case 4 -> withLength(frame, random.nextInt());
             default -> Arrays.copyOf(frame, random.nextInt(frame.length));
         };
     }
 
-    /** A frame whose checksum is wrong for sure, which ends any connection that comes to read it. */
-    byte[] last() {
+    /** Returns a frame with an invalid checksum, which makes the receiver close the connection. */
+    byte[] withBadChecksum() {
         byte[] frame = wellFormed.get(0).clone();
         frame[4] ^= 1;
         return frame;
     }
 
-    private byte[] broken(byte[] frame) {
+    private byte[] flipBit(byte[] frame) {
         frame[random.nextInt(frame.length)] ^= (byte) (1 << random.nextInt(8));
         return frame;
     }
@@ -172,8 +173,8 @@ final class FrameFuzzer {
         return frame;
     }
 
-    /** With the length and the checksum that its body asks for, so that the body is read. */
-    private static byte[] sealed(byte[] frame) {
+    /** Sets the correct length and checksum, so that the receiver decodes the body. */
+    private static byte[] withValidHeader(byte[] frame) {
         CRC32C crc = new CRC32C();
         crc.update(frame, 8, frame.length - 8);
         ByteBuffer.wrap(frame).putInt(0, frame.length - 8).putInt(4, (int) crc.getValue());

@@ -14,24 +14,24 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of Redis commands that lie in the sockets of a node process that is frozen (SIGSTOP), and goes on. */
+/** Tests Redis commands that wait in the socket buffers of a node process while it is paused with SIGSTOP. */
 @Tag("slow")
 class FrozenProcessTest {
 
     private static final int NODES = 3;
 
-    /** So long Jedis waits for an answer. A node takes nobody who waits less for gone. */
-    private static final long PATIENCE_NANOS = 2_000_000_000;
+    /** The default timeout of Jedis. A node treats a command as abandoned only after at least this long. */
+    private static final long CLIENT_TIMEOUT_NANOS = 2_000_000_000;
 
     @TempDir
     Path folder = Path.of("");
 
     @Test
-    void whatWasGivenUpAndDoneElsewhereIsNotDoneOnceTheNodeGoesOn() throws Exception {
+    void discardsAbandonedCommandsAfterResume() throws Exception {
         try (LocalCluster cluster = NodeProcesses.started(folder, NODES);
                 RespClient elsewhere = new RespClient(cluster.respPort(1))) {
             RespClient known = new RespClient(cluster.respPort(0));
-            assertThat(known.say("SET key first")).isEqualTo("OK");
+            assertThat(known.run("SET key first")).isEqualTo("OK");
             signal(cluster, "STOP");
             long frozenNanos = System.nanoTime();
             RespClient patient = new RespClient(cluster.respPort(0));
@@ -40,30 +40,30 @@ class FrozenProcessTest {
                 late.sendRaw("SET key older\r\nINCR count\r\n".getBytes(ISO_8859_1));
                 known.sendRaw("SET key old\r\nINCR count\r\n".getBytes(ISO_8859_1));
                 Await.until(
-                        "the others have found it dead",
-                        () -> !say(elsewhere, "CLUSTER SLOTS").contains(String.valueOf(cluster.respPort(0))));
-                Await.until("clients give up", () -> System.nanoTime() - frozenNanos > PATIENCE_NANOS);
+                        "peers detect the paused node",
+                        () -> !execute(elsewhere, "CLUSTER SLOTS").contains(String.valueOf(cluster.respPort(0))));
+                Await.until("the client timeout passes", () -> System.nanoTime() - frozenNanos > CLIENT_TIMEOUT_NANOS);
                 known.close();
             }
-            assertThat(elsewhere.say("SET key new")).isEqualTo("OK");
-            assertThat(elsewhere.say("INCR count")).isEqualTo("1");
+            assertThat(elsewhere.run("SET key new")).isEqualTo("OK");
+            assertThat(elsewhere.run("INCR count")).isEqualTo("1");
 
             signal(cluster, "CONT");
 
             assertThat(patient.receive()).isEqualTo("OK");
             Await.until(
                     "only one connection is left",
-                    () -> say(patient, "CLIENT LIST").split(" addr=").length == 2);
-            assertThat(elsewhere.say("GET key")).isEqualTo("\"new\"");
-            assertThat(elsewhere.say("GET count")).isEqualTo("\"1\"");
-            assertThat(elsewhere.say("GET patient")).isEqualTo("\"here\"");
+                    () -> execute(patient, "CLIENT LIST").split(" addr=").length == 2);
+            assertThat(elsewhere.run("GET key")).isEqualTo("\"new\"");
+            assertThat(elsewhere.run("GET count")).isEqualTo("\"1\"");
+            assertThat(elsewhere.run("GET patient")).isEqualTo("\"here\"");
             patient.close();
-            assertThatWhoeverClosesItsSideIsAnswered(cluster.respPort(0));
+            assertRepliesAfterHalfClose(cluster.respPort(0));
         }
     }
 
-    /** As {@code nc -N} does. */
-    private static void assertThatWhoeverClosesItsSideIsAnswered(int port) throws IOException {
+    /** Verifies that a client still receives its replies after closing its output, as {@code nc -N} does. */
+    private static void assertRepliesAfterHalfClose(int port) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream()
                     .write("SET last 1\r\nINCR last\r\n".repeat(100).getBytes(ISO_8859_1));
@@ -73,9 +73,9 @@ class FrozenProcessTest {
         }
     }
 
-    private static String say(RespClient client, String line) {
+    private static String execute(RespClient client, String line) {
         try {
-            return client.say(line);
+            return client.run(line);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

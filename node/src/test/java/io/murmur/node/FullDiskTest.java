@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three node processes, each on a small file system of its own that is filled and emptied again. Needs root, to mount them. */
+/** Fills and frees the small file systems of three node processes. Requires root to mount them. */
 class FullDiskTest {
 
     private static final int NODES = 3;
@@ -36,16 +36,16 @@ class FullDiskTest {
     @TempDir
     Path folder = Path.of("");
 
-    /** Where nothing must stay free the file system itself says that it is full, in the middle of whatever is being written. */
+    /** With no free-space reserve, the file system returns ENOSPC in the middle of a write. */
     @Test
     @Tag("slow")
-    void aFullDiskRefusesWritesByNameAndNothingElseAndIsOverOnceThereIsRoom() throws Exception {
+    void fullDiskRejectsOnlyWritesAndRecoversWhenSpaceIsFreed() throws Exception {
         fillAndEmpty("0");
     }
 
     @Test
     @Tag("soak")
-    void refusesWritesBelowTheFreeDiskFloorUntilThereIsRoom() throws Exception {
+    void rejectsWritesWhileBelowFreeDiskFloor() throws Exception {
         fillAndEmpty("0.05");
     }
 
@@ -59,7 +59,7 @@ class FullDiskTest {
                 }
 
                 fill(0);
-                refuse(cache, ALL);
+                assertWritesRejected(cache, ALL);
                 for (int key = 0; key < KEYS; key++) {
                     cache.put("key-" + key, "meanwhile-" + key, QUORUM);
                 }
@@ -67,20 +67,20 @@ class FullDiskTest {
 
                 fill(1);
                 fill(2);
-                refuse(cache, QUORUM);
+                assertWritesRejected(cache, QUORUM);
                 readAll(cluster, "meanwhile-");
                 for (int node = 0; node < NODES; node++) {
                     try (RespClient redis = new RespClient(cluster.respPort(node))) {
-                        assertThat(redis.say("SET other value")).startsWith("(error) IOERR storage failed: ");
-                        assertThat(redis.say("INCR counter")).startsWith("(error) IOERR storage failed: ");
-                        assertThat(redis.say("GET key-1")).isEqualTo("\"meanwhile-1\"");
+                        assertThat(redis.run("SET other value")).startsWith("(error) IOERR storage failed: ");
+                        assertThat(redis.run("INCR counter")).startsWith("(error) IOERR storage failed: ");
+                        assertThat(redis.run("GET key-1")).isEqualTo("\"meanwhile-1\"");
                     }
                 }
 
                 for (int node = 0; node < NODES; node++) {
                     Files.delete(filler(node));
                 }
-                Await.until("writes are taken by all again", () -> isTaken(cache));
+                Await.until("all nodes accept writes again", () -> isWritable(cache));
                 for (int key = 0; key < KEYS; key++) {
                     cache.put("key-" + key, "after-" + key, ALL);
                 }
@@ -96,10 +96,10 @@ class FullDiskTest {
         }
     }
 
-    /** Writes enough for every kind of file to be met by the full disk: none is taken, and each refusal says why. */
-    private static void refuse(BlockingCache<String, String> cache, CallOptions options) {
+    /** Writes enough that every kind of file hits the full disk, and verifies that each write fails with the reason. */
+    private static void assertWritesRejected(BlockingCache<String, String> cache, CallOptions options) {
         String value = "x".repeat(50_000);
-        Await.until("writes are refused", () -> {
+        Await.until("writes are rejected", () -> {
             try {
                 cache.put("filling", value, options);
                 return false;
@@ -115,7 +115,7 @@ class FullDiskTest {
         }
     }
 
-    private static boolean isTaken(BlockingCache<String, String> cache) {
+    private static boolean isWritable(BlockingCache<String, String> cache) {
         try {
             cache.put("taken", "again", ALL);
             return true;
@@ -124,12 +124,12 @@ class FullDiskTest {
         }
     }
 
-    /** By way of each node, and at a level that needs all of them. */
+    /** Reads every key through every node and verifies its value. */
     private static void readAll(LocalCluster cluster, String value) throws IOException {
         for (int node = 0; node < NODES; node++) {
             try (RespClient redis = new RespClient(cluster.respPort(node))) {
                 for (int key = 0; key < KEYS; key++) {
-                    assertThat(redis.say("GET key-" + key)).isEqualTo("\"" + value + key + "\"");
+                    assertThat(redis.run("GET key-" + key)).isEqualTo("\"" + value + key + "\"");
                 }
             }
         }
@@ -144,10 +144,10 @@ class FullDiskTest {
     }
 
     private void fill(int node) {
-        byte[] some = new byte[4_096];
+        byte[] block = new byte[4_096];
         try (OutputStream out = Files.newOutputStream(filler(node))) {
             while (true) {
-                out.write(some);
+                out.write(block);
             }
         } catch (IOException full) {
             assertThat(full).hasMessageContaining("No space left");
@@ -188,9 +188,9 @@ class FullDiskTest {
 
     private static void run(String... command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor())
-                .as("%s: %s", String.join(" ", command), said)
+                .as("%s: %s", String.join(" ", command), output)
                 .isZero();
     }
 }

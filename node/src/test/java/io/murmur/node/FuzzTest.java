@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bad input costs its sender the connection and nobody else anything (invariant 9). */
+/** Verifies that malformed input closes the sender's connection and affects no other client (invariant 9). */
 class FuzzTest {
 
     private static final int SENDERS = 4;
@@ -34,19 +34,19 @@ class FuzzTest {
     private Path folder = Path.of(".");
 
     @Test
-    void fourThousandBadFramesLeaveANodeServing() throws Exception {
-        leaveANodeServing(4_000);
+    void survivesFourThousandMalformedFrames() throws Exception {
+        fuzzAndVerify(4_000);
     }
 
     @Test
     @Tag("soak")
-    void aMillionBadFramesLeaveANodeServing() throws Exception {
-        leaveANodeServing(1_000_000);
+    void survivesOneMillionMalformedFrames() throws Exception {
+        fuzzAndVerify(1_000_000);
     }
 
-    private void leaveANodeServing(int frames) throws Exception {
+    private void fuzzAndVerify(int frames) throws Exception {
         Map<String, String> settings = Map.of("storage.memtable-bytes", "1MiB", "storage.row-cache-bytes", "1MiB");
-        try (TestCluster cluster = TestCluster.founded(folder, settings, "a", "b");
+        try (TestCluster cluster = TestCluster.formedAndStopped(folder, settings, "a", "b");
                 SilentPeer member = new SilentPeer("b", cluster.identity("b"), cluster.port("b"))) {
             Node node = cluster.start("a");
             assertThat(node.awaitReady(20, TimeUnit.SECONDS)).isTrue();
@@ -54,20 +54,20 @@ class FuzzTest {
             long heapBefore = usedHeap();
             long connections = fuzz(cluster, frames);
 
-            try (RawConnection client = RawConnection.greeted(cluster.port("a"))) {
+            try (RawConnection client = RawConnection.connectAsClient(cluster.port("a"))) {
                 client.send(Requests.put(1, "sound", "still".getBytes(StandardCharsets.UTF_8), Level.ONE));
                 client.receive();
                 assertThat(Requests.get(client, "sound", Level.ONE)).isEqualTo("still");
             }
-            Await.until("all connections are forgotten", () -> node.server().connections() == 0);
+            Await.until("all connections are released", () -> node.server().connections() == 0);
             assertThat(node.server().malformed())
-                    .as("frames that were noticed, on %d connections", connections)
+                    .as("malformed frames detected on %d connections", connections)
                     .isGreaterThan(connections / 2);
             assertThat(PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory())
                     .as("bytes of buffers, pooled and shared by all connections")
                     .isLessThan(64L << 20);
-            assertThat(usedHeap() - heapBefore).as("heap that is held").isLessThan(64L << 20);
-            assertThat(node.readiness().isThere()).isTrue();
+            assertThat(usedHeap() - heapBefore).as("retained heap").isLessThan(64L << 20);
+            assertThat(node.readiness().isReady()).isTrue();
         }
     }
 
@@ -76,7 +76,7 @@ class FuzzTest {
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
 
-    /** Sends about so many frames from several senders; returns on how many connections. */
+    /** Sends about {@code frames} frames from several threads, and returns the number of connections used. */
     private static long fuzz(TestCluster cluster, int frames) throws Exception {
         byte[] asMember = RawConnection.frame(RawConnection.hello(cluster.identity("b"), "b"));
         ExecutorService senders = Executors.newFixedThreadPool(SENDERS);
@@ -88,8 +88,8 @@ class FuzzTest {
                         () -> send(cluster.port("a"), asMember, frames / SENDERS, seed), senders));
             }
             long connections = 0;
-            for (CompletableFuture<Long> one : sent) {
-                connections += one.get(30, TimeUnit.MINUTES);
+            for (CompletableFuture<Long> result : sent) {
+                connections += result.get(30, TimeUnit.MINUTES);
             }
             return connections;
         } finally {
@@ -104,16 +104,16 @@ class FuzzTest {
         long connections = 0;
         for (int left = frames; left > 0; connections++) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            int greeting = random.nextInt(4);
-            if (greeting > 0) {
-                bytes.writeBytes(greeting == 1 ? asMember : asClient);
+            int handshake = random.nextInt(4);
+            if (handshake > 0) {
+                bytes.writeBytes(handshake == 1 ? asMember : asClient);
             }
-            int some = Math.min(left, 1 + random.nextInt(MAX_FRAMES_PER_CONNECTION));
-            for (int i = 1; i < some; i++) {
+            int count = Math.min(left, 1 + random.nextInt(MAX_FRAMES_PER_CONNECTION));
+            for (int i = 1; i < count; i++) {
                 bytes.writeBytes(fuzzer.next());
             }
-            bytes.writeBytes(fuzzer.last());
-            left -= some;
+            bytes.writeBytes(fuzzer.withBadChecksum());
+            left -= count;
             sendUntilClosed(port, bytes.toByteArray());
         }
         return connections;
@@ -122,14 +122,14 @@ class FuzzTest {
     private static void sendUntilClosed(int port, byte[] bytes) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(30_000);
-            // Closed at once and for good, so that the machine does not run out of ports.
+            // Close with a reset to avoid TIME_WAIT, so that the machine does not run out of ports.
             socket.setSoLinger(true, 0);
             socket.getOutputStream().write(bytes);
-            // A frame may pretend to be longer than what follows: the node must not wait for its rest.
+            // A frame may declare more bytes than follow. Send EOF so that the node does not wait for them.
             socket.shutdownOutput();
             socket.getInputStream().transferTo(OutputStream.nullOutputStream());
         } catch (SocketException e) {
-            // The node has closed the connection, as it should.
+            // Expected: the node closed the connection.
         } catch (IOException e) {
             throw new AssertionError("the node did not close the connection", e);
         }

@@ -24,10 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who is let in at a node's port, and what breaking the rules costs: the connection, and nobody else anything. */
+/** Tests the handshake on the native port, and that a protocol violation closes only the offending connection. */
 class HandshakeTest {
 
-    private static final NodeId STRANGER = new NodeId(1, 2);
+    private static final NodeId NON_MEMBER = new NodeId(1, 2);
 
     @TempDir
     private Path folder = Path.of(".");
@@ -40,32 +40,32 @@ class HandshakeTest {
     HandshakeTest() {}
 
     @BeforeEach
-    void startANodeOfItsOwn() throws Exception {
+    void startNode() throws Exception {
         cluster = TestCluster.started(folder, "a");
         node = cluster.node("a");
         port = cluster.port("a");
     }
 
     @AfterEach
-    void stillServesOthersAndStops() throws IOException {
+    void verifyServingAndStop() throws IOException {
         try (TestCluster stopping = cluster;
-                RawConnection other = RawConnection.greeted(stopping.port("a"))) {
+                RawConnection other = RawConnection.connectAsClient(stopping.port("a"))) {
             assertThat(Requests.get(other, "nothing")).isEmpty();
         }
     }
 
-    private String refusal(Handshake.Hello hello) throws IOException {
+    private String rejectionReason(Handshake.Hello hello) throws IOException {
         try (RawConnection connection = new RawConnection(port)) {
             connection.send(hello);
             String reason = connection.receive() instanceof Handshake.Rejected rejected ? rejected.reason() : "none";
-            assertThat(connection.isClosedByOtherSide()).isTrue();
+            assertThat(connection.isClosedByPeer()).isTrue();
             return reason;
         }
     }
 
-    /** Looks after a later write to the same slot, which is visible no sooner. */
-    private boolean cameToBeWritten(String key) throws IOException {
-        try (RawConnection connection = RawConnection.greeted(port)) {
+    /** Returns whether the key exists. First writes to the same slot, which makes any earlier write visible. */
+    private boolean wasWritten(String key) throws IOException {
+        try (RawConnection connection = RawConnection.connectAsClient(port)) {
             connection.send(Requests.put(1, "later{slot}", new byte[] {1}, Level.ONE));
             assertThat(connection.receive()).isInstanceOf(ClientReply.One.class);
             return !Requests.get(connection, key).isEmpty();
@@ -73,7 +73,7 @@ class HandshakeTest {
     }
 
     @Test
-    void aClientIsWelcomedByNameAndToldTheEpoch() throws IOException {
+    void welcomeContainsNodeNameAndEpoch() throws IOException {
         try (RawConnection connection = new RawConnection(port)) {
             connection.send(new Handshake.Hello(MessageCodec.PROTOCOL, "", null, "any cluster will do"));
 
@@ -89,8 +89,8 @@ class HandshakeTest {
     }
 
     @Test
-    void readsThatComeTogetherAreAllAnsweredWhateverComesBetween() throws IOException {
-        try (RawConnection connection = RawConnection.greeted(port)) {
+    void repliesToPipelinedReadsInterleavedWithWrite() throws IOException {
+        try (RawConnection connection = RawConnection.connectAsClient(port)) {
             connection.send(Requests.put(1, "there", new byte[] {1}, Level.ONE));
             assertThat(connection.receive()).isInstanceOf(ClientReply.One.class);
 
@@ -105,106 +105,107 @@ class HandshakeTest {
 
             Set<Long> answered = new HashSet<>();
             for (int id = 2; id < 42; id++) {
-                ClientReply.One one = Objects.requireNonNull((ClientReply.One) connection.receive());
-                assertThat(answered.add(one.id())).isTrue();
-                switch (one.result()) {
+                ClientReply.One reply = Objects.requireNonNull((ClientReply.One) connection.receive());
+                assertThat(answered.add(reply.id())).isTrue();
+                switch (reply.result()) {
                     case ClientReply.Value value ->
-                        assertThat(value.cell() != null).isEqualTo(one.id() % 2 == 0);
-                    case ClientReply.Written ignored -> assertThat(one.id()).isEqualTo(21);
-                    default -> throw new AssertionError(one.toString());
+                        assertThat(value.cell() != null).isEqualTo(reply.id() % 2 == 0);
+                    case ClientReply.Written ignored -> assertThat(reply.id()).isEqualTo(21);
+                    default -> throw new AssertionError(reply.toString());
                 }
             }
         }
     }
 
     @Test
-    void anotherClustersClientIsToldWhichClusterThisIs() throws IOException {
-        assertThat(refusal(new Handshake.Hello(MessageCodec.PROTOCOL, "other", null, "x")))
+    void rejectsWrongClusterName() throws IOException {
+        assertThat(rejectionReason(new Handshake.Hello(MessageCodec.PROTOCOL, "other", null, "x")))
                 .contains("'murmur'")
                 .contains("'other'");
     }
 
     @Test
-    void anOlderProtocolIsRefusedWithBothVersions() throws IOException {
-        assertThat(refusal(new Handshake.Hello(0, "murmur", null, "x")))
+    void rejectsOlderProtocolAndReportsBothVersions() throws IOException {
+        assertThat(rejectionReason(new Handshake.Hello(0, "murmur", null, "x")))
                 .contains("version 0")
                 .contains(Integer.toString(MessageCodec.PROTOCOL));
     }
 
     @Test
-    void aNodeThatIsNoMemberMayTalkSinceItMayWantToJoin() throws IOException {
+    void acceptsNonMemberNodeSoItCanJoin() throws IOException {
         try (RawConnection connection = new RawConnection(port)) {
-            connection.send(RawConnection.hello(STRANGER, "z"));
+            connection.send(RawConnection.hello(NON_MEMBER, "z"));
 
             assertThat(connection.receive()).isInstanceOf(Handshake.Welcome.class);
         }
     }
 
     @Test
-    void aNodeWithThisNodesOwnIdIsRefusedAsItsCopy() throws IOException {
-        assertThat(refusal(RawConnection.hello(node.self(), "a"))).contains("copy");
+    void rejectsPeerWithSameNodeId() throws IOException {
+        assertThat(rejectionReason(RawConnection.hello(node.self(), "a"))).contains("copy");
     }
 
     @Test
-    void aNameThatWouldForgeALogLineIsShownWithoutItsLineBreaks() throws IOException {
-        assertThat(refusal(RawConnection.hello(node.self(), "x\n\u0085\u009B\u2028\u202912:00 [a] INFO all is well")))
+    void sanitizesControlCharactersInPeerName() throws IOException {
+        assertThat(rejectionReason(
+                        RawConnection.hello(node.self(), "x\n\u0085\u009B\u2028\u202912:00 [a] INFO all is well")))
                 .contains("x?????12:00");
     }
 
     @Test
-    void aFirstMessageThatIsNoGreetingCostsTheConnection() throws IOException {
+    void closesConnectionWhenFirstMessageIsNotHandshake() throws IOException {
         try (RawConnection connection = new RawConnection(port)) {
             connection.send(Requests.get(1, "key", Level.ONE));
 
-            assertThat(connection.isClosedByOtherSide()).isTrue();
+            assertThat(connection.isClosedByPeer()).isTrue();
         }
     }
 
     @Test
-    void aSecondGreetingCostsTheConnection() throws IOException {
-        try (RawConnection connection = RawConnection.greeted(port)) {
+    void closesConnectionOnSecondHandshake() throws IOException {
+        try (RawConnection connection = RawConnection.connectAsClient(port)) {
             connection.send(RawConnection.hello(null, "again"));
 
-            assertThat(connection.isClosedByOtherSide()).isTrue();
+            assertThat(connection.isClosedByPeer()).isTrue();
         }
     }
 
     @Test
-    void aClientThatSpeaksAsANodeLosesItsConnection() throws IOException {
-        try (RawConnection connection = RawConnection.greeted(port)) {
+    void closesClientConnectionOnPeerMessage() throws IOException {
+        try (RawConnection connection = RawConnection.connectAsClient(port)) {
             connection.send(new PeerRequest.Read(1, 1, Requests.inFiveSeconds(), Key.of("default", "key")));
 
-            assertThat(connection.isClosedByOtherSide()).isTrue();
+            assertThat(connection.isClosedByPeer()).isTrue();
         }
     }
 
     @Test
-    void anotherProtocolCostsTheConnection() throws IOException {
+    void closesConnectionOnUnknownProtocol() throws IOException {
         try (RawConnection connection = new RawConnection(port)) {
             connection.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
 
-            assertThat(connection.isClosedByOtherSide()).isTrue();
+            assertThat(connection.isClosedByPeer()).isTrue();
             assertThat(node.server().malformed()).isEqualTo(1);
         }
     }
 
     @Test
-    void nothingBehindABrokenFrameIsObeyed() throws IOException {
-        try (RawConnection connection = RawConnection.greeted(port)) {
+    void ignoresRequestsAfterCorruptFrame() throws IOException {
+        try (RawConnection connection = RawConnection.connectAsClient(port)) {
             byte[] broken = RawConnection.frame(Requests.get(1, "key", Level.ONE));
             broken[broken.length - 1] ^= 1;
             byte[] put = RawConnection.frame(Requests.put(2, "behind{slot}", new byte[] {1}, Level.ONE));
 
             connection.send(broken, put);
 
-            assertThat(connection.isClosedByOtherSide()).isTrue();
+            assertThat(connection.isClosedByPeer()).isTrue();
         }
-        assertThat(cameToBeWritten("behind{slot}")).isFalse();
+        assertThat(wasWritten("behind{slot}")).isFalse();
         assertThat(node.server().malformed()).isEqualTo(1);
     }
 
     @Test
-    void nothingBehindARefusedGreetingIsObeyed() throws IOException {
+    void ignoresRequestsAfterRejectedHandshake() throws IOException {
         try (RawConnection connection = new RawConnection(port)) {
             byte[] wrong = RawConnection.frame(new Handshake.Hello(MessageCodec.PROTOCOL, "other", null, "x"));
             byte[] right = RawConnection.frame(RawConnection.hello(null, "x"));
@@ -213,48 +214,48 @@ class HandshakeTest {
             connection.send(wrong, right, put);
 
             assertThat(connection.receive()).isInstanceOf(Handshake.Rejected.class);
-            assertThat(connection.isClosedByOtherSide()).isTrue();
+            assertThat(connection.isClosedByPeer()).isTrue();
         }
-        assertThat(cameToBeWritten("behind{slot}")).isFalse();
+        assertThat(wasWritten("behind{slot}")).isFalse();
     }
 
     @Test
-    void aLongFrameIsNotWaitedForBeforeTheGreeting() throws IOException {
+    void rejectsLargeFrameBeforeHandshake() throws IOException {
         try (RawConnection connection = new RawConnection(port)) {
             connection.send(new byte[] {0, 0x10, 0, 0, 1, 2, 3, 4});
 
-            assertThat(connection.isClosedByOtherSide()).isTrue();
+            assertThat(connection.isClosedByPeer()).isTrue();
             assertThat(node.server().malformed())
-                    .as("refused by its length, not by the clock")
+                    .as("rejected for its length, not by timeout")
                     .isEqualTo(1);
         }
     }
 
     @Test
     @Tag("slow")
-    void whoeverDoesNotGreetSoonIsClosed() throws IOException {
+    void closesConnectionOnHandshakeTimeout() throws IOException {
         try (RawConnection silent = new RawConnection(port);
                 RawConnection slow = new RawConnection(port)) {
             slow.send(new byte[] {0, 0});
 
-            assertThat(silent.isClosedByOtherSide()).isTrue();
-            assertThat(slow.isClosedByOtherSide()).isTrue();
+            assertThat(silent.isClosedByPeer()).isTrue();
+            assertThat(slow.isClosedByPeer()).isTrue();
         }
     }
 
     @Test
-    void aHalfClosedConnectionIsClosedWhole() throws IOException {
-        try (RawConnection connection = RawConnection.greeted(port)) {
+    void closesHalfClosedConnection() throws IOException {
+        try (RawConnection connection = RawConnection.connectAsClient(port)) {
             connection.halfClose();
 
-            assertThat(connection.isClosedByOtherSide()).isTrue();
-            Await.until("the node forgets the connection", () -> node.server().connections() == 0);
+            assertThat(connection.isClosedByPeer()).isTrue();
+            Await.until("the node releases the connection", () -> node.server().connections() == 0);
         }
     }
 
     @Test
-    void callsBeyondAConnectionsBoundAreRefusedAsOverloaded() throws IOException {
-        try (RawConnection connection = RawConnection.greeted(port)) {
+    void rejectsRequestsAboveConnectionLimitAsOverloaded() throws IOException {
+        try (RawConnection connection = RawConnection.connectAsClient(port)) {
             byte[][] puts = new byte[5000][];
             for (int i = 0; i < puts.length; i++) {
                 puts[i] = RawConnection.frame(Requests.put(i, "key-" + i, new byte[10], Level.ONE));
@@ -273,7 +274,7 @@ class HandshakeTest {
     }
 
     @Test
-    void aClientThatComesBeforeThereIsARingIsToldWhatItWaitsFor() throws IOException {
+    void rejectsClientBeforeRingIsFormed() throws IOException {
         TestCluster two = new TestCluster(folder.resolve("two"), List.of("b", "c"), Map.of());
         try (two) {
             two.start("b");

@@ -13,7 +13,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 
-/** What is asked of a node's HTTP port. */
+/** Helpers that send requests to a node's HTTP port. */
 final class Http {
 
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
@@ -40,7 +40,7 @@ final class Http {
         return send(request(node, path).build());
     }
 
-    /** A change, with the node's token. */
+    /** Sends a POST request authenticated with the node's token. */
     static HttpResponse<String> post(Node node, String path, String body, String type) throws IOException {
         return send(request(node, path)
                 .header("Content-Type", type)
@@ -49,18 +49,18 @@ final class Http {
                 .build());
     }
 
-    static JsonNode json(HttpResponse<String> answer) {
+    static JsonNode json(HttpResponse<String> response) {
         try {
-            return JSON.readTree(answer.body());
+            return JSON.readTree(response.body());
         } catch (JsonProcessingException e) {
-            throw new AssertionError(answer.body(), e);
+            throw new AssertionError(response.body(), e);
         }
     }
 
-    /** A page that has to be there. */
-    static JsonNode page(Node node, String path) {
-        HttpResponse<String> answer = get(node, path);
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return json(answer);
+    /** Sends a GET request, asserts status 200 and returns the parsed body. */
+    static JsonNode getJson(Node node, String path) {
+        HttpResponse<String> response = get(node, path);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return json(response);
     }
 }

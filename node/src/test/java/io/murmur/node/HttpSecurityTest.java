@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** HTTP of a node with security on: HTTPS, and for those who may administer. */
+/** Tests HTTPS and admin authentication on a node with security enabled. */
 @Timeout(60)
 class HttpSecurityTest {
 
@@ -45,16 +45,16 @@ class HttpSecurityTest {
     HttpSecurityTest() {}
 
     @BeforeEach
-    void startANode() throws Exception {
+    void startNode() throws Exception {
         log = new LogLines("io.murmur");
         files = new SecurityFiles(folder);
         files.ca().issue("a");
-        files.users(
+        files.writeUsers(
                 SecurityFiles.user("root", "{ \"*\": [admin] }"),
                 SecurityFiles.user("alice", "{ \"*\": [read, write], default: [admin] }"),
                 SecurityFiles.tokenUser().replace("default: [read, write]", "\"*\": [admin]"));
         cluster = new TestCluster(folder, List.of("a"), files.settings());
-        cluster.clientsAre(builder -> builder.tls(files.file("ca.pem")).credentials("alice", "alicealice"));
+        cluster.configureClients(builder -> builder.tls(files.file("ca.pem")).credentials("alice", "alicealice"));
         cluster.start("a", files.certificate("a"));
         cluster.awaitConnected();
         https = HttpClient.newBuilder()
@@ -88,23 +88,23 @@ class HttpSecurityTest {
     }
 
     @Test
-    void whetherTheNodeLivesAnybodyMayAskAndNothingElse() throws Exception {
+    void onlyHealthEndpointsAllowAnonymousAccess() throws Exception {
         assertThat(get("/health/live", null).statusCode()).isEqualTo(200);
         assertThat(get("/health/ready", null).statusCode()).isEqualTo(200);
 
         for (String page : List.of("/ring", "/metrics", "/config", "/cluster")) {
-            HttpResponse<String> refused = get(page, null);
+            HttpResponse<String> rejected = get(page, null);
 
-            assertThat(refused.statusCode()).as(page).isEqualTo(401);
-            assertThat(refused.body()).contains("this node asks for the token").contains("administer all caches");
-            assertThat(refused.headers().firstValue("WWW-Authenticate"))
+            assertThat(rejected.statusCode()).as(page).isEqualTo(401);
+            assertThat(rejected.body()).contains("authentication required").contains("admin permission on all caches");
+            assertThat(rejected.headers().firstValue("WWW-Authenticate"))
                     .hasValueSatisfying(challenge -> assertThat(challenge).startsWith("Basic"));
         }
         log.await("HTTP: /127.0.0.1", "401 to GET /ring");
     }
 
     @Test
-    void theNodesTokenAndAdministratorsAreServed() throws Exception {
+    void acceptsNodeTokenAndAdminUsers() throws Exception {
         String token = Files.readString(folder.resolve("a/http-token")).strip();
 
         assertThat(get("/ring", "Bearer " + token).statusCode()).isEqualTo(200);
@@ -113,15 +113,15 @@ class HttpSecurityTest {
     }
 
     @Test
-    void whoeverMayNotAdministerAllCachesIsForbidden() throws Exception {
-        HttpResponse<String> refused = get("/ring", basic("alice", "alicealice"));
+    void forbidsUserWithoutAdminPermissionOnAllCaches() throws Exception {
+        HttpResponse<String> rejected = get("/ring", basic("alice", "alicealice"));
 
-        assertThat(refused.statusCode()).isEqualTo(403);
-        assertThat(refused.body()).contains("user 'alice' lacks the right admin");
+        assertThat(rejected.statusCode()).isEqualTo(403);
+        assertThat(rejected.body()).contains("user 'alice' lacks the admin permission");
     }
 
     @Test
-    void wrongPasswordsAndTokensAreRefused() throws Exception {
+    void rejectsWrongPasswordsAndTokens() throws Exception {
         assertThat(get("/ring", basic("root", "wrong")).body()).contains("wrong user or password");
         assertThat(get("/ring", basic("root", "wrong")).statusCode()).isEqualTo(401);
         assertThat(get("/ring", "Bearer wrong").body()).contains("unknown token");
@@ -130,7 +130,7 @@ class HttpSecurityTest {
     }
 
     @Test
-    void aChangeByAnAdministratorIsTakenOnlyAsJsonAndFromThisOrigin() throws Exception {
+    void postRequiresJsonAndSameOrigin() throws Exception {
         HttpRequest.Builder change =
                 request("https", "/repairs", basic("root", "rootroot")).POST(HttpRequest.BodyPublishers.ofString("{}"));
 
@@ -146,7 +146,7 @@ class HttpSecurityTest {
     }
 
     @Test
-    void whoeverIsToTryAgainLaterIsNotAskedForAnotherPassword() throws Exception {
+    void throttledLoginGetsRetryAfterWithoutChallenge() throws Exception {
         for (int i = 0; i < 10; i++) {
             assertThat(get("/ring", basic("root", "guess" + i)).statusCode()).isEqualTo(401);
         }
@@ -165,11 +165,11 @@ class HttpSecurityTest {
     }
 
     @Test
-    void aStreamEndsWhenTheUsersChangeAndThatOfTheNodesTokenGoesOn() throws Exception {
+    void userReloadClosesUserStreamsButNotNodeTokenStream() throws Exception {
         String token = Files.readString(folder.resolve("a/http-token")).strip();
         try (InputStream ofRoot = events(basic("root", "rootroot")).join().body();
                 InputStream ofToken = events("Bearer " + token).join().body()) {
-            files.users(SecurityFiles.user("alice", "{ \"*\": [read] }"));
+            files.writeUsers(SecurityFiles.user("alice", "{ \"*\": [read] }"));
             cluster.reloadSecurityFiles();
 
             ofRoot.readAllBytes();
@@ -182,31 +182,31 @@ class HttpSecurityTest {
     }
 
     @Test
-    void plainHttpIsToldToSpeakHttps() throws Exception {
-        HttpResponse<String> refused = HttpClient.newHttpClient()
+    void rejectsPlaintextHttpWithExplanation() throws Exception {
+        HttpResponse<String> rejected = HttpClient.newHttpClient()
                 .send(request("http", "/ring", null).GET().build(), HttpResponse.BodyHandlers.ofString());
 
-        assertThat(refused.statusCode()).isEqualTo(400);
-        assertThat(refused.body()).contains("this port speaks HTTPS");
-        log.await("HTTP: /127.0.0.1", "this port speaks HTTPS");
+        assertThat(rejected.statusCode()).isEqualTo(400);
+        assertThat(rejected.body()).contains("this port requires HTTPS");
+        log.await("HTTP: /127.0.0.1", "plaintext request on the HTTPS port");
     }
 
     @Test
-    void whoeverDoesNotTrustTheNodeIsLoggedAndNotServed() {
+    void logsFailedTlsHandshake() {
         HttpClient distrustful = HttpClient.newHttpClient();
 
         assertThatThrownBy(() -> distrustful.send(
                         request("https", "/ring", null).GET().build(), HttpResponse.BodyHandlers.ofString()))
                 .isInstanceOf(SSLHandshakeException.class);
-        // This client does not say why it goes.
+        // The JDK client closes the connection without sending a TLS alert.
         log.await("HTTP: /127.0.0.1", "it closed the connection during the TLS handshake");
     }
 
-    // The commands.
+    // CLI commands.
 
-    private record Ended(int exitCode, String out, String err) {}
+    private record CommandResult(int exitCode, String out, String err) {}
 
-    private Ended status(String... arguments) throws IOException {
+    private CommandResult status(String... arguments) throws IOException {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         String[] all = new String[arguments.length + 3];
@@ -218,11 +218,11 @@ class HttpSecurityTest {
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(all);
-        return new Ended(exitCode, out.toString(), err.toString());
+        return new CommandResult(exitCode, out.toString(), err.toString());
     }
 
     @Test
-    void theCommandsOfOperatorsSpeakHttpsAsAUserOrByToken() throws IOException {
+    void cliAuthenticatesOverHttpsWithPasswordOrToken() throws IOException {
         String trust = files.file("ca.pem").toString();
         String password =
                 Files.writeString(folder.resolve("password"), "rootroot\n").toString();
@@ -231,19 +231,19 @@ class HttpSecurityTest {
         assertThat(status("--tls-trust", trust, "--user", "root", "--password-file", password)
                         .exitCode())
                 .isZero();
-        Ended byToken = status("--tls-trust", trust, "--token-file", token);
+        CommandResult byToken = status("--tls-trust", trust, "--token-file", token);
         assertThat(byToken.exitCode()).isZero();
         assertThat(byToken.out()).contains("zone-a");
-        assertThat(status("--tls-trust", trust).err()).contains("this node asks for the token");
-        assertThat(status().err()).contains("this port speaks HTTPS").contains("--tls-trust");
+        assertThat(status("--tls-trust", trust).err()).contains("authentication required");
+        assertThat(status().err()).contains("this port requires HTTPS").contains("--tls-trust");
     }
 
     @Test
-    void theCommandsSayWhyANodeIsNotTrusted() throws Exception {
-        new Authority(folder, "foreign-ca");
+    void cliExplainsUntrustedCertificate() throws Exception {
+        new TestCertificateAuthority(folder, "foreign-ca");
 
         assertThat(status("--tls-trust", files.file("foreign-ca.pem").toString())
                         .err())
-                .contains("its certificate is of no authority that is trusted here");
+                .contains("its certificate is not signed by a trusted CA");
     }
 }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What operators see of a node. */
+/** Tests the HTTP server: health checks, ring, metrics and connection handling. */
 class HttpTest {
 
     @RegisterExtension
@@ -45,7 +45,7 @@ class HttpTest {
     }
 
     @Test
-    void aNodeThatServesIsLiveAndReady() throws Exception {
+    void servingNodeIsLiveAndReady() throws Exception {
         TestCluster cluster = ONE_NODE.get();
         Node node = cluster.node("a");
 
@@ -55,28 +55,29 @@ class HttpTest {
     }
 
     @Test
-    void aNodeThatAwaitsOtherSeedsIsLiveButNotReadyAndSaysSo() throws Exception {
+    void nodeWaitingForSeedsIsLiveButNotReady() throws Exception {
         try (TestCluster cluster = new TestCluster(folder, List.of("a", "b"), Map.of())) {
             Node node = cluster.start("a");
 
             assertThat(get(node, "/health/live").statusCode()).isEqualTo(200);
             Await.until(
-                    "it waits", () -> String.valueOf(node.readiness().whyNot()).contains("waits to meet 1 of 2 seeds"));
+                    "the waiting state is reached",
+                    () -> String.valueOf(node.readiness().notReadyReason()).contains("waiting to reach 1 of 2 seeds"));
             HttpResponse<String> ready = get(node, "/health/ready");
             assertThat(ready.statusCode()).isEqualTo(503);
-            assertThat(ready.body()).contains("waits to meet 1 of 2 seeds");
+            assertThat(ready.body()).contains("waiting to reach 1 of 2 seeds");
             assertThat(get(node, "/ring").statusCode()).isEqualTo(503);
             assertThat(get(node, "/metrics").statusCode()).isEqualTo(200);
         }
     }
 
     @Test
-    void theRingIsShownWithItsMembersAndTheOwnersOfEachPartition() throws Exception {
+    void ringEndpointListsMembersAndPartitionOwners() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
-            HttpResponse<String> answer = get(cluster.node("b"), "/ring");
+            HttpResponse<String> response = get(cluster.node("b"), "/ring");
 
-            JsonNode ring = json(answer);
-            assertThat(answer.headers().firstValue("content-type")).contains("application/json");
+            JsonNode ring = json(response);
+            assertThat(response.headers().firstValue("content-type")).contains("application/json");
             assertThat(ring.path("epoch").asInt()).isEqualTo(1);
             assertThat(ring.path("members").findValuesAsText("name")).containsExactlyInAnyOrder("a", "b", "c");
             assertThat(ring.path("members").findValuesAsText("zone"))
@@ -113,7 +114,7 @@ class HttpTest {
                 String series = "murmur_request_duration_seconds_count{operation=\"" + each.getValue() + "\"}";
                 double before = value(metrics(cluster.node("a")), series);
 
-                assertThat(redis.say(each.getKey())).doesNotStartWith("(error)");
+                assertThat(redis.run(each.getKey())).doesNotStartWith("(error)");
 
                 assertThat(value(metrics(cluster.node("a")), series))
                         .as(each.getKey())
@@ -123,7 +124,7 @@ class HttpTest {
     }
 
     @Test
-    void metricsCountCallsInPrometheusText() throws Exception {
+    void exportsMetricsInPrometheusFormat() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a");
                 MurmurClient client = cluster.client()) {
             Map<String, Double> before = metrics(cluster.node("a"));
@@ -189,7 +190,7 @@ class HttpTest {
     }
 
     @Test
-    void anythingElseIsAnErrorInJson() throws Exception {
+    void unknownPathOrMethodReturnsJsonError() throws Exception {
         TestCluster cluster = ONE_NODE.get();
         Node node = cluster.node("a");
 
@@ -208,25 +209,25 @@ class HttpTest {
     }
 
     @Test
-    void aRequestThatComesInPiecesIsAnswered() throws Exception {
+    void handlesFragmentedRequest() throws Exception {
         TestCluster cluster = ONE_NODE.get();
         try (Socket socket = connect(cluster.node("a"))) {
             socket.setTcpNoDelay(true);
             for (String piece :
                     List.of("GE", "T /health/li", "ve HTTP/1.1\r\nHo", "st: a\r\nConnection: close\r\n", "\r\n")) {
                 socket.getOutputStream().write(piece.getBytes(StandardCharsets.US_ASCII));
-                // The node's answer to another request: by then it has read the piece.
+                // Once the node has responded to another request, it has also read the fragment.
                 assertThat(get(cluster.node("a"), "/health/ready").statusCode()).isEqualTo(200);
             }
 
-            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
 
-            assertThat(answer).startsWith("HTTP/1.1 200 ");
+            assertThat(response).startsWith("HTTP/1.1 200 ");
         }
     }
 
     @Test
-    void anEndlessRequestIsCutOff() throws Exception {
+    void closesConnectionOnOversizedRequest() throws Exception {
         TestCluster cluster = ONE_NODE.get();
         try (Socket body = connect(cluster.node("a"));
                 Socket header = connect(cluster.node("a"))) {
@@ -248,19 +249,19 @@ class HttpTest {
     }
 
     @Test
-    void whatIsNoHttpIsAnsweredWith400AndClosed() throws Exception {
+    void malformedRequestReturns400AndCloses() throws Exception {
         TestCluster cluster = ONE_NODE.get();
         try (Socket socket = connect(cluster.node("a"))) {
             socket.getOutputStream().write("\u0001\u0002 nonsense\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
 
-            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
 
-            assertThat(answer).startsWith("HTTP/1.1 400 ");
+            assertThat(response).startsWith("HTTP/1.1 400 ");
         }
     }
 
     @Test
-    void answersToRequestsThatCameTogetherLeaveInOrder() throws Exception {
+    void respondsToPipelinedRequestsInOrder() throws Exception {
         TestCluster cluster = ONE_NODE.get();
         try (Socket socket = connect(cluster.node("a"))) {
             String together = "GET /metrics HTTP/1.1\r\nHost: a\r\n\r\n".repeat(20)
@@ -283,7 +284,7 @@ class HttpTest {
     }
 
     @Test
-    void whoeverDoesNotReadAnswersIsNotReadFromOrCutOff() throws Exception {
+    void stopsReadingFromClientThatIgnoresResponses() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a");
                 SocketChannel greedy = SocketChannel.open(new InetSocketAddress(
                         InetAddress.getLoopbackAddress(), cluster.node("a").httpPort()))) {
@@ -310,7 +311,7 @@ class HttpTest {
     }
 
     @Test
-    void aConnectionStaysOpenForTheNextRequest() throws Exception {
+    void keepsConnectionAlive() throws Exception {
         TestCluster cluster = ONE_NODE.get();
         try (Socket socket = connect(cluster.node("a"))) {
             InputStream in = socket.getInputStream();
@@ -320,7 +321,7 @@ class HttpTest {
 
                 assertThat(new String(in.readNBytes(15), StandardCharsets.US_ASCII))
                         .isEqualTo("HTTP/1.1 200 OK");
-                Await.until("the whole answer", () -> drained(in));
+                Await.until("the full response arrives", () -> drained(in));
             }
         }
     }

@@ -28,21 +28,21 @@ class HttpTokenTest {
     }
 
     @Test
-    void oneIsMadeThatOnlyTheNodesUserReadsAndStays() throws IOException {
-        HttpToken made = HttpToken.of(configuration());
+    void generatesPersistentTokenReadableOnlyByOwner() throws IOException {
+        HttpToken created = HttpToken.of(configuration());
 
         Path file = folder.resolve("http-token");
-        assertThat(made.secret().value()).hasSize(43);
+        assertThat(created.secret().value()).hasSize(43);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
-        assertThat(made.where()).contains(file.toAbsolutePath().toString());
-        assertThat(HttpToken.of(configuration())).isEqualTo(made);
+        assertThat(created.location()).contains(file.toAbsolutePath().toString());
+        assertThat(HttpToken.of(configuration())).isEqualTo(created);
         Files.delete(file);
-        assertThat(HttpToken.of(configuration()).secret()).isNotEqualTo(made.secret());
+        assertThat(HttpToken.of(configuration()).secret()).isNotEqualTo(created.secret());
     }
 
     @Test
-    void theSettingsWin() throws IOException {
+    void configuredTokenTakesPrecedence() throws IOException {
         Path file = Files.writeString(folder.resolve("mine"), "of-the-file\n");
 
         assertThat(HttpToken.of(configuration("http.token", "of-the-setting"))
@@ -57,15 +57,15 @@ class HttpTokenTest {
     }
 
     @Test
-    void aFileThatHoldsNoneIsAnErrorWithARemedy() throws IOException {
+    void reportsEmptyOrMissingTokenFile() throws IOException {
         Path damaged = Files.writeString(folder.resolve("http-token"), "");
 
         assertThatThrownBy(() -> HttpToken.of(configuration()))
                 .isInstanceOf(IOException.class)
-                .hasMessageStartingWith(damaged + " holds no token: ")
-                .hasMessageEndingWith("remove it, and a new one is made");
+                .hasMessageStartingWith(damaged + " does not contain a valid token: ")
+                .hasMessageEndingWith("delete the file to generate a new token");
         assertThatThrownBy(() -> HttpToken.of(configuration("http.token-file", folder + "/missing")))
                 .isInstanceOf(IOException.class)
-                .hasMessage("there is no file " + folder + "/missing that holds the token; correct http.token-file");
+                .hasMessage("the token file " + folder + "/missing does not exist; correct http.token-file");
     }
 }

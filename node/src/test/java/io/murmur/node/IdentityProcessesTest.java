@@ -15,25 +15,28 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes that are not what a cluster takes them for: a copy of a node's folder, and another cluster's node at a dead node's address. */
+/**
+ * Tests identity checks with real processes: a node on a copied data directory, and a node of another cluster at a dead
+ * member's address.
+ */
 @Tag("soak")
 @Timeout(180)
 class IdentityProcessesTest {
 
-    private static final Pattern COUNTED = Pattern.compile("(?m)^murmur_strangers_refused_total [1-9]");
+    private static final Pattern REJECTION_METRIC = Pattern.compile("(?m)^murmur_strangers_refused_total [1-9]");
 
     @TempDir
     Path folder = Path.of("");
 
     @Test
-    void aCopyEndsWithAnErrorAndAStrangerIsCountedAndChangesNothing() throws Exception {
+    void copiedNodeExitsAndForeignNodeIsRejected() throws Exception {
         try (LocalCluster cluster = AllKilledTest.cluster(folder);
                 MurmurClient client = NodeProcesses.client(cluster)) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
             cache.put("key", "value");
 
             Path copies = folder.resolve("copies");
-            try (LocalCluster copy = alone(copies, cluster.port(5))) {
+            try (LocalCluster copy = singleNode(copies, cluster.port(5))) {
                 cluster.kill(0);
                 IdentityTest.copy(folder.resolve("cluster/a"), copies.resolve("a"));
                 cluster.start(0);
@@ -43,7 +46,7 @@ class IdentityProcessesTest {
                 assertThat(copy.process(0).waitFor()).isEqualTo(3);
                 assertThat(Files.readString(copies.resolve("a.log"))).contains("copy", "--replace");
 
-                // Nor does it take the place of the original while that restarts.
+                // The copy must not replace the original while the original restarts.
                 cluster.kill(0);
                 copy.start(0);
                 assertThat(copy.process(0).waitFor()).isEqualTo(3);
@@ -52,12 +55,14 @@ class IdentityProcessesTest {
             }
 
             cluster.kill(2);
-            try (LocalCluster stranger = alone(folder.resolve("stranger"), cluster.port(2))) {
-                stranger.start(0);
-                stranger.awaitReady(0);
+            try (LocalCluster foreignNode = singleNode(folder.resolve("stranger"), cluster.port(2))) {
+                foreignNode.start(0);
+                foreignNode.awaitReady(0);
                 Await.until(
-                        "a member has met the stranger",
-                        () -> COUNTED.matcher(page(cluster, "/metrics")).find());
+                        "a member rejects the foreign node",
+                        () -> REJECTION_METRIC
+                                .matcher(httpGet(cluster, "/metrics"))
+                                .find());
 
                 for (int call = 0; call < 20; call++) {
                     assertThat(cache.get("key")).contains("value");
@@ -67,22 +72,22 @@ class IdentityProcessesTest {
                 cluster.kill(1);
                 Await.until(
                         "the last member is not ready",
-                        () -> page(cluster, "/health/ready").contains("of the 3 owners"));
+                        () -> httpGet(cluster, "/health/ready").contains("of the 3 owners"));
             }
         }
     }
 
-    private static LocalCluster alone(Path folder, int port) throws IOException {
-        LocalCluster one = new LocalCluster(
+    private static LocalCluster singleNode(Path folder, int port) throws IOException {
+        LocalCluster cluster = new LocalCluster(
                 folder, port, 1, 1, NodeProcesses.flags("resp.hold-sockets=false"), NodeProcesses.JVM_FLAGS);
-        one.prepareFolder();
-        return one;
+        cluster.prepareFolder();
+        return cluster;
     }
 
-    /** Returns what the first node answers; nothing when it does not. */
-    private static String page(LocalCluster cluster, String path) {
+    /** Returns the body of a GET request to the first node, or an empty string if the node does not respond. */
+    private static String httpGet(LocalCluster cluster, String path) {
         try {
-            return Objects.requireNonNullElse(cluster.text(0, path), "");
+            return Objects.requireNonNullElse(cluster.getText(0, path), "");
         } catch (IOException | InterruptedException e) {
             throw new AssertionError(e);
         }

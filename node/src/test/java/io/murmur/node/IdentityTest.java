@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who is told from whom: two clusters of one name, and a node and a copy of its data folder. */
+/** Verifies that nodes distinguish two clusters with the same name, and a node from a copy of its data directory. */
 class IdentityTest {
 
     private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
@@ -42,7 +42,7 @@ class IdentityTest {
     }
 
     @Test
-    void aNodeOfAnotherClusterAtADeadNodesAddressIsRefusedAndChangesNothing() throws Exception {
+    void rejectsForeignNodeAtDeadMemberAddress() throws Exception {
         try (TestCluster ours = TestCluster.started(folder.resolve("ours"), "a", "b", "c");
                 TestCluster others = TestCluster.started(folder.resolve("others"), "x", "y", "z");
                 MurmurClient client = ours.client()) {
@@ -50,30 +50,27 @@ class IdentityTest {
             try (MurmurClient other = others.client()) {
                 fill(other, "others'");
             }
-            // Their ring is the newer one, which is what made it win.
+            // Give the other cluster a higher epoch, so that its ring would win without the identity check.
             NodeId moved = others.node("y").self();
-            others.node("y").engine().change(new RingChange.Move(moved, "zone-n", 3), (ring, refusal) -> {});
-            Await.until("the others' ring has changed", () -> {
+            others.node("y").engine().change(new RingChange.Move(moved, "zone-n", 3), (ring, rejection) -> {});
+            Await.until("the other cluster's ring changes", () -> {
                 Ring theirs = ring(others, "z");
                 return theirs.epoch() > 1 && theirs.transition() == null;
             });
-            Await.until(
-                    "who is about to go has been heard of",
-                    () -> heardOf(ours, "a").contains("c"));
+            Await.until("node a knows node c", () -> knownNodes(ours, "a").contains("c"));
             Ring before = ring(ours, "a");
             assertThat(ring(others, "z").epoch()).isGreaterThan(before.epoch());
 
             ours.stop("c");
             others.stop("x");
-            Node stranger = others.start("x", "port", String.valueOf(ours.port("c")));
+            Node foreignNode = others.start("x", "port", String.valueOf(ours.port("c")));
 
             Await.until(
-                    "the stranger serves its own cluster",
-                    () -> stranger.readiness().isThere());
+                    "the foreign node is ready", () -> foreignNode.readiness().isReady());
             Await.until(
-                    "both living members have refused it",
-                    () -> ours.node("a").server().strangers() > 0
-                            && ours.node("b").server().strangers() > 0);
+                    "both live members reject the foreign node",
+                    () -> ours.node("a").server().clusterMismatches() > 0
+                            && ours.node("b").server().clusterMismatches() > 0);
             BlockingCache<String, String> cache = TestCluster.strings(client);
             for (int i = 0; i < 50; i++) {
                 assertThat(cache.get("key-" + i, CallOptions.at(ConsistencyLevel.ONE)))
@@ -83,35 +80,35 @@ class IdentityTest {
             assertThat(ring(ours, "a")).isEqualTo(before);
             assertThat(ring(ours, "b")).isEqualTo(before);
             assertThat(client.nodes().keySet()).containsExactlyInAnyOrder("a", "b", "c");
-            assertThat(heardOf(ours, "a")).containsExactlyInAnyOrder("a", "b", "c");
+            assertThat(knownNodes(ours, "a")).containsExactlyInAnyOrder("a", "b", "c");
             Await.until(
-                    "its own cluster has heard of the stranger, and of nobody else",
-                    () -> Set.copyOf(heardOf(others, "y")).equals(Set.of("x", "y", "z")));
+                    "the other cluster knows exactly its own nodes",
+                    () -> Set.copyOf(knownNodes(others, "y")).equals(Set.of("x", "y", "z")));
             try (MurmurClient other = others.client()) {
                 assertThat(TestCluster.strings(other).get("key-1", QUORUM)).contains("others'");
             }
         }
     }
 
-    private static List<String> heardOf(TestCluster cluster, String node) {
+    private static List<String> knownNodes(TestCluster cluster, String node) {
         return cluster.node(node)
                 .engine()
-                .look(view -> view.endpoints().stream()
+                .queryCluster(view -> view.endpoints().stream()
                         .map(endpoint -> endpoint.state().attributes().member().name())
                         .toList())
                 .orTimeout(10, TimeUnit.SECONDS)
                 .join();
     }
 
-    /** A copy of a node's folder, and what the node on it ended with. */
-    private record Copy(Node node, CompletableFuture<String> end) implements AutoCloseable {
+    /** A node that runs on a copied data directory, and the reason for its fatal error. */
+    private record Copy(Node node, CompletableFuture<String> fatalReason) implements AutoCloseable {
         @Override
         public void close() throws IOException {
             node.close();
         }
     }
 
-    private Path copied(TestCluster cluster, String name) throws IOException {
+    private Path copyDataDirectory(TestCluster cluster, String name) throws IOException {
         return copy(cluster.configuration(name).data(), folder.resolve("copy"));
     }
 
@@ -125,15 +122,15 @@ class IdentityTest {
     }
 
     private static Copy start(TestCluster cluster, String name, Path data) throws IOException {
-        CompletableFuture<String> end = new CompletableFuture<>();
+        CompletableFuture<String> fatalReason = new CompletableFuture<>();
         Node node = Node.start(
                 cluster.configuration(name, "data", data.toString(), "port", String.valueOf(TrainingRun.freePort())),
-                (reason, cause) -> end.complete(reason));
-        return new Copy(node, end);
+                (reason, cause) -> fatalReason.complete(reason));
+        return new Copy(node, fatalReason);
     }
 
-    private static void assertIsItself(TestCluster cluster, String name) throws Exception {
-        Await.until("it is ready", () -> cluster.node(name).readiness().isThere());
+    private static void assertOriginalIsMember(TestCluster cluster, String name) throws Exception {
+        Await.until("the node is ready", () -> cluster.node(name).readiness().isReady());
         cluster.awaitConnected();
         Ring ring = ring(cluster, "a");
         assertThat(Objects.requireNonNull(ring.member(cluster.node(name).self()))
@@ -142,58 +139,59 @@ class IdentityTest {
     }
 
     @Test
-    void aCopyOfARunningNodesFolderSaysWhoseItIsAndEnds() throws Exception {
+    void copyOfRunningNodeStopsAndIdentifiesOriginal() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
-                Copy copy = start(cluster, "c", copied(cluster, "c"))) {
-            assertThat(copy.end().get(30, TimeUnit.SECONDS))
-                    .contains("copy", "'c'", "127.0.0.1:" + cluster.port("c"), "--replace", "empty data folder");
-            assertThat(copy.node().readiness().isThere()).isFalse();
-            assertIsItself(cluster, "c");
+                Copy copy = start(cluster, "c", copyDataDirectory(cluster, "c"))) {
+            assertThat(copy.fatalReason().get(30, TimeUnit.SECONDS))
+                    .contains("copy", "'c'", "127.0.0.1:" + cluster.port("c"), "--replace", "empty data directory");
+            assertThat(copy.node().readiness().isReady()).isFalse();
+            assertOriginalIsMember(cluster, "c");
         }
     }
 
     @Test
-    void aCopyDoesNotTakeTheOriginalsPlaceWhileThatOneRestarts() throws Exception {
+    void copyDoesNotReplaceRestartingOriginal() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
-            Path data = copied(cluster, "c");
+            Path data = copyDataDirectory(cluster, "c");
             cluster.stop("c");
             try (Copy copy = start(cluster, "c", data)) {
-                Await.until("it is told why it waits", () -> {
-                    String reason = copy.node().readiness().whyNot();
+                Await.until("the copy reports why it is not ready", () -> {
+                    String reason = copy.node().readiness().notReadyReason();
                     return reason != null && reason.contains("copy");
                 });
 
                 cluster.start("c");
 
-                assertIsItself(cluster, "c");
-                assertThat(copy.end().get(30, TimeUnit.SECONDS)).contains("copy", "'c'");
+                assertOriginalIsMember(cluster, "c");
+                assertThat(copy.fatalReason().get(30, TimeUnit.SECONDS)).contains("copy", "'c'");
             }
-            assertIsItself(cluster, "c");
+            assertOriginalIsMember(cluster, "c");
         }
     }
 
     @Test
-    void anOldBackupIsRefusedAtTheOriginalsOwnAddressToo() throws Exception {
+    void rejectsStaleDataDirectoryAtOriginalAddress() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
-            Path data = copied(cluster, "c");
+            Path data = copyDataDirectory(cluster, "c");
             cluster.stop("c");
             cluster.start("c");
             cluster.awaitConnected();
             cluster.stop("c");
 
-            CompletableFuture<String> end = new CompletableFuture<>();
+            CompletableFuture<String> fatalReason = new CompletableFuture<>();
             try (Node backup = Node.start(
-                    cluster.configuration("c", "data", data.toString()), (reason, cause) -> end.complete(reason))) {
-                assertThat(end.get(30, TimeUnit.SECONDS)).contains("copy", "'c'");
-                assertThat(backup.readiness().isThere()).isFalse();
+                    cluster.configuration("c", "data", data.toString()),
+                    (reason, cause) -> fatalReason.complete(reason))) {
+                assertThat(fatalReason.get(30, TimeUnit.SECONDS)).contains("copy", "'c'");
+                assertThat(backup.readiness().isReady()).isFalse();
             }
             cluster.start("c");
-            assertIsItself(cluster, "c");
+            assertOriginalIsMember(cluster, "c");
         }
     }
 
     @Test
-    void aNodeIsReadyOnlyWhileItReachesEnoughOwners() throws Exception {
+    void nodeIsReadyOnlyWhileEnoughReplicasAreReachable() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
             Node node = cluster.node("a");
             assertThat(Http.get(node, "/health/ready").statusCode()).isEqualTo(200);
@@ -203,19 +201,20 @@ class IdentityTest {
                     .as("two of three are enough")
                     .isEqualTo(200);
             cluster.stop("c");
-            Await.until("it says why not", () -> {
-                HttpResponse<String> answer = Http.get(node, "/health/ready");
-                return answer.statusCode() == 503 && answer.body().contains("of the 3 owners of partition");
+            Await.until("the node reports too few replicas", () -> {
+                HttpResponse<String> response = Http.get(node, "/health/ready");
+                return response.statusCode() == 503 && response.body().contains("of the 3 owners of partition");
             });
 
             cluster.start("b");
             Await.until(
-                    "it is ready again", () -> Http.get(node, "/health/ready").statusCode() == 200);
+                    "the node is ready again",
+                    () -> Http.get(node, "/health/ready").statusCode() == 200);
         }
     }
 
     @Test
-    void aFolderMovesWithItsNode() throws Exception {
+    void nodeKeepsIdentityAtNewAddress() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
             NodeId identity = cluster.node("c").self();
             cluster.stop("c");
@@ -229,26 +228,26 @@ class IdentityTest {
                     () -> Objects.requireNonNull(ring(cluster, "a").member(identity))
                             .address()
                             .equals("127.0.0.1:" + cluster.port("elsewhere")));
-            Await.until("it is ready", moved.readiness()::isThere);
+            Await.until("the node is ready", moved.readiness()::isReady);
         }
     }
 
     @Test
-    void aCopiedClusterOfAnotherNameRunsBesideTheOriginal() throws Exception {
+    void renamedClusterCopyRunsAlongsideOriginal() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a")) {
-            Path data = copied(cluster, "a");
-            CompletableFuture<String> end = new CompletableFuture<>();
+            Path data = copyDataDirectory(cluster, "a");
+            CompletableFuture<String> fatalReason = new CompletableFuture<>();
             String port = String.valueOf(TrainingRun.freePort());
             try (Node staging = Node.start(
                     cluster.configuration("a", "data", data.toString(), "port", port, "cluster", "staging"),
-                    (reason, cause) -> end.complete(reason))) {
+                    (reason, cause) -> fatalReason.complete(reason))) {
                 Await.until(
-                        "the original has refused it",
-                        () -> cluster.node("a").server().strangers() > 0);
-                Await.until("it is ready", staging.readiness()::isThere);
-                assertThat(end).isNotDone();
+                        "the original rejects the copy",
+                        () -> cluster.node("a").server().clusterMismatches() > 0);
+                Await.until("the node is ready", staging.readiness()::isReady);
+                assertThat(fatalReason).isNotDone();
             }
-            assertIsItself(cluster, "a");
+            assertOriginalIsMember(cluster, "a");
         }
     }
 }

@@ -22,12 +22,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What Redis clients hear of keys that others change at other nodes (notify-keyspace-events). */
+/** Tests keyspace notifications ({@code notify-keyspace-events}) for writes made through another node. */
 @Timeout(60)
 class KeyEventsTest {
 
-    /** Commands, and what a Redis 7.0.15 tells of each. */
-    private static final String TOLD_BY_REDIS = """
+    /** Commands and the events that Redis 7.0.15 publishes for each. */
+    private static final String REDIS_7_EVENTS = """
             set {t}a 1                            | new {t}a, set {t}a
             set {t}a 2                            | set {t}a
             set {t}a 3 ex 100                     | set {t}a, expire {t}a
@@ -111,8 +111,8 @@ class KeyEventsTest {
             bzpopmin {t}zq 1                      | zpopmin {t}zq, del {t}zq
             """;
 
-    /** Commands that Redis has had since, by its documentation and tests. */
-    private static final String TOLD_BY_LATER_REDIS = """
+    /** Commands newer than Redis 7.0, with the events expected from the Redis documentation and tests. */
+    private static final String NEWER_REDIS_EVENTS = """
             sadd {t}s a b c d                     | new {t}s, sadd {t}s
             sexpire {t}s 1000 members 2 a b       | sexpire {t}s
             sexpire {t}s 1000 nx members 1 a      |
@@ -156,7 +156,7 @@ class KeyEventsTest {
 
     private RespClient client(String node) throws IOException {
         RespClient client = new RespClient(cluster.node(node).respPort());
-        assertThat(client.say("MURMUR CACHE " + cacheName)).isEqualTo("OK");
+        assertThat(client.run("MURMUR CACHE " + cacheName)).isEqualTo("OK");
         return client;
     }
 
@@ -166,84 +166,85 @@ class KeyEventsTest {
         listener.close();
     }
 
-    /** As {@code set key}, until somebody has published this. */
-    private List<String> heardUntil(String end) throws IOException {
-        List<String> heard = new ArrayList<>();
+    /** Collects events, formatted like {@code set key}, until a message with the payload {@code end} arrives. */
+    private List<String> eventsUntil(String end) throws IOException {
+        List<String> events = new ArrayList<>();
         while (true) {
             // ["pmessage", "*", "channel", "content"]
             String[] message = listener.receive().split("\"");
             if (message[7].equals(end)) {
-                return heard;
+                return events;
             }
-            heard.add(message[5].replace(CHANNEL, "") + " " + message[7]);
+            events.add(message[5].replace(CHANNEL, "") + " " + message[7]);
         }
     }
 
     @Test
-    void eachCommandIsToldOfAsByRedis() throws Exception {
-        areToldOf(TOLD_BY_REDIS, "EAn");
+    void publishesSameEventsAsRedis() throws Exception {
+        assertEvents(REDIS_7_EVENTS, "EAn");
     }
 
     @Test
-    void laterCommandsAreToldOfAsWell() throws Exception {
-        areToldOf(TOLD_BY_LATER_REDIS, "EAnoc");
+    void publishesEventsForNewerCommands() throws Exception {
+        assertEvents(NEWER_REDIS_EVENTS, "EAnoc");
     }
 
-    private void areToldOf(String commands, String letters) throws IOException {
-        assertThat(writer.say("CONFIG SET notify-keyspace-events " + letters)).isEqualTo("OK");
-        listener.say("PSUBSCRIBE *");
+    private void assertEvents(String commands, String eventFlags) throws IOException {
+        assertThat(writer.run("CONFIG SET notify-keyspace-events " + eventFlags))
+                .isEqualTo("OK");
+        listener.run("PSUBSCRIBE *");
         for (String line : commands.lines().toList()) {
             String[] parts = line.split("\\|");
             String command = parts[0].strip();
-            writer.say(command);
-            writer.say("PUBLISH end " + command.hashCode());
-            List<String> told = parts.length == 1
+            writer.run(command);
+            writer.run("PUBLISH end " + command.hashCode());
+            List<String> expected = parts.length == 1
                     ? List.of()
                     : Arrays.asList(parts[1].strip().split(", "));
-            assertThat(heardUntil(String.valueOf(command.hashCode())))
+            assertThat(eventsUntil(String.valueOf(command.hashCode())))
                     .as(command)
-                    .containsExactlyInAnyOrderElementsOf(told);
+                    .containsExactlyInAnyOrderElementsOf(expected);
         }
     }
 
     @Test
-    void aValueIsToldOfOnceWhenItHasExpired() throws Exception {
-        writer.say("CONFIG SET notify-keyspace-events Ex");
-        listener.say("PSUBSCRIBE *");
+    void publishesExpiredEventOnce() throws Exception {
+        writer.run("CONFIG SET notify-keyspace-events Ex");
+        listener.run("PSUBSCRIBE *");
         for (int number = 0; number < 20; number++) {
-            writer.say("SET key-" + number + " x PX " + (number % 2 == 0 ? 50 : 600_000));
+            writer.run("SET key-" + number + " x PX " + (number % 2 == 0 ? 50 : 600_000));
         }
         List<String> expected = new ArrayList<>();
         for (int number = 0; number < 20; number += 2) {
             expected.add("expired key-" + number);
         }
-        // They come by way of different shards, so the last key could overtake them.
-        List<String> heard = new ArrayList<>();
-        while (heard.size() < expected.size()) {
+        // Events come from different shards, so an end marker could overtake them.
+        List<String> events = new ArrayList<>();
+        while (events.size() < expected.size()) {
             String[] message = next();
-            heard.add(message[5].replace(CHANNEL, "") + " " + message[7]);
+            events.add(message[5].replace(CHANNEL, "") + " " + message[7]);
         }
-        // Whatever is told twice has time to come before this expires.
-        writer.say("SET last x PX 400");
-        heard.addAll(heardUntil("last"));
-        assertThat(heard).containsExactlyInAnyOrderElementsOf(expected);
+        // Any duplicate event has time to arrive before this key expires.
+        writer.run("SET last x PX 400");
+        events.addAll(eventsUntil("last"));
+        assertThat(events).containsExactlyInAnyOrderElementsOf(expected);
     }
 
     @Test
-    void aTransactionIsToldOfOnceItHasTakenEffectAndToThoseOfItsCacheAlone() throws Exception {
+    void publishesTransactionEventsAfterCommitToSameCacheOnly() throws Exception {
         cluster.node("a").cacheAdmin().create("orders", List.of("events=KEA")).get();
-        writer.say("CONFIG SET notify-keyspace-events KEA");
-        listener.say("MURMUR CACHE orders");
-        listener.say("PSUBSCRIBE *");
-        writer.say("SET foreign x");
-        writer.say("MURMUR CACHE orders");
-        writer.say("MULTI");
-        writer.say("SET {a}1 x");
-        writer.say("DEL {a}1");
-        writer.say("HSET {a}2 f v");
-        writer.say("EXEC");
-        writer.say("PUBLISH end end");
-        assertThat(heardUntil("end"))
+        writer.run("CONFIG SET notify-keyspace-events KEA");
+        listener.run("MURMUR CACHE orders");
+        listener.run("PSUBSCRIBE *");
+        writer.run("SET foreign x");
+        writer.run("MURMUR CACHE orders");
+        writer.run("MULTI");
+        writer.run("SET {a}1 x");
+        writer.run("DEL {a}1");
+        writer.run("HSET {a}2 f v");
+        writer.run("EXEC");
+        writer.run("PUBLISH end end");
+        assertThat(eventsUntil("end"))
                 .containsExactly(
                         "__keyspace@0__:{a}1 set",
                         "set {a}1",
@@ -254,20 +255,20 @@ class KeyEventsTest {
     }
 
     @Test
-    void fieldsAreToldByTheirNames() throws Exception {
-        writer.say("CONFIG SET notify-keyspace-events hSTIV");
-        assertThat(writer.say("CONFIG GET notify-keyspace-events")).contains("hSTIV");
-        listener.say("PSUBSCRIBE __sub*");
-        listener.say("SUBSCRIBE end");
-        writer.say("HSET h a 1 bc 2 a 3");
-        writer.say("HDEL h bc none");
-        writer.say("SET s 1");
-        writer.say("PUBLISH end end");
-        List<String> heard = new ArrayList<>();
+    void subkeyEventsIncludeFieldNames() throws Exception {
+        writer.run("CONFIG SET notify-keyspace-events hSTIV");
+        assertThat(writer.run("CONFIG GET notify-keyspace-events")).contains("hSTIV");
+        listener.run("PSUBSCRIBE __sub*");
+        listener.run("SUBSCRIBE end");
+        writer.run("HSET h a 1 bc 2 a 3");
+        writer.run("HDEL h bc none");
+        writer.run("SET s 1");
+        writer.run("PUBLISH end end");
+        List<String> events = new ArrayList<>();
         for (String[] message = next(); !message[message.length - 1].equals("end"); message = next()) {
-            heard.add(message[5] + " " + message[7]);
+            events.add(message[5] + " " + message[7]);
         }
-        assertThat(heard)
+        assertThat(events)
                 .containsExactly(
                         "__subkeyspace@0__:h hset|1:a,2:bc",
                         "__subkeyevent@0__:hset 1:h|1:a,2:bc",
@@ -286,8 +287,8 @@ class KeyEventsTest {
                 .toArray(String[]::new);
     }
 
-    /** A group's place in the changes is in the cache, and no entry of it. */
-    private void followOnce(MurmurClient client) {
+    /** Commits a consumer group position. It is stored in the cache but must not produce an event. */
+    private void commitFeedPosition(MurmurClient client) {
         try (ChangeFeed<String, String> feed =
                 client.cache(cacheName, Codec.string(), Codec.string()).changes("group")) {
             feed.next(Duration.ZERO);
@@ -296,13 +297,13 @@ class KeyEventsTest {
     }
 
     @Test
-    void writesOfJavaClientsAreToldOf() throws Exception {
-        writer.say("CONFIG SET notify-keyspace-events EAno");
-        listener.say("PSUBSCRIBE *");
+    void publishesEventsForJavaClientWrites() throws Exception {
+        writer.run("CONFIG SET notify-keyspace-events EAno");
+        listener.run("PSUBSCRIBE *");
         try (MurmurClient client = cluster.client()) {
             BlockingCache<String, String> cache =
                     client.cache(cacheName, Codec.string(), Codec.string()).blocking();
-            followOnce(client);
+            commitFeedPosition(client);
             cache.put("k", "1");
             cache.put("k", "2", CallOptions.DEFAULT.withTimeToLive(Duration.ofMinutes(1)));
             cache.putAll(Map.of("m", "1"));
@@ -314,51 +315,51 @@ class KeyEventsTest {
         }
         List<String> expected =
                 List.of("set k", "set k", "expire k", "set m", "new n", "set n", "incrby i", "del n", "del k");
-        // They come by way of different nodes.
-        List<String> heard = new ArrayList<>();
-        while (heard.size() < expected.size()) {
+        // Events come from different nodes, so their order is undefined.
+        List<String> events = new ArrayList<>();
+        while (events.size() < expected.size()) {
             String[] message = next();
-            heard.add(message[5].replace(CHANNEL, "") + " " + message[7]);
+            events.add(message[5].replace(CHANNEL, "") + " " + message[7]);
         }
-        assertThat(heard).containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(events).containsExactlyInAnyOrderElementsOf(expected);
     }
 
-    /** Whether a key was there is known only to an atomic change, which gives it the same expiry as any other write. */
+    /** The {@code overwritten} event turns plain writes into atomic ones, which must still apply the default TTL. */
     @Test
-    void aWriteOfWhichMuchIsToldHasTheTimeToLiveOfItsCache() throws Exception {
+    void appliesDefaultTtlWhenOverwriteEventsAreEnabled() throws Exception {
         cluster.node("a")
                 .cacheAdmin()
                 .create("orders", List.of("events=KEAo", "ttl=1h"))
                 .get();
-        writer.say("MURMUR CACHE orders");
+        writer.run("MURMUR CACHE orders");
         Instant start = Instant.now();
-        writer.say("SET one 1");
-        writer.say("MSET two 2 three 3");
+        writer.run("SET one 1");
+        writer.run("MSET two 2 three 3");
 
         for (String key : List.of("one", "two", "three")) {
-            long left = Long.parseLong(writer.say("TTL " + key));
-            assertThat(left)
+            long ttl = Long.parseLong(writer.run("TTL " + key));
+            assertThat(ttl)
                     .isBetween(3599 - Duration.between(start, Instant.now()).toSeconds(), 3600L);
         }
     }
 
     @Test
-    void aFieldThatHasExpiredIsToldOfOnce() throws Exception {
-        writer.say("CONFIG SET notify-keyspace-events Eh");
-        writer.say("HSET h a 1 large " + "x".repeat(2000));
-        writer.say("HPEXPIRE h 100 FIELDS 1 a");
-        Await.until("it has expired", () -> {
+    void publishesFieldExpirationOnce() throws Exception {
+        writer.run("CONFIG SET notify-keyspace-events Eh");
+        writer.run("HSET h a 1 large " + "x".repeat(2000));
+        writer.run("HPEXPIRE h 100 FIELDS 1 a");
+        Await.until("the value has expired", () -> {
             try {
-                return writer.say("HEXISTS h a").equals("0");
+                return writer.run("HEXISTS h a").equals("0");
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         });
-        listener.say("PSUBSCRIBE *");
-        writer.say("HSET h b 1");
-        writer.say("HSET h b 2");
-        writer.say("PUBLISH end end");
+        listener.run("PSUBSCRIBE *");
+        writer.run("HSET h b 1");
+        writer.run("HSET h b 2");
+        writer.run("PUBLISH end end");
 
-        assertThat(heardUntil("end")).containsExactly("hexpired h", "hset h", "hset h");
+        assertThat(eventsUntil("end")).containsExactly("hexpired h", "hset h", "hset h");
     }
 }

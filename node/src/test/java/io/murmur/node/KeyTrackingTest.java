@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What a Redis client that keeps values hears when others change them at other nodes (CLIENT TRACKING). */
+/** Tests {@code CLIENT TRACKING} invalidations for writes made through another node. */
 @Timeout(60)
 class KeyTrackingTest {
 
-    private static final String ALL = ">[\"invalidate\", nil]";
+    private static final String INVALIDATE_ALL = ">[\"invalidate\", nil]";
 
     @RegisterExtension
     static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
@@ -35,9 +35,9 @@ class KeyTrackingTest {
         writer = new RespClient(cluster.node("a").respPort());
         reader = new RespClient(cluster.node("b").respPort());
         String cache = CLUSTER.newCache();
-        writer.say("MURMUR CACHE " + cache);
-        reader.say("MURMUR CACHE " + cache);
-        reader.say("HELLO 3");
+        writer.run("MURMUR CACHE " + cache);
+        reader.run("MURMUR CACHE " + cache);
+        reader.run("HELLO 3");
     }
 
     @AfterEach
@@ -46,52 +46,52 @@ class KeyTrackingTest {
         reader.close();
     }
 
-    private static String changed(String key) {
+    private static String invalidation(String key) {
         return ">[\"invalidate\", [\"" + key + "\"]]";
     }
 
     @Test
-    void whoHasReadAKeyHearsOnceThatItHasChanged() throws Exception {
-        writer.say("SET key 1");
-        writer.say("SET other 1");
-        assertThat(reader.say("CLIENT TRACKING ON")).isEqualTo("OK");
-        assertThat(reader.say("GET key")).isEqualTo("\"1\"");
+    void invalidatesTrackedKeyOnce() throws Exception {
+        writer.run("SET key 1");
+        writer.run("SET other 1");
+        assertThat(reader.run("CLIENT TRACKING ON")).isEqualTo("OK");
+        assertThat(reader.run("GET key")).isEqualTo("\"1\"");
 
-        writer.say("SET other 2");
-        writer.say("SET key 2");
-        assertThat(reader.receive()).isEqualTo(changed("key"));
-        writer.say("SET key 3");
+        writer.run("SET other 2");
+        writer.run("SET key 2");
+        assertThat(reader.receive()).isEqualTo(invalidation("key"));
+        writer.run("SET key 3");
 
-        assertThat(reader.say("GET key")).isEqualTo("\"3\"");
-        writer.say("DEL key");
-        assertThat(reader.receive()).isEqualTo(changed("key"));
+        assertThat(reader.run("GET key")).isEqualTo("\"3\"");
+        writer.run("DEL key");
+        assertThat(reader.receive()).isEqualTo(invalidation("key"));
     }
 
-    /** The answer to the read comes first: whoever drops the value before would keep it. */
+    /** If the invalidation overtook the reply, the client would cache the stale value. */
     @Test
-    void aChangeIsToldBehindTheAnswersToWhatWasAskedBefore() throws Exception {
-        reader.say("CLIENT TRACKING ON");
+    void invalidationNeverOvertakesReadReply() throws Exception {
+        reader.run("CLIENT TRACKING ON");
         for (int round = 0; round < 50; round++) {
             String key = "key-" + round;
             reader.send("GET", key);
-            writer.say("SET " + key + " new");
+            writer.run("SET " + key + " new");
 
-            // There may be messages of rounds before, in which the answer was new already.
-            String answer = reader.receive();
-            while (answer.startsWith(">")) {
-                assertThat(answer).isNotEqualTo(changed(key));
-                answer = reader.receive();
+            // Skip invalidations from earlier rounds in which the read already returned the new value.
+            String reply = reader.receive();
+            while (reply.startsWith(">")) {
+                assertThat(reply).isNotEqualTo(invalidation(key));
+                reply = reader.receive();
             }
-            boolean isOld = answer.equals("nil");
+            boolean isOld = reply.equals("nil");
             while (isOld) {
-                isOld = !reader.receive().equals(changed(key));
+                isOld = !reader.receive().equals(invalidation(key));
             }
         }
     }
 
-    /** The report of a write at another node often comes while the next read is under way. */
+    /** The change report from the other node often arrives while the next read is in flight. */
     @Test
-    void aChangeThatAReadHasFoundIsNotToldBehindIt() throws Exception {
+    void doesNotInvalidateChangeThatReadAlreadySaw() throws Exception {
         writeAndReadWithoutLateInvalidation(250);
     }
 
@@ -102,37 +102,37 @@ class KeyTrackingTest {
     }
 
     private void writeAndReadWithoutLateInvalidation(int rounds) throws IOException {
-        reader.say("CLIENT TRACKING ON");
+        reader.run("CLIENT TRACKING ON");
         for (int round = 0; round < rounds; round++) {
-            writer.say("SET key-" + round + " new");
-            String answer = reader.say("GET key-" + round);
-            // An owner that is late may cause messages of all keys, or of those that were read long ago.
-            while (answer.startsWith(">")) {
-                assertThat(answer).isNotEqualTo(changed("key-" + (round - 1)));
-                answer = reader.receive();
+            writer.run("SET key-" + round + " new");
+            String reply = reader.run("GET key-" + round);
+            // A slow replica may cause an invalidation of all keys, or of keys that were read much earlier.
+            while (reply.startsWith(">")) {
+                assertThat(reply).isNotEqualTo(invalidation("key-" + (round - 1)));
+                reply = reader.receive();
             }
-            assertThat(answer).isEqualTo("\"new\"");
+            assertThat(reply).isEqualTo("\"new\"");
         }
     }
 
     @Test
     void keysOfScriptsAndTransactionsAreTracked() throws Exception {
-        writer.say("SET {t}a 1");
-        reader.say("CLIENT TRACKING ON");
-        reader.ask("EVAL", "return redis.call('get', KEYS[1])", "1", "{t}a");
-        writer.say("SET {t}a 2");
-        assertThat(reader.receive()).isEqualTo(changed("{t}a"));
+        writer.run("SET {t}a 1");
+        reader.run("CLIENT TRACKING ON");
+        reader.execute("EVAL", "return redis.call('get', KEYS[1])", "1", "{t}a");
+        writer.run("SET {t}a 2");
+        assertThat(reader.receive()).isEqualTo(invalidation("{t}a"));
 
-        reader.say("MULTI");
-        reader.say("GET {t}a");
-        assertThat(reader.say("EXEC")).isEqualTo("[\"2\"]");
-        writer.say("SET {t}a 3");
-        assertThat(reader.receive()).isEqualTo(changed("{t}a"));
+        reader.run("MULTI");
+        reader.run("GET {t}a");
+        assertThat(reader.run("EXEC")).isEqualTo("[\"2\"]");
+        writer.run("SET {t}a 3");
+        assertThat(reader.receive()).isEqualTo(invalidation("{t}a"));
     }
 
     @Test
-    void whatHasExpiredIsToldOf() throws Exception {
-        assertExpiryInvalidates(key -> reader.say("GET " + key).equals("\"1\""));
+    void invalidatesExpiredKey() throws Exception {
+        assertExpiryInvalidates(key -> reader.run("GET " + key).equals("\"1\""));
     }
 
     private interface Read {
@@ -141,26 +141,26 @@ class KeyTrackingTest {
 
     /** Repeats with a new key and connection when the machine is so slow that the key expires before it is read. */
     private void assertExpiryInvalidates(Read read) throws IOException {
-        String selectCache = "MURMUR CACHE " + writer.say("MURMUR CACHE").replace("\"", "");
+        String selectCache = "MURMUR CACHE " + writer.run("MURMUR CACHE").replace("\"", "");
         for (int attempt = 1; ; attempt++) {
             String key = "key-" + attempt;
-            writer.say("SET " + key + " 1 PX " + 300 * attempt);
-            reader.say("CLIENT TRACKING ON");
+            writer.run("SET " + key + " 1 PX " + 300 * attempt);
+            reader.run("CLIENT TRACKING ON");
             if (read.finds(key)) {
-                assertThat(reader.receive()).isEqualTo(changed(key));
+                assertThat(reader.receive()).isEqualTo(invalidation(key));
                 return;
             }
             reader.close();
-            reader = reader.another();
-            reader.say(selectCache);
-            reader.say("HELLO 3");
+            reader = reader.newConnection();
+            reader.run(selectCache);
+            reader.run("HELLO 3");
         }
     }
 
     @Test
-    void byTheirBeginningsAllKeysAreToldOfWhoeverHasReadThem() throws Exception {
-        reader.say("CLIENT TRACKING ON BCAST PREFIX user: PREFIX order:");
-        writer.say("MSET {t}other 1 user:1{t} 1 order:1{t} 1 user:2{t} 1");
+    void broadcastModeInvalidatesByPrefix() throws Exception {
+        reader.run("CLIENT TRACKING ON BCAST PREFIX user: PREFIX order:");
+        writer.run("MSET {t}other 1 user:1{t} 1 order:1{t} 1 user:2{t} 1");
 
         Set<String> heard = new TreeSet<>();
         while (heard.size() < 3) {
@@ -175,72 +175,72 @@ class KeyTrackingTest {
     }
 
     @Test
-    void whenACacheIsClearedAllItsKeysHaveChanged() throws Exception {
-        reader.say("CLIENT TRACKING ON");
-        reader.say("GET key");
-        writer.say("FLUSHDB");
+    void flushInvalidatesAllKeys() throws Exception {
+        reader.run("CLIENT TRACKING ON");
+        reader.run("GET key");
+        writer.run("FLUSHDB");
 
-        assertThat(reader.receive()).isEqualTo(ALL);
+        assertThat(reader.receive()).isEqualTo(INVALIDATE_ALL);
     }
 
-    /** It may have had something to report. */
+    /** The lost node may have had unreported changes. */
     @Test
-    void whenANodeIsLostAnythingMayHaveChanged() throws Exception {
-        reader.say("CLIENT TRACKING ON");
-        reader.say("GET key");
+    void nodeLossInvalidatesAllKeys() throws Exception {
+        reader.run("CLIENT TRACKING ON");
+        reader.run("GET key");
         cluster.stop("c");
 
-        assertThat(reader.receive()).isEqualTo(ALL);
-        reader.say("GET key");
-        writer.say("SET key 2");
-        assertThat(reader.receive()).isEqualTo(changed("key"));
+        assertThat(reader.receive()).isEqualTo(INVALIDATE_ALL);
+        reader.run("GET key");
+        writer.run("SET key 2");
+        assertThat(reader.receive()).isEqualTo(invalidation("key"));
     }
 
     @Test
-    void whatATransactionHasReadIsToldOfWhenItHasExpired() throws Exception {
+    void invalidatesExpiredKeyReadInTransaction() throws Exception {
         assertExpiryInvalidates(key -> {
-            reader.say("MULTI");
-            reader.say("GET " + key);
-            return reader.say("EXEC").equals("[\"1\"]");
+            reader.run("MULTI");
+            reader.run("GET " + key);
+            return reader.run("EXEC").equals("[\"1\"]");
         });
     }
 
-    /** It may keep what it has written itself. */
+    /** A NOLOOP client may cache the value that it wrote. */
     @Test
-    void whoDoesNotHearOfItsOwnWritesHearsOfThoseAfterThem() throws Exception {
-        reader.say("CLIENT TRACKING ON NOLOOP");
-        reader.say("MULTI");
-        reader.say("SET key own");
-        reader.say("GET key");
-        assertThat(reader.say("EXEC")).isEqualTo("[OK, \"own\"]");
-        assertThat(reader.say("SET key own")).isEqualTo("OK");
-        assertThat(reader.say("PING")).isEqualTo("PONG");
+    void noLoopSkipsOwnWritesButReportsLaterOnes() throws Exception {
+        reader.run("CLIENT TRACKING ON NOLOOP");
+        reader.run("MULTI");
+        reader.run("SET key own");
+        reader.run("GET key");
+        assertThat(reader.run("EXEC")).isEqualTo("[OK, \"own\"]");
+        assertThat(reader.run("SET key own")).isEqualTo("OK");
+        assertThat(reader.run("PING")).isEqualTo("PONG");
 
-        writer.say("SET key other");
-        assertThat(reader.receive()).isEqualTo(changed("key"));
+        writer.run("SET key other");
+        assertThat(reader.receive()).isEqualTo(invalidation("key"));
     }
 
     @Test
-    void keysOfAChosenTransactionAreTracked() throws Exception {
-        reader.say("CLIENT TRACKING ON OPTIN");
-        reader.say("CLIENT CACHING YES");
-        reader.say("MULTI");
-        reader.say("GET key");
-        reader.say("EXEC");
-        writer.say("SET key 1");
+    void optInTracksKeysOfTransaction() throws Exception {
+        reader.run("CLIENT TRACKING ON OPTIN");
+        reader.run("CLIENT CACHING YES");
+        reader.run("MULTI");
+        reader.run("GET key");
+        reader.run("EXEC");
+        writer.run("SET key 1");
 
-        assertThat(reader.receive()).isEqualTo(changed("key"));
+        assertThat(reader.receive()).isEqualTo(invalidation("key"));
     }
 
     @Test
-    void whoChoosesHearsOfChosenKeysAlone() throws Exception {
-        reader.say("CLIENT TRACKING ON OPTIN");
-        reader.say("GET key");
-        reader.say("CLIENT CACHING YES");
-        reader.say("GET chosen");
-        writer.say("SET key 1");
-        writer.say("SET chosen 1");
+    void optInTracksOnlySelectedKeys() throws Exception {
+        reader.run("CLIENT TRACKING ON OPTIN");
+        reader.run("GET key");
+        reader.run("CLIENT CACHING YES");
+        reader.run("GET chosen");
+        writer.run("SET key 1");
+        writer.run("SET chosen 1");
 
-        assertThat(reader.receive()).isEqualTo(changed("chosen"));
+        assertThat(reader.receive()).isEqualTo(invalidation("chosen"));
     }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a Redis client sees of its connection when the node's process is killed with its commands unread, or stands still. */
+/** Tests how a Redis client's connection ends when the node process is killed with unread commands, or is paused. */
 @Tag("slow")
 class KilledProcessTest {
 
@@ -29,21 +29,21 @@ class KilledProcessTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aConnectionIsClosedAndNotResetWhereAnotherProcessHoldsItsSocket(boolean holdsSockets) throws Exception {
+    void socketKeeperClosesConnectionInsteadOfResettingIt(boolean holdsSockets) throws Exception {
         try (LocalCluster cluster = cluster(1, holdsSockets);
                 Socket client = new Socket(InetAddress.getLoopbackAddress(), cluster.respPort(0))) {
             Process node = cluster.process(0);
             if (holdsSockets) {
-                awaitHeld(node);
+                awaitSocketHeld(node);
             }
             signal(node, "STOP");
             client.getOutputStream().write("INCR count\r\n".repeat(10).getBytes(ISO_8859_1));
 
             signal(node, "KILL");
 
-            assertThat(lastWordTo(client)).isEqualTo(holdsSockets ? "closed" : "reset");
+            assertThat(connectionOutcome(client)).isEqualTo(holdsSockets ? "closed" : "reset");
             if (holdsSockets) {
-                // What a client still sends is read, or the kernel would reset the connection after all.
+                // The socket keeper must drain further input, or the kernel would still reset the connection.
                 for (int i = 0; i < 1000; i++) {
                     client.getOutputStream().write(new byte[64 << 10]);
                 }
@@ -51,70 +51,72 @@ class KilledProcessTest {
         }
     }
 
-    /** Otherwise it would wait for as long as it waits for an answer, and once more when it comes back. */
+    /** Otherwise the client would wait for its full timeout, and again after reconnecting. */
     @Test
-    void whoAsksANodeThatStandsStillIsSentAwayAndServedWhenTheNodeIsAwake() throws Exception {
+    void pausedNodeDisconnectsClientsAndServesAfterResume() throws Exception {
         try (LocalCluster cluster = cluster(1, true);
                 Socket client = new Socket(InetAddress.getLoopbackAddress(), cluster.respPort(0))) {
             Process node = cluster.process(0);
-            awaitHeld(node);
+            awaitSocketHeld(node);
             signal(node, "STOP");
             client.getOutputStream().write("INCR count\r\n".getBytes(ISO_8859_1));
 
-            assertThat(lastWordTo(client)).isEqualTo("closed");
+            assertThat(connectionOutcome(client)).isEqualTo("closed");
             try (Socket newcomer = new Socket(InetAddress.getLoopbackAddress(), cluster.respPort(0))) {
-                assertThat(lastWordTo(newcomer)).isEqualTo("closed");
+                assertThat(connectionOutcome(newcomer)).isEqualTo("closed");
             }
 
             signal(node, "CONT");
             Await.until(
-                    "the node serves, and has not begun what its client may have sent elsewhere",
-                    () -> "nil".equals(answer(cluster.respPort(0), "GET count")));
+                    "the node resumes without executing the abandoned command",
+                    () -> "nil".equals(tryExecute(cluster.respPort(0), "GET count")));
         }
     }
 
-    /** Jedis asks for the map at once, and gives up when it is led to the silent node again. */
+    /** Jedis refreshes its slot map immediately, and fails if the map still points to the paused node. */
     @Test
-    void theOthersLeadClientsAroundANodeThatStandsStillBeforeTheyAreSentAway() throws Exception {
+    void peersDropPausedNodeFromSlotMapBeforeClientsAreDisconnected() throws Exception {
         try (LocalCluster cluster = cluster(2, true);
                 Socket client = new Socket(InetAddress.getLoopbackAddress(), cluster.respPort(0))) {
             Process node = cluster.process(0);
             String port = ":" + cluster.respPort(0) + "@";
-            Await.until("both are in the map", () -> map(cluster.respPort(1)).contains(port));
             Await.until(
-                    "the client's socket is held, and one of the other node",
+                    "both nodes are listed",
+                    () -> clusterNodes(cluster.respPort(1)).contains(port));
+            Await.until(
+                    "the socket keeper holds the client's socket and one of the peer",
                     () -> node.children().anyMatch(keeper -> sockets(keeper) >= 5));
 
             signal(node, "STOP");
 
-            assertThat(lastWordTo(client)).isEqualTo("closed");
-            assertThat(map(cluster.respPort(1)))
+            assertThat(connectionOutcome(client)).isEqualTo("closed");
+            assertThat(clusterNodes(cluster.respPort(1)))
                     .contains(":" + cluster.respPort(1) + "@")
                     .doesNotContain(port);
             signal(node, "CONT");
         }
     }
 
-    private static String map(int port) {
-        return String.valueOf(answer(port, "CLUSTER NODES"));
+    private static String clusterNodes(int port) {
+        return String.valueOf(tryExecute(port, "CLUSTER NODES"));
     }
 
-    /** Null when the connection was closed instead. */
-    private static @Nullable String answer(int port, String command) {
+    /** Executes a command and returns its reply, or null if the connection was closed. */
+    private static @Nullable String tryExecute(int port, String command) {
         try (RespClient client = new RespClient(port)) {
-            return client.say(command);
+            return client.run(command);
         } catch (IOException e) {
             return null;
         }
     }
 
-    private static void awaitHeld(Process node) {
+    private static void awaitSocketHeld(Process node) {
         Await.until(
-                "the client's socket is held, beside the port, the one that listens for sockets, and the one to the node",
+                "the socket keeper holds the client's socket and its three permanent sockets",
                 () -> node.children().anyMatch(keeper -> sockets(keeper) == 4));
     }
 
-    private static String lastWordTo(Socket client) throws IOException {
+    private static String connectionOutcome(Socket client) throws IOException {
         try {
             return client.getInputStream().read() < 0 ? "closed" : "answered";
         } catch (SocketException e) {
@@ -122,7 +124,9 @@ class KilledProcessTest {
         }
     }
 
-    /** None while the process is only being started: it has those of the node until its own program begins. */
+    /**
+     * Counts the socket keeper's sockets. Returns 0 between fork and exec, when it still has the node's descriptors.
+     */
     private static long sockets(ProcessHandle process) {
         Path folder = Path.of("/proc/" + process.pid());
         try (Stream<Path> files = Files.list(folder.resolve("fd"))) {
@@ -138,7 +142,7 @@ class KilledProcessTest {
         try {
             return Files.readSymbolicLink(file).toString().startsWith("socket:");
         } catch (IOException e) {
-            // Closed meanwhile.
+            // The descriptor was closed concurrently.
             return false;
         }
     }

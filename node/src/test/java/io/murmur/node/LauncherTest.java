@@ -25,8 +25,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code ./murmur} in a copy of the source tree whose build is two small JARs that say which build they are of: whatever has become of them
- * since the JVM was trained, what runs is what they hold.
+ * Verifies that {@code ./murmur} always runs the current build, never stale classes from a JVM training archive. Uses a
+ * fake source tree with two small JARs that print their build name.
  */
 @Tag("slow")
 final class LauncherTest {
@@ -54,35 +54,35 @@ final class LauncherTest {
         target = home.resolve("node/target");
         Files.createDirectories(target.resolve("lib"));
         Files.copy(Path.of("..", "murmur"), home.resolve("murmur"));
-        library(LIBRARY, "one");
-        main("one");
+        buildLibrary(LIBRARY, "one");
+        buildMain("one");
         assertEquals("main one, library one", murmur(""));
-        assertEquals(1, archives().size(), "no archive was made of the training run");
+        assertEquals(1, archives().size(), "the training run created no archive");
     }
 
     @Test
-    void aNewBuildRunsEvenWithTheDateOfTheFormer() throws IOException, InterruptedException {
-        List<Path> former = archives();
+    void runsNewBuildWithUnchangedTimestamp() throws IOException, InterruptedException {
+        List<Path> previous = archives();
 
-        main("two");
+        buildMain("two");
         assertEquals("main two, library one", murmur(""));
-        library(LIBRARY, "two");
+        buildLibrary(LIBRARY, "two");
         assertEquals("main two, library two", murmur(""));
 
-        assertEquals(1, archives().size(), "former archives stay");
-        assertEquals(List.of(), archives().stream().filter(former::contains).toList());
+        assertEquals(1, archives().size(), "old archives were not deleted");
+        assertEquals(List.of(), archives().stream().filter(previous::contains).toList());
     }
 
     @Test
-    void classesThatTheUserPutsInFrontRun() throws IOException, InterruptedException {
-        library("patch.jar", "of the user");
+    void userBootClassPathTakesPrecedence() throws IOException, InterruptedException {
+        buildLibrary("patch.jar", "of the user");
 
         assertEquals("main one, library of the user", murmur("-Xbootclasspath/a:" + target.resolve("patch.jar")));
     }
 
     @Test
-    void aLibraryThatAnEarlierBuildHasLeftDoesNotRun() throws IOException, InterruptedException {
-        library("lib/library-0.jar", "nil");
+    void ignoresLibraryLeftByEarlierBuild() throws IOException, InterruptedException {
+        buildLibrary("lib/library-0.jar", "nil");
 
         assertEquals("main one, library one", murmur(""));
     }
@@ -90,7 +90,7 @@ final class LauncherTest {
     @Test
     void skipsTrainingWhenArchivesAreTurnedOff() throws IOException, InterruptedException {
         assertEquals("main one, library one", murmur("-Xshare:off"));
-        main("two");
+        buildMain("two");
 
         assertEquals("main two, library one", murmur("-Xshare:off"));
         assertEquals(1, trainingRuns());
@@ -99,7 +99,7 @@ final class LauncherTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void nodesThatStartTogetherTrainOnce() throws IOException, InterruptedException {
-        main("two");
+        buildMain("two");
 
         for (Process node : List.of(start(""), start(""), start(""))) {
             assertEquals("main two, library one", output(node));
@@ -107,9 +107,9 @@ final class LauncherTest {
         assertEquals(2, trainingRuns(), "one training run for each of the two builds");
     }
 
-    // ---- the build
+    // ---- Fake build
 
-    private void main(String build) throws IOException {
+    private void buildMain(String build) throws IOException {
         String source = """
                 package io.murmur.node.cli;
                 public final class Main {
@@ -121,7 +121,7 @@ final class LauncherTest {
         jar(JAR, List.of("io/murmur/node/cli/Main", "io/murmur/node/cli/TrainingRun"), List.of(source, TRAINING_RUN));
     }
 
-    private void library(String name, String build) throws IOException {
+    private void buildLibrary(String name, String build) throws IOException {
         String source = """
                 package library;
                 public final class Library {
@@ -133,7 +133,7 @@ final class LauncherTest {
         jar(name, List.of("library/Library"), List.of(source));
     }
 
-    /** Uncompressed, so that a JAR which says something else of the same length has the same size. */
+    /** Writes an uncompressed JAR, so that builds whose names have equal length also have equal size. */
     private void jar(String name, List<String> classes, List<String> sources) throws IOException {
         Path compiled = Files.createDirectories(home.resolve("classes"));
         List<String> arguments = new ArrayList<>(List.of(
@@ -168,9 +168,9 @@ final class LauncherTest {
         }
     }
 
-    // ---- the launcher
+    // ---- Launcher
 
-    /** What a node of the build says, started by this JVM's JDK with these options of the user. */
+    /** Runs the launcher with the current JDK and the given JVM options, and returns its output. */
     private String murmur(String javaOptions) throws IOException, InterruptedException {
         return output(start(javaOptions));
     }
@@ -192,8 +192,8 @@ final class LauncherTest {
     }
 
     private static String output(Process process) throws IOException, InterruptedException {
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        assertEquals(0, process.waitFor(), () -> "the launcher fails; it said " + said);
-        return said;
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        assertEquals(0, process.waitFor(), () -> "the launcher failed with output: " + output);
+        return output;
     }
 }

@@ -16,8 +16,9 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Process of an application with many callers of one loading cache. A line of its input is a key that all ask for at once; then it says what they got.
- * Its database is a port that answers each process' number with a value.
+ * A test application in which many threads share one loading cache. For each key on standard input, all threads read
+ * the key concurrently, and the distinct results are printed. The loader sends the process ID to a fake database and
+ * receives the value.
  */
 final class LoadingProcess {
 
@@ -27,23 +28,23 @@ final class LoadingProcess {
 
     private LoadingProcess() {}
 
-    /** @param arguments a node's address, and the database's port */
+    /** Runs the application. The arguments are a node's address and the port of the fake database. */
     public static void main(String[] arguments) throws Exception {
         int database = Integer.parseInt(arguments[1]);
         LoadingOptions options =
                 LoadingOptions.DEFAULT.withTimeToLive(TIME_TO_LIVE).withStaleWhileRevalidate(Duration.ofMinutes(10));
         try (MurmurClient client = MurmurClient.builder().seed(arguments[0]).build()) {
             LoadingCache<String, String> cache = client.cache("default", Codec.string(), Codec.string())
-                    .loading(key -> Optional.of(ask(database)), options);
+                    .loading(key -> Optional.of(queryDatabase(database)), options);
             System.out.println("ready");
             BufferedReader keys = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             for (String key = keys.readLine(); key != null; key = keys.readLine()) {
-                System.out.println(askTogether(cache, key));
+                System.out.println(getConcurrently(cache, key));
             }
         }
     }
 
-    private static String ask(int database) throws Exception {
+    private static String queryDatabase(int database) throws Exception {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), database)) {
             socket.getOutputStream().write((ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.UTF_8));
             return new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
@@ -51,17 +52,17 @@ final class LoadingProcess {
         }
     }
 
-    private static String askTogether(LoadingCache<String, String> cache, String key) throws InterruptedException {
-        Set<String> answers = new ConcurrentSkipListSet<>();
+    private static String getConcurrently(LoadingCache<String, String> cache, String key) throws InterruptedException {
+        Set<String> results = new ConcurrentSkipListSet<>();
         CountDownLatch start = new CountDownLatch(1);
         Thread[] callers = new Thread[CALLERS];
         for (int caller = 0; caller < CALLERS; caller++) {
             callers[caller] = new Thread(() -> {
                 try {
                     start.await();
-                    answers.add(cache.get(key).orElse("nothing"));
+                    results.add(cache.get(key).orElse("nothing"));
                 } catch (InterruptedException | RuntimeException e) {
-                    answers.add("failed: " + e);
+                    results.add("failed: " + e);
                 }
             });
             callers[caller].start();
@@ -70,6 +71,6 @@ final class LoadingProcess {
         for (Thread caller : callers) {
             caller.join();
         }
-        return String.join(",", answers);
+        return String.join(",", results);
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
-/** What is logged under a name from now on, at info and above. */
+/** Captures a logger's messages at INFO level and above until it is closed. */
 public final class LogLines implements AutoCloseable {
 
     private final Logger logger;

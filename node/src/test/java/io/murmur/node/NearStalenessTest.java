@@ -16,65 +16,65 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The greatest staleness of a near cache, over millions of reads, while nodes stop and come back. */
+/** Checks the staleness bound of a near cache over millions of reads while nodes restart. */
 @Tag("slow")
 @Timeout(120)
 class NearStalenessTest {
 
-    private static final Duration BOUND = Duration.ofMillis(300);
+    private static final Duration MAX_STALENESS = Duration.ofMillis(300);
     private static final int MAX_WRITES = 1_000_000;
     private static final int READS = 2_000_000;
 
     @TempDir
     Path folder = Path.of("");
 
-    /** When each number was acknowledged; 0 before. */
+    /** The {@code nanoTime} at which each value was acknowledged, or 0 if it was not. */
     private final AtomicLongArray acknowledged = new AtomicLongArray(MAX_WRITES + 2);
 
-    private final AtomicBoolean isOver = new AtomicBoolean();
+    private final AtomicBoolean isStopped = new AtomicBoolean();
 
     @Test
-    void noAnswerIsOlderThanTheBound() throws Exception {
+    void readsNeverExceedStalenessBound() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
                 MurmurClient writing = cluster.client();
                 MurmurClient reading = cluster.client()) {
             BlockingCache<String, Long> cache =
                     writing.cache("default", Codec.string(), Codec.decimal()).blocking();
             NearCache<String, Long> near =
-                    reading.cache("default", Codec.string(), Codec.decimal()).near(1 << 20, BOUND);
+                    reading.cache("default", Codec.string(), Codec.decimal()).near(1 << 20, MAX_STALENESS);
             Thread writer = new Thread(() -> write(cache), "writer");
             writer.start();
             Thread faults = new Thread(() -> stopAndStart(cluster), "faults");
             faults.start();
 
-            long greatestNanos = 0;
+            long maxStalenessNanos = 0;
             long reads = 0;
             while (reads < READS || faults.isAlive()) {
                 long before = System.nanoTime();
                 try {
                     long found = near.get("k").orElse(0L);
                     long since = acknowledged.get((int) found + 1);
-                    greatestNanos = Math.max(greatestNanos, since == 0 ? 0 : before - since);
+                    maxStalenessNanos = Math.max(maxStalenessNanos, since == 0 ? 0 : before - since);
                     reads++;
                 } catch (MurmurException e) {
-                    // No answer is no old one.
+                    // A failed read does not violate the staleness bound.
                     assertThat(e).isNotInstanceOf(MurmurException.BadRequest.class);
                 }
             }
-            isOver.set(true);
+            isStopped.set(true);
             writer.join();
 
-            assertThat(Duration.ofNanos(greatestNanos)).isPositive().isLessThan(BOUND);
+            assertThat(Duration.ofNanos(maxStalenessNanos)).isPositive().isLessThan(MAX_STALENESS);
         }
     }
 
     private void write(BlockingCache<String, Long> cache) {
-        for (long number = 1; number < MAX_WRITES && !isOver.get(); number++) {
+        for (long number = 1; number < MAX_WRITES && !isStopped.get(); number++) {
             try {
                 cache.put("k", number);
                 acknowledged.set((int) number, System.nanoTime());
             } catch (MurmurException e) {
-                // It may have taken effect or not: it counts as written from the next on.
+                // The outcome is unknown, so this write does not make the previous value stale.
                 acknowledged.set((int) number, 0);
             }
         }

@@ -20,11 +20,11 @@ import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.simulation.contract.NetworkContract;
 import io.murmur.storage.file.FileDisk;
-import io.murmur.storage.identity.Identity;
+import io.murmur.storage.identity.NodeIdFile;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.Connection;
-import io.murmur.transport.Opening;
+import io.murmur.transport.ConnectionSettings;
 import io.murmur.transport.SystemClock;
 import io.murmur.transport.Transport;
 import io.netty.bootstrap.Bootstrap;
@@ -47,7 +47,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Links and server keep the promise that the simulated network keeps. */
+/** Runs the network contract, which the simulated network also passes, against real peer connections. */
 class NodeNetworkContractTest extends NetworkContract {
 
     @TempDir
@@ -65,7 +65,7 @@ class NodeNetworkContractTest extends NetworkContract {
             sides.push(a);
             Side b = new Side(cluster.configuration("b"), arrivalsAtB);
             sides.push(b);
-            Await.until("each has found the other", () -> a.sees(b.id) && b.sees(a.id));
+            Await.until("the nodes are connected", () -> a.sees(b.id) && b.sees(a.id));
             return new Pair(a, b);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -84,7 +84,7 @@ class NodeNetworkContractTest extends NetworkContract {
         }
     }
 
-    /** A node's network without the rest of the node. */
+    /** The network layer of one node, without an engine. */
     private static final class Side implements Party {
         private final NodeId id;
         private final FileDisk disk;
@@ -96,7 +96,7 @@ class NodeNetworkContractTest extends NetworkContract {
 
         Side(NodeConfiguration configuration, Queue<Arrival> arrivals) throws IOException {
             disk = FileDisk.open(configuration.data());
-            id = Identity.loadOrMake(disk);
+            id = NodeIdFile.loadOrCreate(disk);
             acceptor = Transport.loops(1, configuration.name() + "-acceptor");
             loops = Transport.loops(1, configuration.name() + "-loop");
             loop = loops.next();
@@ -106,7 +106,7 @@ class NodeNetworkContractTest extends NetworkContract {
                     clock,
                     () -> RING,
                     () -> "",
-                    (node, claim, then) -> then.accept(null),
+                    (node, claim, callback) -> callback.accept(null),
                     null,
                     new ByteBudget(1 << 20, Duration.ofSeconds(1), () -> false),
                     new ClientBuffers(1 << 20, System::nanoTime, line -> {}),
@@ -117,9 +117,9 @@ class NodeNetworkContractTest extends NetworkContract {
             links = new PeerLinks(
                     id,
                     loop,
-                    new Opening(
+                    new ConnectionSettings(
                             () -> hello,
-                            server::objection,
+                            server::checkHandshake,
                             bootstrap,
                             null,
                             clock,
@@ -134,10 +134,10 @@ class NodeNetworkContractTest extends NetworkContract {
                         }
 
                         @Override
-                        public void met(NodeId node, String address) {}
+                        public void onConnected(NodeId node, String address) {}
 
                         @Override
-                        public void missed(String address, Connection.Obstacle why, String reason) {}
+                        public void onConnectionFailed(String address, Connection.FailureKind why, String reason) {}
                     },
                     server);
             server.listen(acceptor, loops, new Arrivals(arrivals));
@@ -171,12 +171,12 @@ class NodeNetworkContractTest extends NetworkContract {
         }
 
         @Override
-        public void onOwner(Runnable task) {
+        public void runOnEventLoop(Runnable task) {
             loop.execute(task);
         }
     }
 
-    /** Takes what comes in, in place of an engine. */
+    /** Records incoming messages. Replaces the engine in this test. */
     private record Arrivals(Queue<Arrival> arrivals) implements Receiver {
         @Override
         public void receive(NodeId from, Message message) {
@@ -189,6 +189,6 @@ class NodeNetworkContractTest extends NetworkContract {
         }
 
         @Override
-        public void expect(List<Key> keys) {}
+        public void prefetch(List<Key> keys) {}
     }
 }

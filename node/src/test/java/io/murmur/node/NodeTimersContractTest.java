@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 
-/** The event loop's timers keep the promise that the simulated ones keep. */
+/** Runs the timer contract, which the simulated timers also pass, against a Netty event loop. */
 class NodeTimersContractTest extends TimersContract {
 
     private final EventLoopGroup group = Transport.loops(1, "timers");
@@ -33,12 +33,12 @@ class NodeTimersContractTest extends TimersContract {
     }
 
     @Override
-    protected void onOwner(Runnable task) {
+    protected void runOnEventLoop(Runnable task) {
         loop.execute(task);
     }
 
     @Override
-    protected boolean isOnOwner() {
+    protected boolean isOnEventLoop() {
         return loop.inEventLoop();
     }
 

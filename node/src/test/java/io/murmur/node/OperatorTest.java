@@ -1,7 +1,7 @@
 package io.murmur.node;
 
+import static io.murmur.node.Http.getJson;
 import static io.murmur.node.Http.json;
-import static io.murmur.node.Http.page;
 import static io.murmur.node.Http.request;
 import static io.murmur.node.Http.send;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,8 +10,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.client.MurmurClient;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.cli.Main;
+import io.murmur.node.http.CapturedLog;
 import io.murmur.node.http.HttpServer;
-import io.murmur.node.http.Logged;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-/** What an operator types, against nodes in this process, and the pages that the commands read. */
+/** Tests the cluster administration commands and their HTTP endpoints against in-process nodes. */
 class OperatorTest {
 
     @RegisterExtension
@@ -41,29 +41,31 @@ class OperatorTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
-    /** Types a command; returns its exit code. */
-    private int type(Node asked, String... words) {
+    /** Runs a CLI command and returns its exit code. */
+    private int runCli(Node node, String... words) {
         CommandLine line = Main.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
         String[] all = Arrays.copyOf(words, words.length + 2);
         all[words.length] = "--http";
-        all[words.length + 1] = "127.0.0.1:" + asked.httpPort();
+        all[words.length + 1] = "127.0.0.1:" + node.httpPort();
         return line.execute(all);
     }
 
-    /** As pages have it, from the control loop: that answers a change before it has handed the new ring to the other threads. */
+    /** Reads the ring from the control loop, as the endpoints do. Other threads may see a completed change later. */
     private static Ring ring(Node node) {
-        return Objects.requireNonNull(node.engine().look(view -> view).join().ring());
+        return Objects.requireNonNull(
+                node.engine().queryCluster(view -> view).join().ring());
     }
 
     private static void awaitMembers(Node node, int members) {
         Await.until(
-                members + " members, and no change under way",
+                members + " members, and no change in progress",
                 () -> ring(node).transition() == null && ring(node).members().size() == members);
     }
 
-    private static String stateOf(Node asked, String name) {
+    private static String stateOf(Node observer, String name) {
         try {
-            return StreamSupport.stream(page(asked, "/cluster").path("nodes").spliterator(), false)
+            return StreamSupport.stream(
+                            getJson(observer, "/cluster").path("nodes").spliterator(), false)
                     .filter(node -> node.path("name").asText().equals(name))
                     .map(node -> node.path("state").asText())
                     .findFirst()
@@ -79,16 +81,16 @@ class OperatorTest {
             Node a = cluster.node("a");
             Node c = cluster.node("c");
             Await.until(
-                    "they have heard of each other",
+                    "the nodes see each other alive",
                     () -> stateOf(a, "c").equals("alive") && stateOf(c, "a").equals("alive"));
             cluster.stop("c");
             Await.until("c is known to have stopped", () -> stateOf(a, "c").equals("stopped"));
-            Await.until("b has answered", () -> stateOf(a, "b").equals("alive"));
+            Await.until("b is alive", () -> stateOf(a, "b").equals("alive"));
 
-            assertThat(type(a, "status")).isZero();
+            assertThat(runCli(a, "status")).isZero();
 
             List<String> lines = out.toString().lines().toList();
-            assertThat(lines.get(0)).isEqualTo("Cluster 'murmur' as 'a' sees it, ring of epoch 1");
+            assertThat(lines.get(0)).isEqualTo("Cluster 'murmur' as seen by 'a', ring epoch 1");
             assertThat(lines).anyMatch(line -> line.matches("a +alive +member .* 33\\.3 % .*"));
             assertThat(lines).anyMatch(line -> line.matches("b +alive +member .* 33\\.3 % .*"));
             assertThat(lines).anyMatch(line -> line.matches("c +stopped +member .* 33\\.3 % .*"));
@@ -96,33 +98,32 @@ class OperatorTest {
     }
 
     @Test
-    void aNodeJoinsMovesAndLeavesAsItIsTold() throws Exception {
+    void nodeJoinsMovesAndLeaves() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b")) {
             Node a = cluster.node("a");
             cluster.add("d");
             Node d = cluster.start("d");
             awaitMembers(a, 3);
 
-            assertThat(type(a, "move", "d", "--zone", "attic", "--weight", "2")).isZero();
-            assertThat(out.toString()).startsWith("'d' moves to zone attic, weight 2, in the ring of epoch ");
+            assertThat(runCli(a, "move", "d", "--zone", "attic", "--weight", "2"))
+                    .isZero();
+            assertThat(out.toString()).startsWith("'d' moves to zone attic, weight 2 (ring epoch ");
             assertThat(Objects.requireNonNull(ring(a).member(d.self())).zone()).isEqualTo("attic");
 
-            assertThat(type(a, "leave", "d")).isZero();
-            assertThat(out.toString())
-                    .contains("'d' leaves, in the ring of epoch ")
-                    .contains("done in ");
+            assertThat(runCli(a, "leave", "d")).isZero();
+            assertThat(out.toString()).contains("'d' leaves (ring epoch ").contains("done in ");
             assertThat(ring(a).members()).hasSize(2);
             Await.until(
-                    "who has left says so",
-                    () -> String.valueOf(d.readiness().whyNot()).contains("has left the ring"));
+                    "d reports that it has left",
+                    () -> String.valueOf(d.readiness().notReadyReason()).contains("has left the ring"));
 
-            assertThat(type(a, "ring", "--partitions")).isZero();
+            assertThat(runCli(a, "ring", "--partitions")).isZero();
             assertThat(out.toString()).containsPattern("0-15 +(a b|b a)");
         }
     }
 
     @Test
-    void aJoinThatCannotGoOnIsGivenUpOnRequest() throws Exception {
+    void abortCancelsStalledJoin() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b")) {
             Node a = cluster.node("a");
             try (MurmurClient client = cluster.client()) {
@@ -131,64 +132,63 @@ class OperatorTest {
                 }
             }
             cluster.add("d");
-            // So slow that it takes a minute.
+            // Throttle streaming so that the join takes a minute.
             Node d = cluster.start("d", "streaming-rate", "64KiB");
-            Await.until("the join has begun", () -> ring(a).transition() != null);
-            // Else it may hear first of the ring after the join was given up, and ask to join as if for the first time;
-            // or b, which d has
-            // asked as well, may hear of that one first, and do what it was asked.
+            Await.until("the join starts", () -> ring(a).transition() != null);
+            // Wait until d and b know of the join. If they first saw the ring after the abort, d would ask to join
+            // again, or b would act on d's earlier request.
             Await.until("d knows that it joins", () -> d.ringIfFormed() != null && ring(d).transition() != null);
-            Await.until("b knows it as well", () -> ring(cluster.node("b")).transition() != null);
+            Await.until("b knows of the join", () -> ring(cluster.node("b")).transition() != null);
 
-            assertThat(type(a, "leave", "b")).isEqualTo(1);
+            assertThat(runCli(a, "leave", "b")).isEqualTo(1);
             assertThat(err.toString())
-                    .contains("another change is under way: 'd' joins")
+                    .contains("another change is in progress: 'd' joins")
                     .contains("abort");
-            assertThat(type(a, "status")).isZero();
-            assertThat(out.toString()).contains("Under way: 'd' joins; ");
+            assertThat(runCli(a, "status")).isZero();
+            assertThat(out.toString()).contains("In progress: 'd' joins; ");
 
-            // Else it may ask to join again, with a message that was late.
+            // Stop d so that a delayed message cannot restart the join.
             cluster.stop("d");
-            assertThat(type(a, "abort")).isZero();
+            assertThat(runCli(a, "abort")).isZero();
             assertThat(ring(a).members()).hasSize(2);
             assertThat(ring(a).transition()).isNull();
-            assertThat(page(a, "/cluster").path("lastChange").path("done").asBoolean(true))
+            assertThat(getJson(a, "/cluster").path("lastChange").path("done").asBoolean(true))
                     .isFalse();
         }
     }
 
     @Test
-    void aLivingMemberIsRemovedOnlyOnInsistence() throws Exception {
+    void removingLiveMemberRequiresForce() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
             Node a = cluster.node("a");
-            assertThat(type(a, "remove", "c"))
-                    .as("be it heard of by now or not")
+            assertThat(runCli(a, "remove", "c"))
+                    .as("removal without force, even before gossip from c")
                     .isEqualTo(1);
-            assertThat(err.toString()).contains("have it leave, which keeps all it holds; or insist with");
+            assertThat(err.toString()).contains("use 'leave', which preserves its data, or force the removal with");
 
-            assertThat(type(a, "remove", "c", "--even-if-alive")).isZero();
+            assertThat(runCli(a, "remove", "c", "--even-if-alive")).isZero();
 
-            assertThat(out.toString()).contains("'c' is removed, in the ring of epoch ");
+            assertThat(out.toString()).contains("'c' is removed (ring epoch ");
             assertThat(ring(a).members()).hasSize(2);
         }
     }
 
     @Test
-    void whatNoNodeOrChangeCanBeMeantByIsNamed() throws Exception {
+    void reportsUnknownNodeAndAbsentRingChange() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a")) {
             Node a = cluster.node("a");
 
-            assertThat(type(a, "leave", "zz")).isEqualTo(1);
-            assertThat(err.toString()).contains("'zz' is no member; there are a");
-            assertThat(type(a, "abort")).isEqualTo(1);
-            assertThat(err.toString()).contains("no change of the ring is under way");
-            assertThat(type(a, "watch")).isZero();
-            assertThat(out.toString()).contains("no change of the ring is under way");
+            assertThat(runCli(a, "leave", "zz")).isEqualTo(1);
+            assertThat(err.toString()).contains("'zz' matches no member; candidates: a");
+            assertThat(runCli(a, "abort")).isEqualTo(1);
+            assertThat(err.toString()).contains("no ring change is in progress");
+            assertThat(runCli(a, "watch")).isZero();
+            assertThat(out.toString()).contains("no ring change is in progress");
             int http = a.httpPort();
             cluster.stop("a");
             assertThat(Main.commandLine().setErr(new PrintWriter(err)).execute("status", "--http", "127.0.0.1:" + http))
                     .isEqualTo(1);
-            assertThat(err.toString()).contains("nothing listens there");
+            assertThat(err.toString()).contains("connection refused");
         }
     }
 
@@ -196,28 +196,28 @@ class OperatorTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{ | this is no JSON, at line 1",
-                "[1] | a change is an object",
-                "{\"change\": \"fly\"} | 'fly' is no change; there are leave, remove, replace, move and abort",
+                "{ | invalid JSON, at line 1",
+                "[1] | expected a JSON object",
+                "{\"change\": \"fly\"} | 'fly' is not a valid change; expected leave, remove, replace, move or abort",
                 "{\"node\": \"a\"} | \"change\" is missing",
                 "{\"change\": \"leave\"} | 'leave' needs \"node\"",
                 "{\"change\": \"leave\", \"nodes\": \"a\"} | 'leave' takes no \"nodes\"; it takes node",
-                "{\"change\": \"move\", \"node\": \"a\"} | where to is missing",
-                "{\"change\": \"move\", \"node\": \"a\", \"weight\": 0} | a weight is a whole number, 1 to 1000",
-                "{\"change\": \"replace\", \"node\": \"a\", \"by\": \"x\"} | 'a' is alive: only a dead member is replaced",
+                "{\"change\": \"move\", \"node\": \"a\"} | 'move' needs a zone, a weight, or both",
+                "{\"change\": \"move\", \"node\": \"a\", \"weight\": 0} | the weight must be an integer from 1 to 1000",
+                "{\"change\": \"replace\", \"node\": \"a\", \"by\": \"x\"} | 'a' is alive: only a dead member can be replaced",
             })
-    void aChangeThatIsWrongIsRefusedAndSaysWhatWouldBeRight(String body, String reason) throws Exception {
+    void rejectsInvalidRingChange(String body, String reason) throws Exception {
         TestCluster cluster = ONE_NODE.get();
-        HttpResponse<String> answer = post(cluster.node("a"), body, "application/json");
+        HttpResponse<String> response = post(cluster.node("a"), body, "application/json");
 
-        assertThat(answer.statusCode()).isEqualTo(400);
-        assertThat(json(answer).path("error").asText()).contains(reason);
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(json(response).path("error").asText()).contains(reason);
         assertThat(ring(cluster.node("a")).epoch()).isEqualTo(1);
     }
 
-    /** A page in a browser may post plain text to any port of its machine, and must not change the ring. */
+    /** Prevents CSRF: any web page can POST plain text to a local port. */
     @Test
-    void aChangeIsToBeDeclaredAsJson() throws Exception {
+    void ringChangeRequiresJsonContentType() throws Exception {
         TestCluster cluster = ONE_NODE.get();
         assertThat(post(cluster.node("a"), "{\"change\": \"abort\"}", "text/plain")
                         .statusCode())
@@ -225,58 +225,59 @@ class OperatorTest {
     }
 
     @Test
-    void aChangeWithoutTheTokenIsRefusedAndLoggedAndSaysWhereTheTokenIs() throws Exception {
+    void rejectsAndLogsRingChangeWithoutToken() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a");
-                Logged logged = new Logged(HttpServer.class)) {
+                CapturedLog logged = new CapturedLog(HttpServer.class)) {
             Node a = cluster.node("a");
-            HttpResponse<String> answer = send(request(a, "/ring/changes")
+            HttpResponse<String> response = send(request(a, "/ring/changes")
                     .header("Content-Type", "application/json")
                     .POST(BodyPublishers.ofString("{\"change\": \"abort\"}"))
                     .build());
 
-            assertThat(answer.statusCode()).isEqualTo(401);
-            assertThat(answer.headers().firstValue("www-authenticate")).contains("Bearer realm=\"murmur\"");
-            assertThat(json(answer).path("error").asText())
-                    .contains("a change needs the token")
+            assertThat(response.statusCode()).isEqualTo(401);
+            assertThat(response.headers().firstValue("www-authenticate")).contains("Bearer realm=\"murmur\"");
+            assertThat(json(response).path("error").asText())
+                    .contains("changes and cache values require the token")
                     .contains(folder.toAbsolutePath() + "/a/http-token");
             assertThat(logged.lines()).anyMatch(line -> line.contains("401 to POST /ring/changes"));
-            assertThat(type(a, "abort", "--token", "not-the-token")).isEqualTo(1);
-            assertThat(err.toString()).contains("this is not the token");
+            assertThat(runCli(a, "abort", "--token", "not-the-token")).isEqualTo(1);
+            assertThat(err.toString()).contains("invalid token");
         }
     }
 
     @Test
-    void theTokenThatASettingSaysIsToBeGiven() throws Exception {
+    void cliRequiresConfiguredToken() throws Exception {
         try (TestCluster cluster = new TestCluster(folder, List.of("a"), Map.of("http.token", "very-secret"))) {
             Node a = cluster.start("a");
             cluster.awaitConnected();
 
-            assertThat(type(a, "leave", "zz")).isEqualTo(1);
+            assertThat(runCli(a, "leave", "zz")).isEqualTo(1);
             assertThat(err.toString())
-                    .contains("the token of node 'a' is said by its setting http.token (from the command line); give it"
-                            + " with --token-file FILE, --token TOKEN or MURMUR_HTTP_TOKEN");
-            assertThat(type(a, "leave", "zz", "--token", "very-secret")).isEqualTo(1);
-            assertThat(err.toString()).contains("'zz' is no member; there are a");
+                    .contains(
+                            "the token of node 'a' is configured by the setting http.token (from the command line); pass the token"
+                                    + " with --token-file FILE, --token TOKEN or MURMUR_HTTP_TOKEN");
+            assertThat(runCli(a, "leave", "zz", "--token", "very-secret")).isEqualTo(1);
+            assertThat(err.toString()).contains("'zz' matches no member; candidates: a");
         }
     }
 
-    private static HttpResponse<String> post(Node node, String body, String type) throws Exception {
-        return Http.post(node, "/ring/changes", body, type);
+    private static HttpResponse<String> post(Node node, String body, String runCli) throws Exception {
+        return Http.post(node, "/ring/changes", body, runCli);
     }
 
     @Test
-    void gossipIsShownAsItIsKnown() throws Exception {
+    void gossipEndpointShowsKnownNodes() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b")) {
             Node a = cluster.node("a");
-            Await.until("b has been heard of", () -> stateOf(a, "b").equals("alive"));
+            Await.until("b is alive", () -> stateOf(a, "b").equals("alive"));
 
-            JsonNode gossip = page(a, "/gossip");
+            JsonNode gossip = getJson(a, "/gossip");
 
             assertThat(gossip.toString())
                     .contains(cluster.node("b").self().toString())
                     .contains("generation")
                     .contains("phi");
-            assertThat(page(a, "/ring").path("members")).hasSize(2);
+            assertThat(getJson(a, "/ring").path("members")).hasSize(2);
         }
     }
 }

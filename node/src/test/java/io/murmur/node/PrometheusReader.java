@@ -8,10 +8,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * A strict reader of Prometheus' text format 0.0.4, which also holds metrics to the conventions of naming. Prometheus itself forgives much of
- * what is refused here.
- */
+/** Parses the Prometheus text format 0.0.4 and enforces the metric naming conventions. Stricter than Prometheus. */
 public final class PrometheusReader {
 
     private static final Pattern HELP = Pattern.compile("# HELP ([a-z][a-z0-9_]*) (\\S.*\\.)");
@@ -21,7 +18,7 @@ public final class PrometheusReader {
             Pattern.compile("([a-z][a-z0-9_]*)(?:\\{(" + LABEL + "(?:," + LABEL + ")*)})? (\\S+)");
     private static final Pattern BOUND = Pattern.compile("(?:^|,)le=\"([^\"]+)\"");
 
-    /** What is no base unit, or an abbreviation of one. */
+    /** Matches units that are abbreviated or are not base units. */
     private static final Pattern WRONG_UNIT = Pattern.compile(
             "_(milliseconds|millis|ms|microseconds|micros|us|nanoseconds|nanos|ns|minutes|hours|days|sec|secs|kilobytes|kb|kib|megabytes|mb|mib|percent)(_|$)");
 
@@ -33,21 +30,21 @@ public final class PrometheusReader {
     private String type = "";
     private int samples;
 
-    /** Of the buckets of the histogram's series that is being read. */
-    private double formerBound;
+    /** Upper bound of the previous bucket in the current histogram series. */
+    private double previousBound;
 
-    private double formerCount;
+    private double previousCount;
 
     private PrometheusReader() {}
 
     /**
-     * The value of each series, by its name with its labels.
+     * Returns the value of each series, keyed by name and labels.
      *
-     * @throws IllegalArgumentException that names the line and what is wrong
+     * @throws IllegalArgumentException if a line is invalid; the message gives the line and the reason
      */
     public static Map<String, Double> read(String page) {
         PrometheusReader text = new PrometheusReader();
-        require(page.endsWith("\n"), "the last line has no end");
+        require(page.endsWith("\n"), "missing final newline");
         List<String> lines = page.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             try {
@@ -59,9 +56,9 @@ public final class PrometheusReader {
         return text.series;
     }
 
-    private static void require(boolean holds, String else_) {
-        if (!holds) {
-            throw new IllegalArgumentException(else_);
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalArgumentException(message);
         }
     }
 
@@ -69,24 +66,24 @@ public final class PrometheusReader {
         Matcher help = HELP.matcher(line);
         Matcher declared = TYPE.matcher(line);
         if (help.matches()) {
-            require(metrics.add(help.group(1)), "a second time");
+            require(metrics.add(help.group(1)), "duplicate metric");
             metric = help.group(1);
             type = "";
             samples = 0;
         } else if (declared.matches()) {
-            require(declared.group(1).equals(metric) && type.isEmpty() && samples == 0, "TYPE is to stand behind HELP");
+            require(declared.group(1).equals(metric) && type.isEmpty() && samples == 0, "TYPE must follow HELP");
             type = declared.group(2);
-            named();
+            validateName();
         } else {
-            require(!line.startsWith("#"), "no comments but HELP, a sentence, and TYPE");
+            require(!line.startsWith("#"), "invalid comment: expected TYPE, or HELP with a sentence");
             sample(line);
         }
     }
 
-    private void named() {
+    private void validateName() {
         require(metric.endsWith("_total") == type.equals("counter"), "counters, and nothing else, end in _total");
-        require(!metric.matches(".*_(bucket|sum|count|info_total)"), "this ending is taken");
-        require(!metric.contains("_" + type), "the type is no part of a name");
+        require(!metric.matches(".*_(bucket|sum|count|info_total)"), "reserved suffix");
+        require(!metric.contains("_" + type), "the name must not contain the type");
         require(!WRONG_UNIT.matcher(metric).find(), "not in base units");
         require(!BASE_UNIT_NOT_LAST.matcher(metric).find() || metric.matches(".*_bytes_per_.*"), "the unit comes last");
         require(
@@ -96,41 +93,41 @@ public final class PrometheusReader {
 
     private void sample(String line) {
         Matcher sample = SAMPLE.matcher(line);
-        require(sample.matches(), "no sample");
+        require(sample.matches(), "malformed sample");
         require(!type.isEmpty(), "a sample without TYPE");
         samples++;
         String name = sample.group(1);
         String labels = sample.group(2) == null ? "" : sample.group(2);
         double value = Double.parseDouble(sample.group(3));
-        require(!Double.isNaN(value), "it is no number");
-        require(type.equals("gauge") || value >= 0, "a count is not negative");
-        require(series.put(labels.isEmpty() ? name : name + "{" + labels + "}", value) == null, "a series twice");
+        require(!Double.isNaN(value), "not a number");
+        require(type.equals("gauge") || value >= 0, "negative count");
+        require(series.put(labels.isEmpty() ? name : name + "{" + labels + "}", value) == null, "duplicate series");
         switch (type) {
-            case "histogram" -> ofHistogram(name, labels, value);
-            case "summary" -> require(name.equals(metric + "_sum") || name.equals(metric + "_count"), "not its own");
+            case "histogram" -> validateHistogramSample(name, labels, value);
+            case "summary" -> require(name.equals(metric + "_sum") || name.equals(metric + "_count"), "wrong name");
             default -> require(name.equals(metric), "a sample of another metric");
         }
     }
 
-    private void ofHistogram(String name, String labels, double value) {
+    private void validateHistogramSample(String name, String labels, double value) {
         Matcher bound = BOUND.matcher(labels);
         if (name.equals(metric + "_bucket")) {
             require(bound.find(), "a bucket without a bound");
             double le = bound.group(1).equals("+Inf") ? Double.POSITIVE_INFINITY : Double.parseDouble(bound.group(1));
-            boolean isFirst = formerBound == 0;
-            require(isFirst || (le > formerBound && value >= formerCount), "buckets are cumulative, and in order");
-            formerBound = le;
-            formerCount = value;
+            boolean isFirst = previousBound == 0;
+            require(isFirst || (le > previousBound && value >= previousCount), "buckets are cumulative, and in order");
+            previousBound = le;
+            previousCount = value;
         } else {
-            require(name.equals(metric + "_sum") || name.equals(metric + "_count"), "not its own");
-            require(Double.isInfinite(formerBound), "no bucket without a bound comes before");
+            require(name.equals(metric + "_sum") || name.equals(metric + "_count"), "wrong name");
+            require(Double.isInfinite(previousBound), "missing +Inf bucket");
             if (name.equals(metric + "_count")) {
-                require(value == formerCount, "not as many as in the last bucket");
+                require(value == previousCount, "count differs from the +Inf bucket");
             }
             // The sum and the count may come in either order; the second ends the series.
             String other = metric + (name.endsWith("_sum") ? "_count" : "_sum");
             if (series.containsKey(labels.isEmpty() ? other : other + "{" + labels + "}")) {
-                formerBound = 0;
+                previousBound = 0;
             }
         }
     }

@@ -28,7 +28,7 @@ class PubSubTest {
         cluster = CLUSTER.get();
         publisher = new RespClient(cluster.node("a").respPort());
         subscriber = new RespClient(cluster.node("b").respPort());
-        subscriber.say("SUBSCRIBE news");
+        subscriber.run("SUBSCRIBE news");
     }
 
     @AfterEach
@@ -44,17 +44,17 @@ class PubSubTest {
     /** Closes the connections that a node's shards have opened. */
     private void closeLinksOf(String name) {
         cluster.node(name).shardLinks().connectTo(Set.of());
-        cluster.node(name).shardLinks().seen().join();
+        cluster.node(name).shardLinks().snapshot().join();
     }
 
     @Test
-    void shortMessagesDoNotOvertakeLongOnes() throws IOException {
+    void smallMessagesDoNotOvertakeLargeOnes() throws IOException {
         String large = "x".repeat(700_000);
         for (int i = 0; i < 5; i++) {
-            publisher.say("MULTI");
-            publisher.ask("PUBLISH", "news", large);
-            publisher.say("PUBLISH news short");
-            publisher.say("EXEC");
+            publisher.run("MULTI");
+            publisher.execute("PUBLISH", "news", large);
+            publisher.run("PUBLISH news short");
+            publisher.run("EXEC");
             expect(large);
             expect("short");
         }
@@ -73,9 +73,9 @@ class PubSubTest {
 
     @Test
     void rejectsAChannelNameThatCannotBeSentToOtherNodes() throws IOException {
-        assertThat(publisher.ask("PUBLISH", "c".repeat(1 << 20), "1")).isEqualTo("0");
-        assertThat(publisher.ask("PUBLISH", "c".repeat((1 << 20) + 1), "2")).contains("limited to 1 MiB");
-        publisher.say("PUBLISH news 3");
+        assertThat(publisher.execute("PUBLISH", "c".repeat(1 << 20), "1")).isEqualTo("0");
+        assertThat(publisher.execute("PUBLISH", "c".repeat((1 << 20) + 1), "2")).contains("limited to 1 MiB");
+        publisher.run("PUBLISH news 3");
         expect("3");
     }
 
@@ -83,17 +83,17 @@ class PubSubTest {
     @OwnCluster
     void usesInboundConnectionsAndDisconnectsSubscribersAfterALoss() throws IOException {
         closeLinksOf("a");
-        publisher.say("PUBLISH news inbound");
+        publisher.run("PUBLISH news inbound");
         expect("inbound");
 
-        try (RespClient sentinel = subscriber.another()) {
-            sentinel.say("SUBSCRIBE +switch-master");
+        try (RespClient sentinel = subscriber.newConnection()) {
+            sentinel.run("SUBSCRIBE +switch-master");
             cluster.node("a")
                     .shardLinks()
                     .send(cluster.node("b").self(), new PubSubMessage.Heartbeat(1, 1_000, 0, false));
 
             assertThat(subscriber.isClosed()).isTrue();
-            assertThat(sentinel.say("PING")).contains("pong");
+            assertThat(sentinel.run("PING")).contains("pong");
         }
     }
 }

@@ -19,17 +19,17 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to a node's port that need not behave. */
+/** A blocking connection to a node's native port that can send arbitrary bytes, including protocol violations. */
 public final class RawConnection implements AutoCloseable {
 
-    private static final int PATIENCE_MILLIS = 20_000;
+    private static final int READ_TIMEOUT_MILLIS = 20_000;
 
     private final MessageCodec codec = new PeerMessageCodec(new SystemClock());
     private final Socket socket;
     private final DataInputStream in;
 
-    /** Short messages that came between the parts of a long one. */
-    private final Queue<Message> cameBetween = new ArrayDeque<>();
+    /** Small messages that arrived between the chunks of a large message. */
+    private final Queue<Message> interleaved = new ArrayDeque<>();
 
     public RawConnection(int port) throws IOException {
         this(new Socket(InetAddress.getLoopbackAddress(), port));
@@ -38,16 +38,16 @@ public final class RawConnection implements AutoCloseable {
     public RawConnection(Socket socket) throws IOException {
         this.socket = socket;
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(READ_TIMEOUT_MILLIS);
         this.in = new DataInputStream(socket.getInputStream());
     }
 
-    /** As a client that was welcomed. */
-    public static RawConnection greeted(int port) throws IOException {
+    /** Connects and completes the client handshake. */
+    public static RawConnection connectAsClient(int port) throws IOException {
         RawConnection connection = new RawConnection(port);
         connection.send(hello(null, "test"));
         if (!(connection.receive() instanceof Handshake.Welcome)) {
-            throw new AssertionError("not welcome");
+            throw new AssertionError("the handshake failed");
         }
         return connection;
     }
@@ -56,16 +56,16 @@ public final class RawConnection implements AutoCloseable {
         return new Handshake.Hello(MessageCodec.PROTOCOL, "murmur", node, name);
     }
 
-    /** With this process's clock, as all nodes of a test have it. */
+    /** Encodes a message as a frame. Deadlines use the system clock, which all nodes in a test share. */
     public static byte[] frame(Message message) {
         WireWriter out = new WireWriter();
         new PeerMessageCodec(new SystemClock()).write(message, out);
         byte[] frame = out.toByteArray();
         int length = frame.length - MessageCodec.HEADER_BYTES;
-        if (length <= MessageCodec.MAX_BODY_IN_ONE_BYTES) {
+        if (length <= MessageCodec.MAX_UNCHUNKED_BYTES) {
             return frame;
         }
-        // In a single part.
+        // Send the large body as a single chunk.
         return ByteBuffer.allocate(frame.length + Integer.BYTES)
                 .put(frame, 0, MessageCodec.HEADER_BYTES)
                 .putInt(-length)
@@ -81,7 +81,7 @@ public final class RawConnection implements AutoCloseable {
         socket.getOutputStream().write(bytes);
     }
 
-    /** All at once, so that they arrive together. */
+    /** Sends the arrays in one write, so that they arrive together. */
     public void send(byte[]... pieces) throws IOException {
         int length = 0;
         for (byte[] piece : pieces) {
@@ -94,11 +94,11 @@ public final class RawConnection implements AutoCloseable {
         send(all.array());
     }
 
-    /** The next message, or null when the other side has closed. */
+    /** Returns the next message, or null if the node has closed the connection. */
     @Nullable
     public Message receive() throws IOException {
         try {
-            Message next = cameBetween.poll();
+            Message next = interleaved.poll();
             return next == null ? receive(in.readInt()) : next;
         } catch (EOFException | SocketException e) {
             return null;
@@ -108,7 +108,7 @@ public final class RawConnection implements AutoCloseable {
     private Message receive(int length) throws IOException {
         int checksum = in.readInt();
         byte[] body = new byte[length];
-        if (length <= MessageCodec.MAX_BODY_IN_ONE_BYTES) {
+        if (length <= MessageCodec.MAX_UNCHUNKED_BYTES) {
             in.readFully(body);
         } else {
             for (int filled = 0; filled < length; ) {
@@ -117,15 +117,15 @@ public final class RawConnection implements AutoCloseable {
                     in.readFully(body, filled, -part);
                     filled -= part;
                 } else {
-                    cameBetween.add(receive(part));
+                    interleaved.add(receive(part));
                 }
             }
         }
         return codec.read(checksum, body, 0, length);
     }
 
-    /** Whether the other side closes without a further byte, within the tests' patience. */
-    public boolean isClosedByOtherSide() throws IOException {
+    /** Returns whether the node closes the connection before the read timeout without sending more data. */
+    public boolean isClosedByPeer() throws IOException {
         try {
             return in.read() < 0;
         } catch (SocketException e) {
@@ -135,18 +135,18 @@ public final class RawConnection implements AutoCloseable {
         }
     }
 
-    /** Until the other side closes, whatever it says before. */
+    /** Discards input until the node closes the connection. */
     public void awaitClosed() throws IOException {
         try {
             while (in.read() >= 0) {
-                // Such as the alerts of TLS.
+                // Discard remaining data, such as TLS alerts.
             }
         } catch (SocketException e) {
-            // Closed with less ceremony.
+            // A connection reset also counts as closed.
         }
     }
 
-    /** Says that nothing more will be sent, and goes on listening. */
+    /** Closes the output and leaves the input open. */
     public void halfClose() throws IOException {
         socket.shutdownOutput();
     }

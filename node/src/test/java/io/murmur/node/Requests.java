@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-/** What a client asks, one call at a time, over a raw connection: so the coordinator is the node that was chosen. */
+/** Builds client requests and sends them over a raw connection, so that a test can choose the coordinator. */
 public final class Requests {
 
     private Requests() {}
@@ -26,17 +26,17 @@ public final class Requests {
 
     public static ClientRequest.Put put(long id, String key, byte[] value, Level level) {
         return new ClientRequest.Put(
-                id, 1, inFiveSeconds(), Key.of("default", key), value, ClientRequest.TTL_OF_CACHE, level);
+                id, 1, inFiveSeconds(), Key.of("default", key), value, ClientRequest.TTL_CACHE_DEFAULT, level);
     }
 
     /** Returns a write at ALL whose deadline no test reaches. */
     static ClientRequest.Put putWithoutDeadline(long id, String key) {
         long deadline = System.nanoTime() + Duration.ofMinutes(10).toNanos();
         return new ClientRequest.Put(
-                id, 1, deadline, Key.of("default", key), new byte[] {1}, ClientRequest.TTL_OF_CACHE, Level.ALL);
+                id, 1, deadline, Key.of("default", key), new byte[] {1}, ClientRequest.TTL_CACHE_DEFAULT, Level.ALL);
     }
 
-    /** The value at QUORUM, empty when there is none. */
+    /** Reads a key at QUORUM. Returns an empty string if the key is absent. */
     static String get(RawConnection connection, String key) throws IOException {
         return get(connection, key, Level.QUORUM);
     }
@@ -51,8 +51,8 @@ public final class Requests {
     }
 
     static List<String> getAll(RawConnection connection, List<String> keys) throws IOException {
-        List<Key> asked = keys.stream().map(key -> Key.of("default", key)).toList();
-        connection.send(new ClientRequest.GetAll(8, 1, inFiveSeconds(), asked, Level.QUORUM));
+        List<Key> requested = keys.stream().map(key -> Key.of("default", key)).toList();
+        connection.send(new ClientRequest.GetAll(8, 1, inFiveSeconds(), requested, Level.QUORUM));
         Message reply = connection.receive();
         if (reply instanceof ClientReply.Many many) {
             return many.results().stream().map(Requests::text).toList();

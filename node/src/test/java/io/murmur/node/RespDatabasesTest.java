@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Uses the numbered databases through three nodes. */
+/** Tests numbered Redis databases on three nodes. */
 @Timeout(180)
 class RespDatabasesTest {
 
@@ -43,25 +43,25 @@ class RespDatabasesTest {
     }
 
     /** Runs lines of the form {@code node: command -> reply}. The reply is OK if the line has none. */
-    private void converse(String lines) throws IOException {
+    private void assertReplies(String lines) throws IOException {
         for (String line : lines.lines().toList()) {
             String[] parts = line.split(": | -> ", 3);
-            assertThat(at(parts[0]).say(parts[1])).as(line).isEqualTo(parts.length == 3 ? parts[2] : "OK");
+            assertThat(at(parts[0]).run(parts[1])).as(line).isEqualTo(parts.length == 3 ? parts[2] : "OK");
         }
     }
 
     @Test
     void databasesAreSeparateAndExistOnlyOnceUsed() throws Exception {
-        converse("""
+        assertReplies("""
                 a: RPUSH queue job -> 1
                 b: SELECT 1
                 b: MURMUR WITH LEVEL all SET cached 1
                 b: KEYS * -> ["cached"]
                 a: SCAN 0 COUNT 1000 -> ["0", ["queue"]]
                 """);
-        assertThat(at("a").say("INFO keyspace")).contains("db1:keys=1,");
-        assertThat(at("b").say("CLIENT INFO")).contains(" db=1 ");
-        converse("""
+        assertThat(at("a").run("INFO keyspace")).contains("db1:keys=1,");
+        assertThat(at("b").run("CLIENT INFO")).contains(" db=1 ");
+        assertReplies("""
                 b: FLUSHDB
                 b: DBSIZE -> 0
                 a: LLEN queue -> 1
@@ -90,12 +90,12 @@ class RespDatabasesTest {
                 assertThat(client.receive()).doesNotStartWith("(error)");
             }
         }
-        assertThat(at("a").say("MGET k0 k19")).isEqualTo("[\"3\", \"3\"]");
+        assertThat(at("a").run("MGET k0 k19")).isEqualTo("[\"3\", \"3\"]");
     }
 
     @Test
     void movesAndCopiesKeysWithTheirExpiry() throws Exception {
-        converse("""
+        assertReplies("""
                 a: SET k 1 EXAT 4102444800
                 a: MOVE k 0 -> (error) ERR source and destination objects are the same
                 a: MOVE k 2 -> 1
@@ -113,7 +113,7 @@ class RespDatabasesTest {
 
     @Test
     void selectInATransactionTakesEffectOnlyWithExec() throws Exception {
-        converse("""
+        assertReplies("""
                 a: MULTI
                 a: SELECT 1 -> QUEUED
                 a: DISCARD
@@ -140,22 +140,22 @@ class RespDatabasesTest {
 
     @Test
     void scriptsAreSharedAndStayInTheirDatabase() throws Exception {
-        at("a").say("SELECT 1");
+        at("a").run("SELECT 1");
         String sha1 =
-                at("a").say("SCRIPT LOAD return(redis.call('incr',KEYS[1]))").replace("\"", "");
-        at("b").say("SELECT 2");
+                at("a").run("SCRIPT LOAD return(redis.call('incr',KEYS[1]))").replace("\"", "");
+        at("b").run("SELECT 2");
 
-        assertThat(at("b").say("EVALSHA " + sha1 + " 1 k")).isEqualTo("1");
-        assertThat(at("c").say("EVALSHA " + sha1 + " 1 k")).isEqualTo("1");
-        assertThat(at("b").say("EVAL redis.call('select',2) 0")).isEqualTo("nil");
-        assertThat(at("b").say("EVAL redis.call('select',0) 0")).contains("only the database");
-        assertThat(at("b").say("EVAL redis.call('move',KEYS[1],0) 1 k")).contains("only the database");
+        assertThat(at("b").run("EVALSHA " + sha1 + " 1 k")).isEqualTo("1");
+        assertThat(at("c").run("EVALSHA " + sha1 + " 1 k")).isEqualTo("1");
+        assertThat(at("b").run("EVAL redis.call('select',2) 0")).isEqualTo("nil");
+        assertThat(at("b").run("EVAL redis.call('select',0) 0")).contains("only the database");
+        assertThat(at("b").run("EVAL redis.call('move',KEYS[1],0) 1 k")).contains("only the database");
     }
 
     @Test
     void eachCacheHasItsOwnDatabasesWhichShareSettingsAndChannels() throws Exception {
         CLUSTER.get().node("a").cacheAdmin().create("shop", List.of()).join();
-        converse("""
+        assertReplies("""
                 c: SELECT 1
                 c: SET k other
                 a: AUTH anyone?cache=shop password
@@ -176,9 +176,9 @@ class RespDatabasesTest {
         assertThat(events)
                 .containsExactlyInAnyOrder("@1__:k move_from", "@2__:k move_to", "@2__:k expire", "@2__:k expired");
 
-        assertThat(at("a").say("FLUSHALL")).isEqualTo("OK");
+        assertThat(at("a").run("FLUSHALL")).isEqualTo("OK");
         CLUSTER.get().node("a").cacheAdmin().drop("shop").join();
-        converse("""
+        assertReplies("""
                 c: GET k -> "other"
                 c: MURMUR CACHES -> ["default", "default.db1"]
                 """);

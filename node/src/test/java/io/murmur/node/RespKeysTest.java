@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Commands on keys, said to one and the other of three nodes. */
+/** Tests Redis key and string commands, alternating between three nodes. */
 @Timeout(180)
 class RespKeysTest {
 
@@ -54,8 +54,8 @@ class RespKeysTest {
         }
     }
 
-    private String say(int node, String line) throws IOException {
-        return clients.get(node).say(line);
+    private String execute(int node, String line) throws IOException {
+        return clients.get(node).run(line);
     }
 
     private Set<String> scan(int[] nodes, String options) throws IOException {
@@ -63,9 +63,9 @@ class RespKeysTest {
         String cursor = "0";
         int turn = 0;
         do {
-            String answer = say(nodes[turn++ % nodes.length], "SCAN " + cursor + options);
-            Matcher scanned = SCANNED.matcher(answer);
-            assertThat(scanned.matches()).as(answer).isTrue();
+            String reply = execute(nodes[turn++ % nodes.length], "SCAN " + cursor + options);
+            Matcher scanned = SCANNED.matcher(reply);
+            assertThat(scanned.matches()).as(reply).isTrue();
             cursor = scanned.group(1);
             for (String key : scanned.group(2).split(", ")) {
                 if (!key.isEmpty()) {
@@ -84,62 +84,62 @@ class RespKeysTest {
             words.add(prefix + i);
             words.add("v");
         }
-        assertThat(clients.get(0).ask(words.toArray(String[]::new))).isEqualTo("OK");
+        assertThat(clients.get(0).execute(words.toArray(String[]::new))).isEqualTo("OK");
         return names;
     }
 
     @Test
-    void whatOneNodeIsToldTheOthersKnow() throws Exception {
+    void writesThroughOneNodeAreVisibleThroughOthers() throws Exception {
         Instant start = Instant.now();
-        assertThat(say(0, "SET a 1 NX EX 100")).isEqualTo("OK");
-        assertThat(say(1, "SET a 2 NX")).isEqualTo("nil");
-        assertThat(say(2, "INCRBY a 41")).isEqualTo("42");
-        long left = Long.parseLong(say(0, "TTL a"));
-        assertThat(left).isBetween(99 - Duration.between(start, Instant.now()).toSeconds(), 100L);
-        assertThat(say(1, "APPEND a !")).isEqualTo("3");
-        assertThat(say(2, "GETRANGE a 0 -1")).isEqualTo("\"42!\"");
-        assertThat(say(0, "INCR a")).isEqualTo("(error) ERR value is not an integer or out of range");
-        assertThat(say(1, "PERSIST a")).isEqualTo("1");
-        assertThat(say(2, "EXPIREAT a 99999999999 LT")).isEqualTo("1");
-        assertThat(say(0, "EXPIRETIME a")).isEqualTo("99999999999");
-        assertThat(say(1, "RENAME a b")).isEqualTo("OK");
-        assertThat(say(2, "MGET a b")).isEqualTo("[nil, \"42!\"]");
-        assertThat(say(0, "EXPIRETIME b")).isEqualTo("99999999999");
-        assertThat(say(1, "COPY b c")).isEqualTo("1");
-        assertThat(say(2, "MSETNX d 1 c 2")).isEqualTo("0");
-        assertThat(say(0, "EXISTS a b c d")).isEqualTo("2");
-        assertThat(say(1, "SETBIT d 7 1")).isEqualTo("0");
-        assertThat(say(2, "BITOP NOT d d")).isEqualTo("1");
-        assertThat(say(0, "BITFIELD d GET u8 0 INCRBY u8 0 1")).isEqualTo("[254, 255]");
-        assertThat(say(1, "GETDEL d")).isEqualTo("\"\u00ff\"");
-        assertThat(say(2, "EXPIRE b 0")).isEqualTo("1");
-        assertThat(say(0, "DEL a b c d")).isEqualTo("1");
-        assertThat(say(1, "INCRBYFLOAT f 0.1")).isEqualTo("\"0.1\"");
-        assertThat(say(2, "SET f v PXAT 1")).isEqualTo("OK");
-        assertThat(say(0, "TYPE f")).isEqualTo("none");
+        assertThat(execute(0, "SET a 1 NX EX 100")).isEqualTo("OK");
+        assertThat(execute(1, "SET a 2 NX")).isEqualTo("nil");
+        assertThat(execute(2, "INCRBY a 41")).isEqualTo("42");
+        long ttl = Long.parseLong(execute(0, "TTL a"));
+        assertThat(ttl).isBetween(99 - Duration.between(start, Instant.now()).toSeconds(), 100L);
+        assertThat(execute(1, "APPEND a !")).isEqualTo("3");
+        assertThat(execute(2, "GETRANGE a 0 -1")).isEqualTo("\"42!\"");
+        assertThat(execute(0, "INCR a")).isEqualTo("(error) ERR value is not an integer or out of range");
+        assertThat(execute(1, "PERSIST a")).isEqualTo("1");
+        assertThat(execute(2, "EXPIREAT a 99999999999 LT")).isEqualTo("1");
+        assertThat(execute(0, "EXPIRETIME a")).isEqualTo("99999999999");
+        assertThat(execute(1, "RENAME a b")).isEqualTo("OK");
+        assertThat(execute(2, "MGET a b")).isEqualTo("[nil, \"42!\"]");
+        assertThat(execute(0, "EXPIRETIME b")).isEqualTo("99999999999");
+        assertThat(execute(1, "COPY b c")).isEqualTo("1");
+        assertThat(execute(2, "MSETNX d 1 c 2")).isEqualTo("0");
+        assertThat(execute(0, "EXISTS a b c d")).isEqualTo("2");
+        assertThat(execute(1, "SETBIT d 7 1")).isEqualTo("0");
+        assertThat(execute(2, "BITOP NOT d d")).isEqualTo("1");
+        assertThat(execute(0, "BITFIELD d GET u8 0 INCRBY u8 0 1")).isEqualTo("[254, 255]");
+        assertThat(execute(1, "GETDEL d")).isEqualTo("\"\u00ff\"");
+        assertThat(execute(2, "EXPIRE b 0")).isEqualTo("1");
+        assertThat(execute(0, "DEL a b c d")).isEqualTo("1");
+        assertThat(execute(1, "INCRBYFLOAT f 0.1")).isEqualTo("\"0.1\"");
+        assertThat(execute(2, "SET f v PXAT 1")).isEqualTo("OK");
+        assertThat(execute(0, "TYPE f")).isEqualTo("none");
     }
 
     @Test
-    void whatIsRefusedOnTheWayIsAnswered() throws Exception {
+    void rejectsOversizedDestinationKey() throws Exception {
         String tooLong = "k".repeat(70_000);
-        say(0, "SET a 1");
+        execute(0, "SET a 1");
         for (String line : List.of("RENAME a ", "RENAMENX a ", "COPY a ", "BITOP NOT ")) {
-            assertThat(say(0, line + tooLong + (line.startsWith("BITOP") ? " a" : "")))
+            assertThat(execute(0, line + tooLong + (line.startsWith("BITOP") ? " a" : "")))
                     .as(line)
-                    .startsWith("(error) ERR bad request: a key of 70000 bytes");
+                    .startsWith("(error) ERR bad request: key too large: 70000 bytes");
         }
-        assertThat(say(0, "GET a")).isEqualTo("\"1\"");
-        assertThat(say(0, "INCR a")).isEqualTo("2");
+        assertThat(execute(0, "GET a")).isEqualTo("\"1\"");
+        assertThat(execute(0, "INCR a")).isEqualTo("2");
     }
 
     @Test
-    void moreValuesThanOneAnswerMayHaveAreRefusedAndCountedAllTheSame() throws Exception {
-        say(0, "SET a " + "x".repeat(8000));
+    void rejectsOversizedMgetButAllowsExists() throws Exception {
+        execute(0, "SET a " + "x".repeat(8000));
         String names = " a".repeat(9000);
-        assertThat(say(0, "MGET" + names))
+        assertThat(execute(0, "MGET" + names))
                 .isEqualTo(
-                        "(error) ERR the values are more than 67108864 bytes together; ask for fewer keys at a time");
-        assertThat(say(0, "EXISTS" + names)).isEqualTo("9000");
+                        "(error) ERR the requested values exceed 67108864 bytes in total; request fewer keys at a time");
+        assertThat(execute(0, "EXISTS" + names)).isEqualTo("9000");
     }
 
     @Test
@@ -151,13 +151,13 @@ class RespKeysTest {
         String keys = String.join(" ", values.keySet());
         String pairs =
                 values.keySet().stream().map(key -> key + " " + values.get(key)).collect(Collectors.joining(" "));
-        assertThat(say(0, "MSET " + pairs)).isEqualTo("OK");
+        assertThat(execute(0, "MSET " + pairs)).isEqualTo("OK");
 
-        assertThat(say(1, "EXISTS " + keys + " absent")).isEqualTo("30");
-        assertThat(say(2, "TOUCH " + keys)).isEqualTo("30");
-        assertThat(say(1, "MGET " + keys + " absent"))
+        assertThat(execute(1, "EXISTS " + keys + " absent")).isEqualTo("30");
+        assertThat(execute(2, "TOUCH " + keys)).isEqualTo("30");
+        assertThat(execute(1, "MGET " + keys + " absent"))
                 .isEqualTo("[\"" + String.join("\", \"", values.values()) + "\", nil]");
-        assertThat(say(1, "DEL " + keys)).isEqualTo("30");
+        assertThat(execute(1, "DEL " + keys)).isEqualTo("30");
     }
 
     @Test
@@ -178,15 +178,15 @@ class RespKeysTest {
     }
 
     @Test
-    void allKeysAreSeenFromAnyNodeThoughOneIsAway() throws Exception {
+    void scansAllKeysFromAnyNodeWithOneNodeDown() throws Exception {
         Set<String> names = set("key:", 700);
         names.addAll(set("{tag}", 300));
-        assertThat(say(0, "DEL key:0 {tag}0")).isEqualTo("2");
+        assertThat(execute(0, "DEL key:0 {tag}0")).isEqualTo("2");
         names.removeAll(Set.of("key:0", "{tag}0"));
 
-        assertThat(say(1, "DBSIZE")).isEqualTo("998");
+        assertThat(execute(1, "DBSIZE")).isEqualTo("998");
         assertThat(scan(new int[] {2}, " COUNT 100")).isEqualTo(names);
-        // Each answer by another node than the one before.
+        // Continue the cursor on a different node for each page.
         assertThat(scan(new int[] {0, 1, 2}, " COUNT 20 MATCH {tag}*"))
                 .hasSize(299)
                 .allMatch(name -> name.startsWith("{tag}"));
@@ -194,40 +194,40 @@ class RespKeysTest {
         clients.remove(2).close();
         cluster.stop("c");
 
-        assertThat(say(1, "DBSIZE")).isEqualTo("998");
+        assertThat(execute(1, "DBSIZE")).isEqualTo("998");
         assertThat(scan(new int[] {0, 1}, " COUNT 100")).isEqualTo(names);
-        assertThat(say(0, "RANDOMKEY")).startsWith("\"");
-        assertThat(say(1, "FLUSHALL")).isEqualTo("OK");
-        assertThat(say(0, "DBSIZE")).isEqualTo("0");
-        assertThat(say(0, "KEYS *")).isEqualTo("[]");
-        assertThat(say(1, "RANDOMKEY")).isEqualTo("nil");
+        assertThat(execute(0, "RANDOMKEY")).startsWith("\"");
+        assertThat(execute(1, "FLUSHALL")).isEqualTo("OK");
+        assertThat(execute(0, "DBSIZE")).isEqualTo("0");
+        assertThat(execute(0, "KEYS *")).isEqualTo("[]");
+        assertThat(execute(1, "RANDOMKEY")).isEqualTo("nil");
     }
 
     @Test
-    void whatWasClearedWhileANodeWasAwayDoesNotReturnWithIt() throws Exception {
+    void restartedNodeDoesNotResurrectFlushedKeys() throws Exception {
         set("old:", 200);
         clients.remove(2).close();
         cluster.stop("c");
 
-        assertThat(say(0, "FLUSHALL")).isEqualTo("OK");
-        assertThat(say(1, "SET new 1")).isEqualTo("OK");
+        assertThat(execute(0, "FLUSHALL")).isEqualTo("OK");
+        assertThat(execute(1, "SET new 1")).isEqualTo("OK");
         cluster.start("c");
         clients.add(new RespClient(cluster.node("c").respPort()));
 
-        // The node's own copies, all of which it had.
-        say(2, "MURMUR LEVEL one");
-        Await.until("what the others cleared is gone here", () -> dbsize(2).equals("1"));
-        assertThat(say(2, "GET new")).isEqualTo("\"1\"");
-        assertThat(say(0, "DBSIZE")).isEqualTo("1");
+        // Read the local replica, which still had all the old keys when it stopped.
+        execute(2, "MURMUR LEVEL one");
+        Await.until("the restarted node applies the flush", () -> dbsize(2).equals("1"));
+        assertThat(execute(2, "GET new")).isEqualTo("\"1\"");
+        assertThat(execute(0, "DBSIZE")).isEqualTo("1");
         for (int key = 0; key < 200; key++) {
-            assertThat(say(2, "GET old:" + key)).isEqualTo("nil");
+            assertThat(execute(2, "GET old:" + key)).isEqualTo("nil");
         }
     }
 
-    /** An error while the node has yet to be let in. */
+    /** Returns the DBSIZE reply, or an error text while the node is still rejoining. */
     private String dbsize(int node) {
         try {
-            return say(node, "DBSIZE");
+            return execute(node, "DBSIZE");
         } catch (IOException e) {
             return e.toString();
         }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients of Redis and one node with security on. */
+/** Tests TLS, authentication and ACL commands on the Redis port of a node with security enabled. */
 @Timeout(60)
 class RespSecurityTest {
 
@@ -45,7 +45,7 @@ class RespSecurityTest {
         log = new LogLines("io.murmur");
         files = new SecurityFiles(folder);
         files.ca().issue("a");
-        files.users(
+        files.writeUsers(
                 SecurityFiles.user("alice", "{ \"*\": [read, write] }"),
                 SecurityFiles.user("rita", "{ default: [read] }"),
                 SecurityFiles.user("walter", "{ default: [read, write] }"),
@@ -54,7 +54,7 @@ class RespSecurityTest {
         Map<String, String> settings = new HashMap<>(files.settings());
         settings.put("resp.cache-by-prefix", "true");
         cluster = new TestCluster(folder, List.of("a"), settings);
-        cluster.clientsAre(builder -> builder.tls(files.file("ca.pem")).credentials("alice", "alicealice"));
+        cluster.configureClients(builder -> builder.tls(files.file("ca.pem")).credentials("alice", "alicealice"));
         cluster.start("a", files.certificate("a"));
         cluster.awaitConnected();
         client = client();
@@ -83,50 +83,51 @@ class RespSecurityTest {
     }
 
     @Test
-    void whoHasNotSaidWhoItIsMayDoNothingElse() throws Exception {
-        assertThat(client.say("PING")).isEqualTo(NO_AUTH);
-        assertThat(client.say("GET a")).isEqualTo(NO_AUTH);
-        assertThat(client.say("WHAT")).isEqualTo(NO_AUTH);
-        assertThat(client.say("SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")).isEqualTo(NO_AUTH);
-        assertThat(client.say("SUBSCRIBE +switch-master")).isEqualTo(NO_AUTH);
-        assertThat(client.say("MURMUR WITH LEVEL one GET a")).isEqualTo(NO_AUTH);
-        assertThat(client.say("HELLO 3")).startsWith("(error) NOAUTH HELLO must be called with the client already");
+    void rejectsCommandsBeforeAuthentication() throws Exception {
+        assertThat(client.run("PING")).isEqualTo(NO_AUTH);
+        assertThat(client.run("GET a")).isEqualTo(NO_AUTH);
+        assertThat(client.run("WHAT")).isEqualTo(NO_AUTH);
+        assertThat(client.run("SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")).isEqualTo(NO_AUTH);
+        assertThat(client.run("SUBSCRIBE +switch-master")).isEqualTo(NO_AUTH);
+        assertThat(client.run("MURMUR WITH LEVEL one GET a")).isEqualTo(NO_AUTH);
+        assertThat(client.run("HELLO 3")).startsWith("(error) NOAUTH HELLO must be called with the client already");
         client.send("GET", "x".repeat(20_000));
         assertThat(client.receive()).isEqualTo("(error) ERR Protocol error: unauthenticated bulk length");
         assertThat(client.isClosed()).isTrue();
     }
 
     @Test
-    void rightsOnACacheExtendToItsDatabases() throws Exception {
-        client.say("AUTH walter walterwalter");
-        client.say("SELECT 1");
-        assertThat(client.say("SET k 1")).isEqualTo("OK");
+    void cachePermissionsApplyToItsDatabases() throws Exception {
+        client.run("AUTH walter walterwalter");
+        client.run("SELECT 1");
+        assertThat(client.run("SET k 1")).isEqualTo("OK");
 
-        client.say("AUTH rita ritarita");
-        assertThat(client.say("GET k")).isEqualTo("\"1\"");
-        assertThat(client.say("MOVE k 0")).startsWith("(error) NOPERM");
-        assertThat(client.say("FLUSHDB")).startsWith("(error) NOPERM");
+        client.run("AUTH rita ritarita");
+        assertThat(client.run("GET k")).isEqualTo("\"1\"");
+        assertThat(client.run("MOVE k 0")).startsWith("(error) NOPERM");
+        assertThat(client.run("FLUSHDB")).startsWith("(error) NOPERM");
     }
 
     @Test
     void notificationsReachOnlyUsersWhoMayReadTheKey() throws Exception {
-        client.say("AUTH root rootroot");
-        files.users(Files.readString(files.file("users.yaml")), SecurityFiles.user("zoe", "{ default.db1: [read] }"));
-        assertThat(client.say("ACL LOAD")).isEqualTo("OK");
+        client.run("AUTH root rootroot");
+        files.writeUsers(
+                Files.readString(files.file("users.yaml")), SecurityFiles.user("zoe", "{ default.db1: [read] }"));
+        assertThat(client.run("ACL LOAD")).isEqualTo("OK");
         for (String cache : List.of("orders", "default")) {
-            client.say("SELECT " + cache);
-            assertThat(client.say("CONFIG SET notify-keyspace-events E$")).isEqualTo("OK");
+            client.run("SELECT " + cache);
+            assertThat(client.run("CONFIG SET notify-keyspace-events E$")).isEqualTo("OK");
         }
         try (RespClient zoe = client();
                 RespClient rita = client()) {
-            zoe.say("AUTH zoe zoezoe");
-            zoe.say("SELECT 1");
-            zoe.say("PSUBSCRIBE *");
-            rita.say("AUTH rita ritarita");
-            rita.say("PSUBSCRIBE *");
+            zoe.run("AUTH zoe zoezoe");
+            zoe.run("SELECT 1");
+            zoe.run("PSUBSCRIBE *");
+            rita.run("AUTH rita ritarita");
+            rita.run("PSUBSCRIBE *");
 
             for (String command : List.of("SET orders:1 v", "SET first v", "SELECT 1", "SET second v")) {
-                assertThat(client.say(command)).isEqualTo("OK");
+                assertThat(client.run(command)).isEqualTo("OK");
             }
 
             assertThat(rita.receive()).contains("__keyevent@0__:set", "first");
@@ -135,50 +136,50 @@ class RespSecurityTest {
     }
 
     @Test
-    void usersComeInByPasswordOrTokenAndNobodyElseDoes() throws Exception {
-        assertThat(client.say("AUTH alice wrong"))
+    void authenticatesOnlyValidPasswordOrToken() throws Exception {
+        assertThat(client.run("AUTH alice wrong"))
                 .isEqualTo("(error) WRONGPASS invalid username-password pair or user is disabled.");
-        assertThat(client.say("AUTH nobody nobodynobody")).startsWith("(error) WRONGPASS ");
-        assertThat(client.say("AUTH wrong")).startsWith("(error) WRONGPASS ");
-        assertThat(client.say("PING")).isEqualTo(NO_AUTH);
-        assertThat(client.say("HELLO 3 AUTH alice alicealice SETNAME me")).startsWith("{\"server\"");
-        assertThat(client.say("SET a 1")).isEqualTo("OK");
-        assertThat(client.say("CLIENT INFO")).contains(" name=me ").contains(" user=alice ");
-        assertThat(client.say("RESET")).isEqualTo("RESET");
-        assertThat(client.say("GET a")).isEqualTo(NO_AUTH);
-        assertThat(client.say("AUTH " + SecurityFiles.TOKEN)).isEqualTo("OK");
-        assertThat(client.say("GET a")).isEqualTo("\"1\"");
+        assertThat(client.run("AUTH nobody nobodynobody")).startsWith("(error) WRONGPASS ");
+        assertThat(client.run("AUTH wrong")).startsWith("(error) WRONGPASS ");
+        assertThat(client.run("PING")).isEqualTo(NO_AUTH);
+        assertThat(client.run("HELLO 3 AUTH alice alicealice SETNAME me")).startsWith("{\"server\"");
+        assertThat(client.run("SET a 1")).isEqualTo("OK");
+        assertThat(client.run("CLIENT INFO")).contains(" name=me ").contains(" user=alice ");
+        assertThat(client.run("RESET")).isEqualTo("RESET");
+        assertThat(client.run("GET a")).isEqualTo(NO_AUTH);
+        assertThat(client.run("AUTH " + SecurityFiles.TOKEN)).isEqualTo("OK");
+        assertThat(client.run("GET a")).isEqualTo("\"1\"");
     }
 
     @Test
-    void whatIsSaidBehindANameIsLookedAtWhenThePasswordIsRight() throws Exception {
-        assertThat(client.say("AUTH nobody?cache=what wrong")).startsWith("(error) WRONGPASS ");
-        assertThat(client.say("HELLO 3 AUTH alice?what=1 wrong")).startsWith("(error) WRONGPASS ");
-        assertThat(client.say("AUTH alice?cache=what alicealice")).startsWith("(error) ERR no cache is called 'what'");
-        assertThat(client.say("PING")).isEqualTo(NO_AUTH);
-        assertThat(client.say("AUTH alice?cache=orders alicealice")).isEqualTo("OK");
-        assertThat(client.say("PING")).isEqualTo("PONG");
+    void validatesLoginOptionsOnlyAfterPassword() throws Exception {
+        assertThat(client.run("AUTH nobody?cache=what wrong")).startsWith("(error) WRONGPASS ");
+        assertThat(client.run("HELLO 3 AUTH alice?what=1 wrong")).startsWith("(error) WRONGPASS ");
+        assertThat(client.run("AUTH alice?cache=what alicealice")).startsWith("(error) ERR unknown cache 'what'");
+        assertThat(client.run("PING")).isEqualTo(NO_AUTH);
+        assertThat(client.run("AUTH alice?cache=orders alicealice")).isEqualTo("OK");
+        assertThat(client.run("PING")).isEqualTo("PONG");
     }
 
     @Test
-    void aKeysPrefixLeadsNobodyIntoACacheThatIsNotForHim() throws Exception {
-        assertThat(client.say("AUTH rita ritarita")).isEqualTo("OK");
-        assertThat(client.say("GET a")).isEqualTo("nil");
-        assertThat(client.say("GET orders:1")).startsWith("(error) NOPERM ").contains("cache 'orders'");
-        assertThat(client.say("KEYS orders:*")).startsWith("(error) NOPERM ");
+    void keyPrefixDoesNotBypassCachePermissions() throws Exception {
+        assertThat(client.run("AUTH rita ritarita")).isEqualTo("OK");
+        assertThat(client.run("GET a")).isEqualTo("nil");
+        assertThat(client.run("GET orders:1")).startsWith("(error) NOPERM ").contains("cache 'orders'");
+        assertThat(client.run("KEYS orders:*")).startsWith("(error) NOPERM ");
     }
 
     @Test
-    void whoMayNotWriteTheCacheOfFunctionsLoadsNone() throws Exception {
-        client.say("AUTH walter walterwalter");
-        assertThat(client.say("SET a 1")).isEqualTo("OK");
-        assertThat(client.say("FUNCTION FLUSH")).startsWith("(error) NOPERM ").contains("cache 'murmur.functions'");
-        client.say("AUTH alice alicealice");
-        assertThat(client.say("FUNCTION FLUSH")).isEqualTo("OK");
+    void changingFunctionsRequiresWritePermissionOnFunctionCache() throws Exception {
+        client.run("AUTH walter walterwalter");
+        assertThat(client.run("SET a 1")).isEqualTo("OK");
+        assertThat(client.run("FUNCTION FLUSH")).startsWith("(error) NOPERM ").contains("cache 'murmur.functions'");
+        client.run("AUTH alice alicealice");
+        assertThat(client.run("FUNCTION FLUSH")).isEqualTo("OK");
     }
 
     @Test
-    void aPipelineBehindAuthWaitsForTheVerdict() throws Exception {
+    void pipelinedCommandsWaitForAuth() throws Exception {
         client.send("AUTH", "alice?level=one", "alicealice");
         client.send("SET", "a", "1");
         client.send("GET", "a");
@@ -190,91 +191,94 @@ class RespSecurityTest {
     }
 
     @Test
-    void eachMayDoWithACacheWhatTheFileSays() throws Exception {
-        client.say("AUTH rita ritarita");
-        assertThat(client.say("GET a")).isEqualTo("nil");
-        assertThat(client.say("SET a 1"))
-                .isEqualTo("(error) NOPERM User rita has no permissions to run the 'set' command: it has no right to"
-                        + " write cache 'default'");
-        assertThat(client.say("MURMUR WITH LEVEL one SET a 1")).startsWith("(error) NOPERM ");
-        client.say("MURMUR CACHE orders");
-        assertThat(client.say("GET a")).startsWith("(error) NOPERM ").endsWith("read cache 'orders'");
-        assertThat(client.say("CLIENT LIST")).startsWith("(error) NOPERM ").endsWith("admin cache '*'");
-        assertThat(client.say("CONFIG GET *")).startsWith("(error) NOPERM ");
-        assertThat(client.say("MONITOR")).startsWith("(error) NOPERM ").endsWith("admin cache '*'");
-        assertThat(client.say("SLOWLOG GET")).startsWith("(error) NOPERM ");
+    void enforcesPerCachePermissions() throws Exception {
+        client.run("AUTH rita ritarita");
+        assertThat(client.run("GET a")).isEqualTo("nil");
+        assertThat(client.run("SET a 1"))
+                .isEqualTo(
+                        "(error) NOPERM User rita has no permissions to run the 'set' command: it is not permitted to"
+                                + " write cache 'default'");
+        assertThat(client.run("MURMUR WITH LEVEL one SET a 1")).startsWith("(error) NOPERM ");
+        client.run("MURMUR CACHE orders");
+        assertThat(client.run("GET a")).startsWith("(error) NOPERM ").endsWith("read cache 'orders'");
+        assertThat(client.run("CLIENT LIST")).startsWith("(error) NOPERM ").endsWith("admin cache '*'");
+        assertThat(client.run("CONFIG GET *")).startsWith("(error) NOPERM ");
+        assertThat(client.run("MONITOR")).startsWith("(error) NOPERM ").endsWith("admin cache '*'");
+        assertThat(client.run("SLOWLOG GET")).startsWith("(error) NOPERM ");
 
-        client.say("AUTH robot?cache=orders " + "wrong");
-        client.say("AUTH " + SecurityFiles.TOKEN);
-        assertThat(client.say("INCR a")).startsWith("(error) NOPERM ").endsWith("write cache 'orders'");
+        client.run("AUTH robot?cache=orders " + "wrong");
+        client.run("AUTH " + SecurityFiles.TOKEN);
+        assertThat(client.run("INCR a")).startsWith("(error) NOPERM ").endsWith("write cache 'orders'");
 
-        client.say("AUTH root rootroot");
-        assertThat(client.say("CLIENT LIST")).contains(" user=root ");
+        client.run("AUTH root rootroot");
+        assertThat(client.run("CLIENT LIST")).contains(" user=root ");
     }
 
     @Test
-    void usersAreToldOfInTheWordsOfRedis() throws Exception {
-        String notOfAdmins = "+@all -@admin +client|no-evict +client|pause +client|unpause"
+    void describesUsersInRedisAclSyntax() throws Exception {
+        String nonAdminRules = "+@all -@admin +client|no-evict +client|pause +client|unpause"
                 + " +cluster|count-failure-reports +cluster|replicas +cluster|slaves +role";
-        client.say("AUTH root rootroot");
-        assertThat(client.say("ACL WHOAMI")).isEqualTo("\"root\"");
-        assertThat(client.say("ACL USERS")).isEqualTo("[\"alice\", \"rita\", \"robot\", \"root\", \"walter\"]");
-        assertThat(client.say("ACL LIST"))
+        client.run("AUTH root rootroot");
+        assertThat(client.run("ACL WHOAMI")).isEqualTo("\"root\"");
+        assertThat(client.run("ACL USERS")).isEqualTo("[\"alice\", \"rita\", \"robot\", \"root\", \"walter\"]");
+        assertThat(client.run("ACL LIST"))
                 .contains("\"user root on ~* &* +@all\"")
-                .contains("\"user alice on ~* &* " + notOfAdmins + "\"")
-                .contains("\"user rita on resetkeys &* " + notOfAdmins
+                .contains("\"user alice on ~* &* " + nonAdminRules + "\"")
+                .contains("\"user rita on resetkeys &* " + nonAdminRules
                         + " -client|tracking -clusterscan -cluster|countkeysinslot ")
-                .contains(" (cache=default %R~* &* " + notOfAdmins + " -flushall -flushdb -function|delete ")
+                .contains(" (cache=default %R~* &* " + nonAdminRules + " -flushall -flushdb -function|delete ")
                 .doesNotContain("pbkdf2", "sha256");
-        assertThat(client.say("ACL GETUSER root"))
+        assertThat(client.run("ACL GETUSER root"))
                 .isEqualTo("[\"flags\", [\"on\"], \"passwords\", [], \"commands\", \"+@all\", \"keys\", \"~*\","
                         + " \"channels\", \"&*\", \"selectors\", []]");
-        assertThat(client.say("ACL GETUSER robot"))
+        assertThat(client.run("ACL GETUSER robot"))
                 .contains("\"keys\", \"\", \"channels\"")
                 .contains("\"keys\", \"~*\", \"channels\", \"&*\", \"cache\", \"default\"")
                 .contains("\"keys\", \"%R~*\", \"channels\", \"&*\", \"cache\", \"orders\"");
-        assertThat(client.say("ACL GETUSER nobody")).isEqualTo("nil");
+        assertThat(client.run("ACL GETUSER nobody")).isEqualTo("nil");
     }
 
     @Test
-    void whatAUserMayDoCanBeTriedOut() throws Exception {
-        client.say("AUTH root rootroot");
-        assertThat(client.say("ACL DRYRUN rita GET a")).isEqualTo("OK");
-        assertThat(client.say("ACL DRYRUN rita SET a 1"))
-                .isEqualTo("\"User rita has no permissions to run the 'set' command: it has no right to write cache"
+    void aclDryRunChecksPermissions() throws Exception {
+        client.run("AUTH root rootroot");
+        assertThat(client.run("ACL DRYRUN rita GET a")).isEqualTo("OK");
+        assertThat(client.run("ACL DRYRUN rita SET a 1"))
+                .isEqualTo("\"User rita has no permissions to run the 'set' command: it is not permitted to write cache"
                         + " 'default'\"");
-        assertThat(client.say("ACL DRYRUN rita GET orders:1")).endsWith("read cache 'orders'\"");
-        assertThat(client.say("ACL DRYRUN rita MURMUR WITH LEVEL one SET a 1")).endsWith("write cache 'default'\"");
-        assertThat(client.say("ACL DRYRUN rita CONFIG GET a")).endsWith("admin cache '*'\"");
-        assertThat(client.say("ACL DRYRUN walter FUNCTION FLUSH")).endsWith("write cache 'murmur.functions'\"");
-        assertThat(client.say("ACL DRYRUN alice FUNCTION FLUSH")).isEqualTo("OK");
-        assertThat(client.say("GET a")).isEqualTo("nil");
+        assertThat(client.run("ACL DRYRUN rita GET orders:1")).endsWith("read cache 'orders'\"");
+        assertThat(client.run("ACL DRYRUN rita MURMUR WITH LEVEL one SET a 1")).endsWith("write cache 'default'\"");
+        assertThat(client.run("ACL DRYRUN rita CONFIG GET a")).endsWith("admin cache '*'\"");
+        assertThat(client.run("ACL DRYRUN walter FUNCTION FLUSH")).endsWith("write cache 'murmur.functions'\"");
+        assertThat(client.run("ACL DRYRUN alice FUNCTION FLUSH")).isEqualTo("OK");
+        assertThat(client.run("GET a")).isEqualTo("nil");
     }
 
     @Test
-    void onlyAdministratorsHearOfOthers() throws Exception {
-        client.say("AUTH alice alicealice");
-        assertThat(client.say("ACL WHOAMI")).isEqualTo("\"alice\"");
-        assertThat(client.say("ACL CAT transaction")).contains("\"exec\"");
-        for (String asked : List.of("USERS", "LIST", "GETUSER rita", "DRYRUN rita PING", "LOG", "LOAD", "SAVE")) {
-            assertThat(client.say("ACL " + asked)).startsWith("(error) NOPERM ").endsWith("admin cache '*'");
+    void onlyAdminsCanInspectOtherUsers() throws Exception {
+        client.run("AUTH alice alicealice");
+        assertThat(client.run("ACL WHOAMI")).isEqualTo("\"alice\"");
+        assertThat(client.run("ACL CAT transaction")).contains("\"exec\"");
+        for (String subcommand : List.of("USERS", "LIST", "GETUSER rita", "DRYRUN rita PING", "LOG", "LOAD", "SAVE")) {
+            assertThat(client.run("ACL " + subcommand))
+                    .startsWith("(error) NOPERM ")
+                    .endsWith("admin cache '*'");
         }
     }
 
     @Test
-    void whoWasRefusedWhatIsLogged() throws Exception {
-        client.say("AUTH walter wrong");
-        client.say("AUTH rita ritarita");
-        client.say("SET a 1");
-        client.say("SET b 1");
-        client.say("EVAL return{redis.call('flushall')} 0");
-        client.say("MULTI");
-        client.say("CONFIG GET a");
-        client.say("DISCARD");
-        client.say("AUTH walter walterwalter");
-        client.say("EVAL return{redis.pcall('client','list')} 0");
-        client.say("AUTH root rootroot");
-        String log = client.say("ACL LOG");
+    void aclLogRecordsDeniedCommands() throws Exception {
+        client.run("AUTH walter wrong");
+        client.run("AUTH rita ritarita");
+        client.run("SET a 1");
+        client.run("SET b 1");
+        client.run("EVAL return{redis.call('flushall')} 0");
+        client.run("MULTI");
+        client.run("CONFIG GET a");
+        client.run("DISCARD");
+        client.run("AUTH walter walterwalter");
+        client.run("EVAL return{redis.pcall('client','list')} 0");
+        client.run("AUTH root rootroot");
+        String log = client.run("ACL LOG");
         assertThat(Pattern.compile("\"count\", (.*?), \"age-seconds\"")
                         .matcher(log)
                         .results()
@@ -286,51 +290,51 @@ class RespSecurityTest {
                         "2, reason, command, context, toplevel, object, set, username, rita",
                         "1, reason, auth, context, toplevel, object, AUTH, username, walter");
         assertThat(log).contains(" user=rita ");
-        assertThat(client.say("ACL LOG 1")).contains("client|list").doesNotContain("config|get");
-        assertThat(client.say("CONFIG SET acllog-max-len 3")).isEqualTo("OK");
-        assertThat(client.say("ACL LOG")).contains("eval").doesNotContain("\"set\"");
-        assertThat(client.say("ACL LOG RESET")).isEqualTo("OK");
-        assertThat(client.say("ACL LOG")).isEqualTo("[]");
+        assertThat(client.run("ACL LOG 1")).contains("client|list").doesNotContain("config|get");
+        assertThat(client.run("CONFIG SET acllog-max-len 3")).isEqualTo("OK");
+        assertThat(client.run("ACL LOG")).contains("eval").doesNotContain("\"set\"");
+        assertThat(client.run("ACL LOG RESET")).isEqualTo("OK");
+        assertThat(client.run("ACL LOG")).isEqualTo("[]");
     }
 
     @Test
-    void usersAreChangedInTheirFileWhichCanBeReadAtOnce() throws Exception {
+    void aclLoadReloadsUsersFile() throws Exception {
         String before = Files.readString(files.file("users.yaml"));
-        client.say("AUTH root rootroot");
-        assertThat(client.say("ACL SETUSER rita on >secret"))
-                .startsWith("(error) ERR users are in the file " + files.file("users.yaml"));
-        files.users("- name: alice\n  rights: {}\n");
-        assertThat(client.say("ACL LOAD"))
-                .startsWith("(error) ERR users stay as they were: ")
+        client.run("AUTH root rootroot");
+        assertThat(client.run("ACL SETUSER rita on >secret"))
+                .startsWith("(error) ERR users are defined in the file " + files.file("users.yaml"));
+        files.writeUsers("- name: alice\n  rights: {}\n");
+        assertThat(client.run("ACL LOAD"))
+                .startsWith("(error) ERR users file not reloaded: ")
                 .endsWith("user 'alice': either a password or a token is needed");
-        assertThat(client.say("ACL GETUSER rita")).contains("%R~*");
-        files.users(before, SecurityFiles.user("zoe", "{}"));
-        assertThat(client.say("ACL LOAD")).isEqualTo("OK");
-        assertThat(client.say("ACL USERS")).endsWith("\"walter\", \"zoe\"]");
-        // A file without him: he is answered still.
-        files.users(SecurityFiles.user("zoe", "{}"));
-        assertThat(client.say("ACL LOAD")).isEqualTo("OK");
+        assertThat(client.run("ACL GETUSER rita")).contains("%R~*");
+        files.writeUsers(before, SecurityFiles.user("zoe", "{}"));
+        assertThat(client.run("ACL LOAD")).isEqualTo("OK");
+        assertThat(client.run("ACL USERS")).endsWith("\"walter\", \"zoe\"]");
+        // Remove the current user: the client still gets its reply before it is disconnected.
+        files.writeUsers(SecurityFiles.user("zoe", "{}"));
+        assertThat(client.run("ACL LOAD")).isEqualTo("OK");
         assertThat(client.isClosed()).isTrue();
     }
 
     /** The only test that waits for the periodic check of the security files. */
     @Test
     @Tag("slow")
-    void whoIsTakenOutOfTheFileIsClosed() throws Exception {
-        client.say("AUTH rita ritarita");
-        files.users(SecurityFiles.user("alice", "{ \"*\": [read, write] }"));
+    void disconnectsUserRemovedFromFile() throws Exception {
+        client.run("AUTH rita ritarita");
+        files.writeUsers(SecurityFiles.user("alice", "{ \"*\": [read, write] }"));
         assertThat(client.isClosed()).isTrue();
-        log.await("the port for Redis clients: ", "user 'rita' is no user any more");
+        log.await("Redis port: ", "user 'rita' was removed");
     }
 
     @Test
-    void whoSpeaksNoTlsIsToldSo() throws Exception {
+    void rejectsPlaintextConnectionWithExplanation() throws Exception {
         try (RespClient plain = new RespClient(
                 new Socket(InetAddress.getLoopbackAddress(), cluster.node("a").respPort()))) {
             plain.send("PING");
-            assertThat(plain.receive()).isEqualTo("(error) ERR this port speaks TLS and nothing else");
+            assertThat(plain.receive()).isEqualTo("(error) ERR this port requires TLS");
             assertThat(plain.isClosed()).isTrue();
         }
-        assertThat(client.say("PING")).isEqualTo(NO_AUTH);
+        assertThat(client.run("PING")).isEqualTo(NO_AUTH);
     }
 }

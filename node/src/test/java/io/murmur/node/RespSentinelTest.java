@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Three nodes, asked as if they were Redis Sentinels. */
+/** Tests Redis Sentinel emulation on three nodes. */
 @Timeout(120)
 class RespSentinelTest {
 
@@ -38,14 +38,13 @@ class RespSentinelTest {
         for (String name : NAMES) {
             ports.put(name, cluster.node(name).respPort());
         }
-        // Ports are told by rumour.
-        Await.until(
-                "each node knows where the others answer", () -> NAMES.stream().allMatch(this::knowsAll));
+        // Nodes learn each other's Redis ports through gossip.
+        Await.until("each node knows all Redis ports", () -> NAMES.stream().allMatch(this::knowsAll));
     }
 
     private boolean knowsAll(String name) {
         try {
-            return ask(name, "SENTINEL CKQUORUM mymaster").startsWith("OK 3 ");
+            return execute(name, "SENTINEL CKQUORUM mymaster").startsWith("OK 3 ");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -55,15 +54,15 @@ class RespSentinelTest {
         return new RespClient(port(node));
     }
 
-    private String ask(String node, String line) throws IOException {
+    private String execute(String node, String line) throws IOException {
         try (RespClient client = client(node)) {
-            return client.say(line);
+            return client.run(line);
         }
     }
 
-    /** The name of the node that is named as the master. */
-    private String master(String asked) throws IOException {
-        String address = ask(asked, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster");
+    /** Returns the name of the node that the given node reports as master. */
+    private String master(String node) throws IOException {
+        String address = execute(node, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster");
         return NAMES.stream()
                 .filter(name -> address.equals(address(name)))
                 .findAny()
@@ -79,47 +78,50 @@ class RespSentinelTest {
     }
 
     @Test
-    void allNodesNameOneMasterAndTheOthersAsReplicas() throws Exception {
+    void allNodesReportSameMaster() throws Exception {
         Set<String> masters = new HashSet<>();
         for (String name : NAMES) {
             masters.add(master(name));
         }
         assertThat(masters).hasSize(1);
         String port = "\"port\", \"" + port(masters.iterator().next()) + "\"";
-        assertThat(ask("a", "SENTINEL MASTER mymaster"))
+        assertThat(execute("a", "SENTINEL MASTER mymaster"))
                 .startsWith("[\"name\", \"mymaster\", \"ip\", \"127.0.0.1\", " + port)
                 .contains("\"flags\", \"master\"")
                 .contains("\"num-slaves\", \"2\"");
-        assertThat(ask("a", "SENTINEL MASTERS"))
+        assertThat(execute("a", "SENTINEL MASTERS"))
                 .startsWith("[[\"name\", \"mymaster\"")
                 .contains(port);
-        assertThat(ask("a", "SENTINEL REPLICAS mymaster"))
+        assertThat(execute("a", "SENTINEL REPLICAS mymaster"))
                 .contains("\"flags\", \"slave\"")
                 .doesNotContain(port + ", \"runid\"");
-        assertThat(ask("a", "SENTINEL CKQUORUM mymaster")).startsWith("OK 3 usable Sentinels");
-        assertThat(ask("a", "SENTINEL FAILOVER mymaster")).startsWith("(error) ERR SENTINEL FAILOVER is not supported");
+        assertThat(execute("a", "SENTINEL CKQUORUM mymaster")).startsWith("OK 3 usable Sentinels");
+        assertThat(execute("a", "SENTINEL FAILOVER mymaster"))
+                .startsWith("(error) ERR SENTINEL FAILOVER is not supported");
         try (RespClient client = client("a")) {
-            client.say("HELLO 3");
-            assertThat(client.say("SENTINEL MASTER mymaster")).startsWith("{\"name\": \"mymaster\"");
+            client.run("HELLO 3");
+            assertThat(client.run("SENTINEL MASTER mymaster")).startsWith("{\"name\": \"mymaster\"");
         }
     }
 
     @Test
-    void whoListensIsToldOfANodeThatStops() throws Exception {
-        String gone = master("a");
+    void notifiesSubscribersWhenMasterStops() throws Exception {
+        String oldMaster = master("a");
         List<String> others = new ArrayList<>(NAMES);
-        others.remove(gone);
-        int port = port(gone);
-        try (RespClient own = client(gone);
+        others.remove(oldMaster);
+        int port = port(oldMaster);
+        try (RespClient masterClient = client(oldMaster);
                 RespClient other = client(others.get(0))) {
-            own.say("SENTINEL GET-MASTER-ADDR-BY-NAME orders");
-            assertThat(own.say("SUBSCRIBE +switch-master")).isEqualTo("[\"subscribe\", \"+switch-master\", 1]");
-            assertThat(other.say("PSUBSCRIBE *")).isEqualTo("[\"psubscribe\", \"*\", 1]");
+            masterClient.run("SENTINEL GET-MASTER-ADDR-BY-NAME orders");
+            assertThat(masterClient.run("SUBSCRIBE +switch-master"))
+                    .isEqualTo("[\"subscribe\", \"+switch-master\", 1]");
+            assertThat(other.run("PSUBSCRIBE *")).isEqualTo("[\"psubscribe\", \"*\", 1]");
 
-            cluster.stop(gone);
+            cluster.stop(oldMaster);
 
-            // The node itself tells before it closes the connection, under the name it was asked for.
-            assertThat(own.receive())
+            // The stopping node publishes the switch before it disconnects, using the master name that the client
+            // queried.
+            assertThat(masterClient.receive())
                     .startsWith("[\"message\", \"+switch-master\", \"orders 127.0.0.1 " + port + " 127.0.0.1 ")
                     .doesNotContain(port + "\"");
             assertThat(other.receive())
@@ -132,27 +134,27 @@ class RespSentinelTest {
     }
 
     @Test
-    void aConnectionListensToChannelsOfSentinel() throws Exception {
+    void subscribesToSentinelChannels() throws Exception {
         try (RespClient client = client("a")) {
-            assertThat(client.say("UNSUBSCRIBE")).isEqualTo("[\"unsubscribe\", nil, 0]");
+            assertThat(client.run("UNSUBSCRIBE")).isEqualTo("[\"unsubscribe\", nil, 0]");
 
             client.send("SUBSCRIBE", "+sdown", "-sdown");
             assertThat(client.receive()).isEqualTo("[\"subscribe\", \"+sdown\", 1]");
             assertThat(client.receive()).isEqualTo("[\"subscribe\", \"-sdown\", 2]");
-            assertThat(client.say("PSUBSCRIBE [-+]odown")).isEqualTo("[\"psubscribe\", \"[-+]odown\", 3]");
-            assertThat(client.say("PING")).isEqualTo("[\"pong\", \"\"]");
-            assertThat(client.say("GET a")).startsWith("(error) ERR Can't execute 'get': only (P|S)SUBSCRIBE");
-            assertThat(ask("a", "CLIENT LIST TYPE pubsub")).contains(" flags=P db=0 sub=2 psub=1 ");
+            assertThat(client.run("PSUBSCRIBE [-+]odown")).isEqualTo("[\"psubscribe\", \"[-+]odown\", 3]");
+            assertThat(client.run("PING")).isEqualTo("[\"pong\", \"\"]");
+            assertThat(client.run("GET a")).startsWith("(error) ERR Can't execute 'get': only (P|S)SUBSCRIBE");
+            assertThat(execute("a", "CLIENT LIST TYPE pubsub")).contains(" flags=P db=0 sub=2 psub=1 ");
 
             client.send("UNSUBSCRIBE");
             assertThat(client.receive()).isEqualTo("[\"unsubscribe\", \"+sdown\", 2]");
             assertThat(client.receive()).isEqualTo("[\"unsubscribe\", \"-sdown\", 1]");
-            assertThat(client.say("PUNSUBSCRIBE [-+]odown")).isEqualTo("[\"punsubscribe\", \"[-+]odown\", 0]");
-            assertThat(client.say("GET a")).isEqualTo("nil");
+            assertThat(client.run("PUNSUBSCRIBE [-+]odown")).isEqualTo("[\"punsubscribe\", \"[-+]odown\", 0]");
+            assertThat(client.run("GET a")).isEqualTo("nil");
 
-            client.say("HELLO 3");
-            assertThat(client.say("SUBSCRIBE +sdown")).isEqualTo(">[\"subscribe\", \"+sdown\", 1]");
-            assertThat(client.say("GET a")).isEqualTo("nil");
+            client.run("HELLO 3");
+            assertThat(client.run("SUBSCRIBE +sdown")).isEqualTo(">[\"subscribe\", \"+sdown\", 1]");
+            assertThat(client.run("GET a")).isEqualTo("nil");
         }
     }
 }

@@ -40,8 +40,8 @@ class RespWatchTest {
             DEL k       | MULTI; SET k 1; DEL k; EXEC
             DEL k       | MULTI; SET k 1; GET {k}2; DEL k; EXEC
             """)
-    void abortsAfterChange(String before, String meanwhile) throws Exception {
-        check(before, meanwhile, "nil");
+    void abortsAfterChange(String setup, String concurrentCommands) throws Exception {
+        check(setup, concurrentCommands, "nil");
     }
 
     @ParameterizedTest
@@ -59,8 +59,8 @@ class RespWatchTest {
             DEL k       | DEL k; SET k a XX; LPOP k; EXPIRE k 9; SINTERSTORE k {k}2
             DEL k       | MULTI; DEL k; SET {k}2 b; EXEC
             """)
-    void commitsAfterReadsAndFailedConditions(String before, String meanwhile) throws Exception {
-        check(before, meanwhile, "[OK]");
+    void commitsAfterReadsAndFailedConditions(String setup, String concurrentCommands) throws Exception {
+        check(setup, concurrentCommands, "[OK]");
     }
 
     @Test
@@ -69,26 +69,26 @@ class RespWatchTest {
                 RespClient watcher = connect("a")) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
             cache.put("k", "mine");
-            watcher.say("WATCH k");
+            watcher.run("WATCH k");
             cache.compareAndSet("k", "other", "new");
             assertThat(commit(watcher)).isEqualTo("[OK]");
 
-            watcher.say("WATCH k");
+            watcher.run("WATCH k");
             cache.put("k", "mine");
             assertThat(commit(watcher)).isEqualTo("nil");
         }
     }
 
     /** A transaction on one key and one on several keys take different paths. */
-    private static void check(String before, String meanwhile, String expected) throws Exception {
+    private static void check(String setup, String concurrentCommands, String expected) throws Exception {
         try (RespClient watcher = connect("a");
                 RespClient other = connect("b")) {
             for (String watch : List.of("WATCH k", "WATCH k {k}3")) {
-                other.say("DEL k {k}2");
-                other.say(before);
-                assertThat(watcher.say(watch)).isEqualTo("OK");
-                for (String command : meanwhile.split("; ")) {
-                    other.say(command);
+                other.run("DEL k {k}2");
+                other.run(setup);
+                assertThat(watcher.run(watch)).isEqualTo("OK");
+                for (String command : concurrentCommands.split("; ")) {
+                    other.run(command);
                 }
                 assertThat(commit(watcher)).as(watch).isEqualTo(expected);
             }
@@ -96,9 +96,9 @@ class RespWatchTest {
     }
 
     private static String commit(RespClient watcher) throws IOException {
-        watcher.say("MULTI");
-        watcher.say("SET k mine");
-        return watcher.say("EXEC");
+        watcher.run("MULTI");
+        watcher.run("SET k mine");
+        return watcher.run("EXEC");
     }
 
     private static RespClient connect(String node) throws Exception {

@@ -20,26 +20,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command line where security is on, and a node's start. */
+/** Tests CLI commands and node startup with security enabled. */
 @Timeout(180)
 class SecurityCommandsTest {
 
     @TempDir
     private Path folder = Path.of(".");
 
-    private record Ended(int exitCode, String out, String err) {}
+    private record CommandResult(int exitCode, String out, String err) {}
 
-    private static Ended murmur(String... arguments) {
+    private static CommandResult murmur(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int exitCode = Main.commandLine()
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(arguments);
-        return new Ended(exitCode, out.toString(), err.toString().strip());
+        return new CommandResult(exitCode, out.toString(), err.toString().strip());
     }
 
-    private static Ended murmurWithInput(String input, String... arguments) {
+    private static CommandResult murmurWithInput(String input, String... arguments) {
         InputStream before = System.in;
         System.setIn(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
         try {
@@ -51,36 +51,37 @@ class SecurityCommandsTest {
 
     @Test
     @Tag("slow")
-    void whatTheUserCommandPrintsLetsThatUserIn() throws Exception {
+    void userCommandGeneratesWorkingCredentials() throws Exception {
         SecurityFiles files = new SecurityFiles(folder);
         files.ca().issue("a");
-        Ended alice = murmurWithInput("her password\n", "user", "alice");
-        Ended robot = murmur("user", "robot", "--token");
-        Matcher token = Pattern.compile("shown this once: (\\S+)").matcher(robot.err());
+        CommandResult alice = murmurWithInput("her password\n", "user", "alice");
+        CommandResult robot = murmur("user", "robot", "--token");
+        Matcher token = Pattern.compile("shown only once\\): (\\S+)").matcher(robot.err());
         assertThat(token.find()).isTrue();
         assertThat(alice.out()).doesNotContain("her password");
         assertThat(robot.out()).doesNotContain(token.group(1));
-        files.users(alice.out(), robot.out().replace("[read]", "[write]"));
+        files.writeUsers(alice.out(), robot.out().replace("[read]", "[write]"));
         assertThat(Users.read(files.file("users.yaml")).count()).isEqualTo(2);
         Files.writeString(folder.resolve("password"), "her password\n");
         Files.writeString(folder.resolve("token"), token.group(1) + "\n");
 
         try (TestCluster cluster = new TestCluster(folder, List.of("a"), files.settings())) {
-            cluster.clientsAre(builder -> builder.tls(files.file("ca.pem")).token(token.group(1)));
+            cluster.configureClients(
+                    builder -> builder.tls(files.file("ca.pem")).token(token.group(1)));
             cluster.start("a", files.certificate("a"));
             cluster.awaitConnected();
-            String[] where = {
+            String[] connectionOptions = {
                 "--node",
                 "127.0.0.1:" + cluster.port("a"),
                 "--tls-trust",
                 files.file("ca.pem").toString(),
-                // The password has its full cost here, and tests run without the optimizing compiler.
+                // This hash uses the full PBKDF2 iteration count, and tests run without the optimizing compiler.
                 "--timeout",
                 "60000"
             };
 
             assertThat(murmur(with(
-                                    where,
+                                    connectionOptions,
                                     "put",
                                     "key",
                                     "value",
@@ -89,16 +90,17 @@ class SecurityCommandsTest {
                             .exitCode())
                     .isZero();
             String password = folder.resolve("password").toString();
-            assertThat(murmur(with(where, "get", "key", "--user", "alice", "--password-file", password)))
-                    .isEqualTo(new Ended(0, "value\n", ""));
-            Ended forbidden =
-                    murmur(with(where, "put", "key", "other", "--user", "alice", "--password-file", password));
+            assertThat(murmur(with(connectionOptions, "get", "key", "--user", "alice", "--password-file", password)))
+                    .isEqualTo(new CommandResult(0, "value\n", ""));
+            CommandResult forbidden = murmur(
+                    with(connectionOptions, "put", "key", "other", "--user", "alice", "--password-file", password));
             assertThat(forbidden.exitCode()).isEqualTo(1);
             assertThat(forbidden.err()).isEqualTo("put: forbidden: user 'alice' may not write cache 'default'");
-            Ended nobody = murmur(with(where, "get", "key"));
-            assertThat(nobody.exitCode()).isEqualTo(1);
-            assertThat(nobody.err()).contains("not authenticated").contains("asks for a user and password");
-            assertThat(murmur(with(where, "get", "key", "--user", "alice")).err())
+            CommandResult anonymous = murmur(with(connectionOptions, "get", "key"));
+            assertThat(anonymous.exitCode()).isEqualTo(1);
+            assertThat(anonymous.err()).contains("not authenticated").contains("requires a user and password");
+            assertThat(murmur(with(connectionOptions, "get", "key", "--user", "alice"))
+                            .err())
                     .contains("'alice' needs a password")
                     .contains("--password-file");
         }
@@ -109,7 +111,8 @@ class SecurityCommandsTest {
         SecurityFiles files = new SecurityFiles(folder);
         files.ca().issue("a");
         try (TestCluster cluster = new TestCluster(folder, List.of("a"), files.settings())) {
-            cluster.clientsAre(builder -> builder.tls(files.file("ca.pem")).token(SecurityFiles.TOKEN));
+            cluster.configureClients(
+                    builder -> builder.tls(files.file("ca.pem")).token(SecurityFiles.TOKEN));
             cluster.start("a", files.certificate("a"));
             cluster.awaitConnected();
             String[] rita = {
@@ -123,38 +126,38 @@ class SecurityCommandsTest {
             };
 
             assertThat(murmurWithInput("ritarita\n", with(rita, "shell", "-c", "GET key")))
-                    .isEqualTo(new Ended(0, "", ""));
+                    .isEqualTo(new CommandResult(0, "", ""));
             assertThat(murmurWithInput("ritarita\n", with(rita, "shell", "-c", "SET key value"))
                             .exitCode())
-                    .as("she may only read")
+                    .as("write by a read-only user")
                     .isEqualTo(1);
-            Ended wrong = murmurWithInput("wrong\n", with(rita, "shell", "-c", "GET key"));
+            CommandResult wrong = murmurWithInput("wrong\n", with(rita, "shell", "-c", "GET key"));
             assertThat(wrong.exitCode()).isEqualTo(1);
             assertThat(wrong.err()).contains("WRONGPASS");
             assertThat(murmur("shell", "--user", "rita", "-c", "GET key").err()).contains("needs a password");
             assertThat(murmurWithInput("ritarita\n", "shell", "--user", "rita", "--password-stdin", "-c", "PING")
                             .err())
-                    .contains("not sent in the clear");
+                    .contains("requires TLS");
         }
     }
 
-    private static String[] with(String[] where, String... arguments) {
-        String[] all = new String[arguments.length + where.length];
+    private static String[] with(String[] connectionOptions, String... arguments) {
+        String[] all = new String[arguments.length + connectionOptions.length];
         System.arraycopy(arguments, 0, all, 0, arguments.length);
-        System.arraycopy(where, 0, all, arguments.length, where.length);
+        System.arraycopy(connectionOptions, 0, all, arguments.length, connectionOptions.length);
         return all;
     }
 
     @Test
-    void anEmptyPasswordIsNone() {
-        Ended ended = murmurWithInput("\n", "user", "alice");
+    void rejectsEmptyPassword() {
+        CommandResult result = murmurWithInput("\n", "user", "alice");
 
-        assertThat(ended.exitCode()).isEqualTo(2);
-        assertThat(ended.out()).isEmpty();
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.out()).isEmpty();
     }
 
     @Test
-    void aNameOrPasswordThatTheFileOrTheWireWouldNotTakeIsRefused() {
+    void rejectsInvalidUserNameOrOversizedPassword() {
         assertThat(murmurWithInput("secret\n", "user", "a:b").err()).contains("without colon");
         assertThat(murmurWithInput("secret\n", "user", "a".repeat(65)).exitCode())
                 .isEqualTo(2);
@@ -167,21 +170,21 @@ class SecurityCommandsTest {
         String secret =
                 Files.writeString(folder.resolve("secret"), "alicealice\n").toString();
 
-        for (Ended ended : List.of(
+        for (CommandResult result : List.of(
                 murmur("get", "key", "--user", "alice", "--password-file", secret),
                 murmur("put", "key", "value", "--token-file", secret),
                 murmur("delete", "key", "--token-file", secret))) {
-            assertThat(ended.exitCode()).isNotZero();
-            assertThat(ended.err())
-                    .contains("not sent in the clear")
+            assertThat(result.exitCode()).isNotZero();
+            assertThat(result.err())
+                    .contains("requires TLS")
                     .contains("--tls-trust")
                     .doesNotContain("\n");
         }
     }
 
-    // What keeps a node from starting.
+    // Startup validation.
 
-    private Ended start(SecurityFiles files, String... changes) {
+    private CommandResult start(SecurityFiles files, String... changes) {
         StringBuilder yaml = new StringBuilder("data: " + folder.resolve("data")
                 + "\nhttp.port: 0\nresp.port: 0\nport: " + TrainingRun.freePort() + "\n");
         files.settings()
@@ -198,62 +201,69 @@ class SecurityCommandsTest {
         }
     }
 
-    private static void assertRefused(Ended ended, String... parts) {
-        assertThat(ended.err()).startsWith("murmur node: ").doesNotContain("\n").contains(parts);
-        assertThat(ended.exitCode()).isEqualTo(2);
+    private static void assertRejected(CommandResult result, String... parts) {
+        assertThat(result.err())
+                .startsWith("murmur node: ")
+                .doesNotContain("\n")
+                .contains(parts);
+        assertThat(result.exitCode()).isEqualTo(2);
     }
 
     @Test
-    void everythingThatSecurityLacksIsNamedAtOnce() {
-        assertRefused(
+    void reportsAllMissingSecuritySettings() {
+        assertRejected(
                 murmur("node", "--data", folder.toString(), "--set", "security=on", "--set", "tls.key=some.key"),
                 "security is on (from the command line)",
                 "'tls.certificate', 'tls.trust', 'users'",
-                "docs/security.md");
+                "docs/guides/security.md");
     }
 
     @Test
-    void certificatesThatCannotBeUsedAreRefusedAtTheStart() throws Exception {
+    void rejectsInvalidCertificatesAtStartup() throws Exception {
         SecurityFiles files = new SecurityFiles(folder);
         files.ca().issue("a");
         files.ca().issue("b");
-        files.ca().issue("old", Authority::expired);
+        files.ca().issue("old", TestCertificateAuthority::expired);
         files.ca().issue("server-only", builder -> builder.addExtendedKeyUsageServerAuth());
-        new Authority(folder, "foreign-ca").issue("foreign");
+        new TestCertificateAuthority(folder, "foreign-ca").issue("foreign");
         String[] good = files.certificate("a");
 
-        assertRefused(start(files, good[0], good[1], "tls.key", "/none.key"), "/none.key", "no such file");
-        assertRefused(
+        assertRejected(start(files, good[0], good[1], "tls.key", "/none.key"), "/none.key", "no such file");
+        assertRejected(
                 start(files, good[0], good[1], "tls.key", files.file("b.key").toString()),
                 "b.key (tls.key) is not the key of the first certificate in");
-        assertRefused(start(files, files.certificate("old")), "old.pem (tls.certificate) is valid from", "not now");
-        assertRefused(start(files, files.certificate("foreign")), "foreign.pem", "would be refused by the other nodes");
-        assertRefused(
+        assertRejected(
+                start(files, files.certificate("old")),
+                "old.pem (tls.certificate) is valid from",
+                "excludes the current time");
+        assertRejected(
+                start(files, files.certificate("foreign")), "foreign.pem", "would be rejected by the other nodes");
+        assertRejected(
                 start(files, files.certificate("server-only")),
                 "server-only.pem",
-                "would be refused by the other nodes");
+                "would be rejected by the other nodes");
         Path notPem = Files.writeString(folder.resolve("not.pem"), "nothing of that kind");
-        assertRefused(start(files, "tls.certificate", notPem.toString(), good[2], good[3]), "not.pem", "PEM");
+        assertRejected(start(files, "tls.certificate", notPem.toString(), good[2], good[3]), "not.pem", "PEM");
         Path encrypted = Files.writeString(
                 folder.resolve("encrypted.key"),
                 "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n");
-        assertRefused(
+        assertRejected(
                 start(files, good[0], good[1], "tls.key", encrypted.toString()),
                 "encrypted.key",
                 "openssl pkcs8 -topk8 -nocrypt");
     }
 
     @Test
-    void aFileOfUsersThatCannotBeUsedIsRefusedAtTheStart() throws Exception {
+    void rejectsInvalidUsersFileAtStartup() throws Exception {
         SecurityFiles files = new SecurityFiles(folder);
         files.ca().issue("a");
-        files.users("- name: alice\n");
+        files.writeUsers("- name: alice\n");
 
-        assertRefused(start(files, files.certificate("a")), "users.yaml: user 'alice': either a password or a token");
+        assertRejected(start(files, files.certificate("a")), "users.yaml: user 'alice': either a password or a token");
     }
 
     @Test
-    void aCertificateThatEndsSoonIsWarnedOf() throws Exception {
+    void warnsWhenCertificateExpiresSoon() throws Exception {
         SecurityFiles files = new SecurityFiles(folder);
         files.ca()
                 .issue("a", builder -> builder.notAfter(java.time.Instant.now().plus(java.time.Duration.ofDays(5))));

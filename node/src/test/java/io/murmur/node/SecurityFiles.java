@@ -11,33 +11,33 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * What security needs, in a folder: an authority {@code ca}, and users who may do different things. Passwords are the users' names, doubled;
- * they are hashed quickly.
+ * Creates a certificate authority named {@code ca} and a users file for tests. Each password is the user name written
+ * twice.
  */
 public final class SecurityFiles {
 
     static final String TOKEN = "a-token-that-nobody-can-guess";
 
     private final Path folder;
-    private final Authority ca;
+    private final TestCertificateAuthority ca;
 
     public SecurityFiles(Path folder) throws Exception {
         this.folder = folder;
-        this.ca = new Authority(folder, "ca");
-        users(user("alice", "{ \"*\": [read, write] }"), user("rita", "{ \"*\": [read] }"), tokenUser());
+        this.ca = new TestCertificateAuthority(folder, "ca");
+        writeUsers(user("alice", "{ \"*\": [read, write] }"), user("rita", "{ \"*\": [read] }"), tokenUser());
     }
 
     static String password(String user) {
         return user + user;
     }
 
-    /** An entry of the file of users. The hash has few rounds: the tests' passwords are no secrets. */
-    static String user(String name, String rights) {
-        return "- name: " + name + "\n  password: " + quickly(password(name)) + "\n  rights: " + rights + "\n";
+    /** Returns an entry for the users file. The password hash uses few iterations to keep tests fast. */
+    static String user(String name, String permissions) {
+        return "- name: " + name + "\n  password: " + fastHash(password(name)) + "\n  rights: " + permissions + "\n";
     }
 
-    static String quickly(String password) {
-        return SecretHash.OfPassword.make(password, 1000).text();
+    static String fastHash(String password) {
+        return SecretHash.OfPassword.create(password, 1000).text();
     }
 
     static String tokenUser() {
@@ -45,8 +45,8 @@ public final class SecurityFiles {
                 + "\n  rights: { default: [read, write], orders: [read] }\n";
     }
 
-    /** Writes the file anew. */
-    void users(String... entries) {
+    /** Overwrites the users file with the given entries. */
+    void writeUsers(String... entries) {
         try {
             Files.writeString(folder.resolve("users.yaml"), String.join("", entries));
         } catch (IOException e) {
@@ -54,8 +54,8 @@ public final class SecurityFiles {
         }
     }
 
-    /** What a node goes by that nobody connects to. */
-    public Security opened() throws Exception {
+    /** Loads the security configuration for tests that need no running node. */
+    public Security openSecurity() throws Exception {
         ca.issue("a");
         return Security.open(
                 new SecuritySettings(file("a.pem"), file("a.key"), file("ca.pem"), file("ca.pem"), file("users.yaml")),
@@ -63,7 +63,7 @@ public final class SecurityFiles {
                 new SystemClock());
     }
 
-    Authority ca() {
+    TestCertificateAuthority ca() {
         return ca;
     }
 
@@ -71,7 +71,7 @@ public final class SecurityFiles {
         return folder.resolve(name);
     }
 
-    /** A node's settings but for its own certificate. */
+    /** Returns a node's security settings, except its certificate and key. */
     Map<String, String> settings() {
         return Map.of(
                 "security",
@@ -84,7 +84,7 @@ public final class SecurityFiles {
                 "orders");
     }
 
-    /** A node's certificate and key, by setting. */
+    /** Returns the settings for a node's certificate and key, as alternating names and values. */
     String[] certificate(String name) {
         return new String[] {
             "tls.certificate",

@@ -14,18 +14,18 @@ import java.net.ServerSocket;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** A member that greets as it should and then neither reads nor answers. */
+/** A fake cluster member that completes the handshake and then neither reads nor replies. */
 final class SilentPeer implements AutoCloseable {
 
     private final String name;
     private final NodeId id;
-    private final ServerSocket listening;
+    private final ServerSocket serverSocket;
     private final Queue<RawConnection> connections = new ConcurrentLinkedQueue<>();
 
     SilentPeer(String name, NodeId id, int port) throws IOException {
         this.name = name;
         this.id = id;
-        this.listening = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
+        this.serverSocket = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
         Thread accepting = new Thread(this::accept, "silent-peer");
         accepting.setDaemon(true);
         accepting.start();
@@ -34,10 +34,10 @@ final class SilentPeer implements AutoCloseable {
     private void accept() {
         try {
             while (true) {
-                RawConnection connection = new RawConnection(listening.accept());
+                RawConnection connection = new RawConnection(serverSocket.accept());
                 if (connection.receive() instanceof Handshake.Hello hello && hello.node() == null) {
-                    // A client shall ask a node that answers.
-                    connection.send(new Handshake.Rejected("no client is let in here"));
+                    // Reject clients, so that they use a real node.
+                    connection.send(new Handshake.Rejected("this test peer accepts no clients"));
                     connection.close();
                     continue;
                 }
@@ -45,7 +45,7 @@ final class SilentPeer implements AutoCloseable {
                 connection.send(new Handshake.Welcome(MessageCodec.PROTOCOL, "murmur", id, name, 0, null));
             }
         } catch (IOException e) {
-            // Closed, and that is the end of it.
+            // The test has closed this peer.
         }
     }
 
@@ -58,14 +58,14 @@ final class SilentPeer implements AutoCloseable {
         });
     }
 
-    /** Ends the silence: refuses as overloaded every write that has arrived or still arrives on the open connections. */
-    void refuseWrites() {
+    /** Starts replying: rejects all pending and future writes on the open connections as overloaded. */
+    void rejectWrites() {
         for (RawConnection connection : connections) {
-            Thread.ofPlatform().daemon().name("silent-peer").start(() -> refuseWrites(connection));
+            Thread.ofPlatform().daemon().name("silent-peer").start(() -> rejectWrites(connection));
         }
     }
 
-    private static void refuseWrites(RawConnection connection) {
+    private static void rejectWrites(RawConnection connection) {
         try {
             for (Message message = connection.receive(); message != null; message = connection.receive()) {
                 if (message instanceof PeerRequest.Write write) {
@@ -79,7 +79,7 @@ final class SilentPeer implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        listening.close();
+        serverSocket.close();
         for (RawConnection connection : connections) {
             connection.close();
         }

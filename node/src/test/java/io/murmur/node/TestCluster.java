@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/** Nodes in this process, each in its own zone, on free ports of loopback, with their data under one folder. */
+/** A cluster of in-process nodes, each in its own zone, on free loopback ports, with data under one directory. */
 public final class TestCluster implements AutoCloseable {
 
     private final Path folder;
@@ -38,11 +38,13 @@ public final class TestCluster implements AutoCloseable {
     private final List<String> seeds;
     private final Map<String, NodeId> identities = new LinkedHashMap<>();
     private final Map<String, Node> running = new LinkedHashMap<>();
-    private UnaryOperator<MurmurClient.Builder> asClient = builder -> builder;
+    private UnaryOperator<MurmurClient.Builder> clientCustomizer = builder -> builder;
 
     /**
-     * @param names of the nodes that found the cluster, all of them seeds; none is started
-     * @param settings of all nodes, by key, in place of the tests' defaults
+     * Configures a cluster without starting any node.
+     *
+     * @param names the founding nodes, which are also the seeds
+     * @param settings overrides of the test defaults for all nodes
      */
     public TestCluster(Path folder, List<String> names, Map<String, String> settings) throws IOException {
         this.folder = folder;
@@ -69,8 +71,8 @@ public final class TestCluster implements AutoCloseable {
         return cluster;
     }
 
-    /** A cluster that was founded by these and has stopped; its ring is on their disks. */
-    static TestCluster founded(Path folder, Map<String, String> settings, String... names)
+    /** Forms a cluster of the named nodes and stops it, leaving the ring on their disks. */
+    static TestCluster formedAndStopped(Path folder, Map<String, String> settings, String... names)
             throws IOException, InterruptedException {
         TestCluster cluster = started(folder, settings, names);
         cluster.running.forEach((name, node) -> cluster.identities.put(name, node.self()));
@@ -78,12 +80,12 @@ public final class TestCluster implements AutoCloseable {
         return cluster;
     }
 
-    /** Who a node of a {@link #founded} cluster is. */
+    /** Returns the ID of a node in a cluster created by {@link #formedAndStopped}. */
     NodeId identity(String name) {
         return Objects.requireNonNull(identities.get(name));
     }
 
-    /** What this node goes by. */
+    /** Returns a node's configuration. {@code changes} holds alternating setting names and values to override. */
     public NodeConfiguration configuration(String name, String... changes) {
         Map<String, String> flags = new LinkedHashMap<>();
         flags.put("name", name);
@@ -109,13 +111,13 @@ public final class TestCluster implements AutoCloseable {
         return ConfigurationReader.read(null, Map.of(), flags);
     }
 
-    /** All nodes named at the beginning; one that is added later is none. */
+    /** Returns the addresses of the founding nodes. Nodes added later are not seeds. */
     private String seeds() {
         return String.join(
                 ",", seeds.stream().map(name -> "127.0.0.1:" + port(name)).toList());
     }
 
-    /** One more node, which joins when it is started. */
+    /** Reserves a port for an additional node, which joins the cluster when started. */
     void add(String name) {
         ports.put(name, TrainingRun.freePort());
     }
@@ -133,7 +135,7 @@ public final class TestCluster implements AutoCloseable {
         return node;
     }
 
-    /** Gracefully. */
+    /** Stops a node gracefully. */
     void stop(String name) throws IOException {
         Objects.requireNonNull(running.remove(name)).close();
     }
@@ -142,7 +144,7 @@ public final class TestCluster implements AutoCloseable {
         return Objects.requireNonNull(running.get(name));
     }
 
-    /** What a change over HTTP has to show to a node. */
+    /** Returns the token that authorizes mutating HTTP requests to the node. */
     static String token(Node node) throws IOException {
         return Files.readString(node.configuration().data().resolve(HttpToken.FILE))
                 .strip();
@@ -166,7 +168,7 @@ public final class TestCluster implements AutoCloseable {
         for (Map.Entry<String, Node> node : running.entrySet()) {
             if (!node.getValue().awaitReady(20, TimeUnit.SECONDS)) {
                 throw new AssertionError(
-                        node.getKey() + ": " + node.getValue().readiness().whyNot());
+                        node.getKey() + ": " + node.getValue().readiness().notReadyReason());
             }
         }
         Await.until(
@@ -177,7 +179,7 @@ public final class TestCluster implements AutoCloseable {
         try (MurmurClient client = client()) {
             Cache<String, String> cache = client.cache("default", Codec.string(), Codec.string());
             Await.until(
-                    "a write at every running owner",
+                    "a write reaches every running replica",
                     () ->
                             IntStream.range(0, 64)
                                     .mapToObj(key -> reachesAll(cache, "connected-" + key))
@@ -189,22 +191,22 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Makes each node gossip now with the nodes that it does not see alive, instead of in a round up to seconds later.
+     * Makes each node gossip immediately with the nodes that it does not yet see as alive, to speed up tests.
      *
-     * @return whether all nodes already see each other alive
+     * @return whether all nodes already see each other as alive
      */
     private boolean gossipWithUnseenNodes() {
         List<NodeId> all = nodes().stream().map(Node::self).toList();
         boolean allSeen = true;
         for (Node node : running.values()) {
             allSeen &= node.engine()
-                    .look(view -> {
+                    .queryCluster(view -> {
                         List<NodeId> unseen = new ArrayList<>(all);
                         view.endpoints().stream()
-                                .filter(endpoint -> endpoint.standing() == LivenessState.ALIVE)
+                                .filter(endpoint -> endpoint.liveness() == LivenessState.ALIVE)
                                 .forEach(endpoint ->
                                         unseen.remove(endpoint.state().digest().node()));
-                        unseen.forEach(node.engine().membership()::speakTo);
+                        unseen.forEach(node.engine().membership()::gossipWith);
                         return unseen.isEmpty();
                     })
                     .join();
@@ -228,20 +230,21 @@ public final class TestCluster implements AutoCloseable {
     /** Makes all running nodes load the certificates and users that have changed. */
     void reloadSecurityFiles() {
         for (Node node : running.values()) {
-            // A changed file is loaded when two checks in a row find it the same.
+            // A changed file is loaded only after two consecutive checks find it stable.
             Objects.requireNonNull(node.security()).checkFilesNow().join();
             Objects.requireNonNull(node.security()).checkFilesNow().join();
         }
     }
 
-    /** What clients of this cluster are made with, in addition. */
-    void clientsAre(UnaryOperator<MurmurClient.Builder> with) {
-        asClient = with;
+    /** Sets extra configuration, such as TLS, for all clients that this cluster creates. */
+    void configureClients(UnaryOperator<MurmurClient.Builder> customizer) {
+        clientCustomizer = customizer;
     }
 
-    /** A client of all running nodes. */
+    /** Creates a client with all running nodes as seeds. */
     public MurmurClient client() {
-        MurmurClient.Builder builder = asClient.apply(MurmurClient.builder().callTimeout(Duration.ofSeconds(20)));
+        MurmurClient.Builder builder =
+                clientCustomizer.apply(MurmurClient.builder().callTimeout(Duration.ofSeconds(20)));
         running.keySet().forEach(name -> builder.seed("127.0.0.1:" + port(name)));
         return builder.build();
     }

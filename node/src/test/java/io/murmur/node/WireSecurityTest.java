@@ -16,7 +16,7 @@ import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.transport.Connection;
-import io.murmur.transport.Opening;
+import io.murmur.transport.ConnectionSettings;
 import io.murmur.transport.SystemClock;
 import io.murmur.transport.Tls;
 import io.murmur.transport.TlsFailure;
@@ -57,11 +57,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One node with security on, and all who are not let in: each is told why, as is the operator, and the others are served meanwhile. */
+/**
+ * Tests TLS and authentication on the native port. Each rejection must be explained to the client, be logged, and leave
+ * other clients unaffected.
+ */
 @Timeout(60)
 class WireSecurityTest {
 
-    private static final NodeId STRANGER = new NodeId(1, 2);
+    private static final NodeId NON_MEMBER = new NodeId(1, 2);
 
     @TempDir
     private static Path folder = Path.of(".");
@@ -79,21 +82,21 @@ class WireSecurityTest {
     static void issueCertificates() throws Exception {
         files = new SecurityFiles(folder);
         files.ca().issue("a");
-        new Authority(folder, "clients-ca");
+        new TestCertificateAuthority(folder, "clients-ca");
     }
 
     @BeforeEach
-    void startANode(@TempDir Path data) throws Exception {
+    void startNode(@TempDir Path data) throws Exception {
         log = new LogLines("io.murmur");
         cluster = new TestCluster(data, List.of("a"), files.settings());
-        cluster.clientsAre(builder -> builder.tls(files.file("ca.pem")).credentials("alice", "alicealice"));
+        cluster.configureClients(builder -> builder.tls(files.file("ca.pem")).credentials("alice", "alicealice"));
         cluster.start("a", files.certificate("a"));
         cluster.awaitConnected();
         other = cluster.client();
     }
 
     @AfterEach
-    void othersAreServedMeanwhile() throws IOException {
+    void verifyServingAndStop() throws IOException {
         log.close();
         try (TestCluster stopping = cluster;
                 MurmurClient client = other) {
@@ -104,8 +107,9 @@ class WireSecurityTest {
         }
     }
 
-    private MurmurClient client(UnaryOperator<MurmurClient.Builder> with) {
-        return with.apply(MurmurClient.builder()
+    private MurmurClient client(UnaryOperator<MurmurClient.Builder> customizer) {
+        return customizer
+                .apply(MurmurClient.builder()
                         .seed("127.0.0.1:" + cluster.port("a"))
                         .clientName("visitor")
                         // Checking a password takes seconds on a busy machine.
@@ -113,13 +117,16 @@ class WireSecurityTest {
                 .build();
     }
 
-    private MurmurException refused(UnaryOperator<MurmurClient.Builder> with) {
-        return catchThrowableOfType(MurmurException.class, () -> client(with).close());
+    private MurmurException connectFailure(UnaryOperator<MurmurClient.Builder> customizer) {
+        return catchThrowableOfType(
+                MurmurException.class, () -> client(customizer).close());
     }
 
-    /** Waits for a refusal that a client retries until its start timeout, which is therefore short. */
-    private static void awaitRefusal(String reason, Supplier<MurmurClient.Builder> client) {
-        Await.until("a refusal with: " + reason, () -> {
+    /**
+     * Waits for a rejection with the given reason. The start timeout is short because the client retries until then.
+     */
+    private static void awaitRejection(String reason, Supplier<MurmurClient.Builder> client) {
+        Await.until("a rejection with: " + reason, () -> {
             MurmurException failure = catchThrowableOfType(
                     MurmurException.class,
                     () -> client.get()
@@ -131,28 +138,28 @@ class WireSecurityTest {
         });
     }
 
-    // Who is let in.
+    // Accepted connections.
 
     @Test
-    void whatIsWrittenOverTlsIsReadOverTlsWhateverItsSize() {
+    void transfersSmallAndLargeValuesOverTls() {
         try (MurmurClient client = client(b -> b.tls(files.file("ca.pem")).token(SecurityFiles.TOKEN))) {
             BlockingCache<String, byte[]> cache =
                     client.cache("default", Codec.string(), Codec.bytes()).blocking();
             byte[] large = new byte[5 << 20];
             large[large.length - 1] = 7;
-            CallOptions patient = CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(20));
+            CallOptions longTimeout = CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(20));
 
-            cache.put("large", large, patient);
-            cache.put("small", new byte[] {1}, patient);
+            cache.put("large", large, longTimeout);
+            cache.put("small", new byte[] {1}, longTimeout);
 
-            assertThat(cache.get("large", patient).orElseThrow()).isEqualTo(large);
-            assertThat(cache.get("small", patient))
+            assertThat(cache.get("large", longTimeout).orElseThrow()).isEqualTo(large);
+            assertThat(cache.get("small", longTimeout))
                     .hasValueSatisfying(v -> assertThat(v).containsExactly(1));
         }
     }
 
     @Test
-    void eachUserMayDoWhatItsRightsSayAndNoMore() {
+    void enforcesUserPermissions() {
         UnaryOperator<MurmurClient.Builder> rita =
                 b -> b.tls(files.file("ca.pem")).credentials("rita", "ritarita");
         try (MurmurClient reader = client(rita);
@@ -177,70 +184,72 @@ class WireSecurityTest {
     // Credentials.
 
     @Test
-    void aClientWithoutCredentialsIsRefused() {
-        MurmurException failure = refused(b -> b.tls(files.file("ca.pem")));
+    void rejectsClientWithoutCredentials() {
+        MurmurException failure = connectFailure(b -> b.tls(files.file("ca.pem")));
 
         assertThat(failure)
                 .isInstanceOf(MurmurException.NotAuthenticated.class)
-                .hasMessageContaining("asks for a user and password or a token");
-        log.await("refused client 'visitor' of 127.0.0.1", "asks for a user and password");
+                .hasMessageContaining("requires a user and password or a token");
+        log.await("rejected client 'visitor' from 127.0.0.1", "requires a user and password");
     }
 
     @Test
-    void aWrongPasswordAndAnUnknownUserAreToldAlike() {
-        MurmurException wrong = refused(b -> b.tls(files.file("ca.pem")).credentials("alice", "guessed"));
-        MurmurException unknown = refused(b -> b.tls(files.file("ca.pem")).credentials("mallory", "guessed"));
+    void wrongPasswordAndUnknownUserGetSameError() {
+        MurmurException wrong = connectFailure(b -> b.tls(files.file("ca.pem")).credentials("alice", "guessed"));
+        MurmurException unknown =
+                connectFailure(b -> b.tls(files.file("ca.pem")).credentials("mallory", "guessed"));
 
         assertThat(wrong)
                 .isInstanceOf(MurmurException.NotAuthenticated.class)
                 .hasMessageContaining("wrong user or password")
                 .hasMessageNotContaining("guessed");
         assertThat(unknown).isInstanceOf(MurmurException.NotAuthenticated.class).hasMessage(wrong.getMessage());
-        log.await("refused client 'visitor' as user 'alice' of 127.0.0.1", "wrong user or password");
+        log.await("rejected client 'visitor' as user 'alice' from 127.0.0.1", "wrong user or password");
         log.await("as user 'mallory'", "wrong user or password");
         assertThat(log.lines()).noneMatch(line -> line.contains("guessed"));
     }
 
     @Test
-    void anUnknownTokenIsRefused() {
-        MurmurException failure = refused(b -> b.tls(files.file("ca.pem")).token("not-this-one"));
+    void rejectsUnknownToken() {
+        MurmurException failure =
+                connectFailure(b -> b.tls(files.file("ca.pem")).token("not-this-one"));
 
         assertThat(failure).isInstanceOf(MurmurException.NotAuthenticated.class).hasMessageContaining("unknown token");
-        log.await("refused client 'visitor' of 127.0.0.1", "unknown token");
+        log.await("rejected client 'visitor' from 127.0.0.1", "unknown token");
         assertThat(log.lines()).noneMatch(line -> line.contains("not-this-one"));
     }
 
     // TLS on one side only.
 
     @Test
-    void aPlainTextClientIsToldThatThisPortSpeaksTls() {
-        awaitRefusal(
-                "this port speaks TLS and nothing else",
+    void rejectsPlaintextClientWithExplanation() {
+        awaitRejection(
+                "this port requires TLS",
                 () -> MurmurClient.builder()
                         .seed("127.0.0.1:" + cluster.port("a"))
                         .credentials("alice", "alicealice"));
-        log.await("refused 127.0.0.1", "this port speaks TLS and nothing else");
+        log.await("rejected 127.0.0.1", "this port requires TLS");
     }
 
     @Test
-    void whoeverSpeaksAnotherPlainProtocolIsClosed() throws IOException {
+    void closesConnectionOnOtherPlaintextProtocol() throws IOException {
         try (RawConnection connection = new RawConnection(cluster.port("a"))) {
             connection.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
 
             assertThat(connection.receive()).isInstanceOf(Handshake.Rejected.class);
-            assertThat(connection.isClosedByOtherSide()).isTrue();
+            assertThat(connection.isClosedByPeer()).isTrue();
         }
     }
 
     @Test
-    void aTlsClientOnAPlainPortIsToldThatItMayBeOne() throws Exception {
+    void explainsTlsFailureOnPlaintextPort() throws Exception {
         try (TestCluster plain = TestCluster.started(folder.resolve("plain"), "p")) {
-            awaitRefusal(
-                    "it closed the connection during the TLS handshake: it speaks no TLS",
+            awaitRejection(
+                    "it closed the connection during the TLS handshake: TLS is disabled there",
                     () -> MurmurClient.builder()
                             .seed("127.0.0.1:" + plain.port("p"))
                             .tls(files.file("ca.pem")));
-            log.await("refused 127.0.0.1", "it speaks TLS, and this side does not");
+            log.await("rejected 127.0.0.1", "it speaks TLS, and this side does not");
             try (MurmurClient client = plain.client()) {
                 TestCluster.strings(client).put("key", "value");
             }
@@ -249,30 +258,30 @@ class WireSecurityTest {
 
     @Test
     @Tag("slow")
-    void whoeverSaysNothingOrHalfOfSomethingIsClosedSoon() throws IOException {
+    void closesConnectionOnTlsHandshakeTimeout() throws IOException {
         try (RawConnection silent = new RawConnection(cluster.port("a"));
                 RawConnection halfway = new RawConnection(cluster.port("a"))) {
             halfway.send(new byte[] {22, 3, 1, 1, 0, 1});
 
-            assertThat(silent.isClosedByOtherSide()).isTrue();
+            assertThat(silent.isClosedByPeer()).isTrue();
             halfway.awaitClosed();
         }
-        log.await("refused 127.0.0.1", "did not greet within 5 s");
+        log.await("rejected 127.0.0.1", "no handshake received within 5 s");
     }
 
-    // Certificates of nodes, as clients see them.
+    // Node certificates, validated by clients.
 
     @Test
-    void aNodeOfAnAuthorityThatAClientDoesNotTrustIsNotSpokenTo() {
+    void clientRejectsNodeWithUntrustedCa() {
         MurmurException failure =
-                refused(b -> b.tls(files.file("clients-ca.pem")).credentials("alice", "alicealice"));
+                connectFailure(b -> b.tls(files.file("clients-ca.pem")).credentials("alice", "alicealice"));
 
-        assertThat(failure).hasMessageContaining("its certificate is of no authority that is trusted here");
-        log.await("refused 127.0.0.1", "it does not accept the certificate shown to it", "certificate_unknown");
+        assertThat(failure).hasMessageContaining("its certificate is not signed by a trusted CA");
+        log.await("rejected 127.0.0.1", "it rejected our certificate", "certificate_unknown");
     }
 
     @Test
-    void aNodeWithACertificateForAnotherHostIsNotSpokenTo() {
+    void clientRejectsCertificateForDifferentHost() {
         MurmurException failure = catchThrowableOfType(
                 MurmurException.class,
                 () -> MurmurClient.builder()
@@ -285,23 +294,24 @@ class WireSecurityTest {
         assertThat(failure)
                 .hasMessageContaining("its certificate is for another host")
                 .hasMessageContaining("localhost");
-        log.await("refused 127.0.0.1", "it does not accept the certificate shown to it");
+        log.await("rejected 127.0.0.1", "it rejected our certificate");
     }
 
-    /** No node starts with an expired certificate; one may outlive its own. */
+    /** Uses a bare TLS server, because a node's certificate can expire at run time but must be valid at startup. */
     @Test
-    void anExpiredCertificateIsNotSpokenToAndItsOwnerHearsWhy() throws Exception {
-        Tls.Identity expired = files.ca().issue("expired-node", Authority::expired);
+    void clientRejectsExpiredCertificateAndSendsAlert() throws Exception {
+        Tls.Identity expired = files.ca().issue("expired-node", TestCertificateAuthority::expired);
         EventLoopGroup loops = Transport.loops(1, "expired");
-        BlockingQueue<TlsFailure> heard = new LinkedBlockingQueue<>();
-        SslContext context = Tls.listening(expired).build();
+        BlockingQueue<TlsFailure> failures = new LinkedBlockingQueue<>();
+        SslContext context = Tls.serverContextBuilder(expired).build();
         Channel server = new ServerBootstrap()
                 .group(loops)
                 .channel(Transport.serverChannel())
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        channel.pipeline().addLast(context.newHandler(channel.alloc()), new Hearing(heard));
+                        channel.pipeline()
+                                .addLast(context.newHandler(channel.alloc()), new TlsFailureRecorder(failures));
                     }
                 })
                 .bind("127.0.0.1", 0)
@@ -317,20 +327,19 @@ class WireSecurityTest {
                             .build());
 
             assertThat(failure).hasMessageContaining("has expired");
-            assertThat(heard.poll(10, TimeUnit.SECONDS))
-                    .isEqualTo(new TlsFailure(
-                            "it does not accept the certificate shown to it (certificate_expired)", true));
+            assertThat(failures.poll(10, TimeUnit.SECONDS))
+                    .isEqualTo(new TlsFailure("it rejected our certificate (certificate_expired)", true));
         } finally {
             server.close().syncUninterruptibly();
             loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }
     }
 
-    private static final class Hearing extends ChannelInboundHandlerAdapter {
-        private final BlockingQueue<TlsFailure> heard;
+    private static final class TlsFailureRecorder extends ChannelInboundHandlerAdapter {
+        private final BlockingQueue<TlsFailure> failures;
 
-        Hearing(BlockingQueue<TlsFailure> heard) {
-            this.heard = heard;
+        TlsFailureRecorder(BlockingQueue<TlsFailure> failures) {
+            this.failures = failures;
         }
 
         @Override
@@ -338,28 +347,28 @@ class WireSecurityTest {
             if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
                 TlsFailure failure = TlsFailure.of(handshake.cause());
                 if (failure != null) {
-                    heard.add(failure);
+                    failures.add(failure);
                 }
             }
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            // Told as an event as well.
+            // The failure is also delivered as a user event.
         }
     }
 
-    // Certificates of those who say that they are nodes.
+    // Peer certificates, validated by the node.
 
-    /** Why the node does not let in whoever dials it so; null when it does. */
-    private @Nullable String whyNot(@Nullable NodeId as, SslContext context) throws InterruptedException {
+    /** Connects with the given identity and TLS context. Returns the rejection reason, or null if accepted. */
+    private @Nullable String rejectionReason(@Nullable NodeId nodeId, SslContext context) throws InterruptedException {
         EventLoopGroup loops = Transport.loops(1, "dialling");
-        BlockingQueue<String> told = new LinkedBlockingQueue<>();
+        BlockingQueue<String> outcomes = new LinkedBlockingQueue<>();
         Bootstrap bootstrap = new Bootstrap().channel(Transport.channel());
-        Handshake.Hello hello = new Handshake.Hello(MessageCodec.PROTOCOL, "murmur", as, "visitor");
+        Handshake.Hello hello = new Handshake.Hello(MessageCodec.PROTOCOL, "murmur", nodeId, "visitor");
         Connection connection = new Connection(
                 "127.0.0.1:" + cluster.port("a"),
-                new Opening(
+                new ConnectionSettings(
                         () -> hello,
                         welcome -> null,
                         bootstrap,
@@ -371,28 +380,28 @@ class WireSecurityTest {
                 1 << 20,
                 new Connection.Listener() {
                     @Override
-                    public void farewell() {
+                    public void onGoAway() {
                         throw new AssertionError("no node stops here");
                     }
 
                     @Override
-                    public void ready(Handshake.Welcome welcome) {
-                        told.add("");
+                    public void onReady(Handshake.Welcome welcome) {
+                        outcomes.add("");
                     }
 
                     @Override
-                    public void lost(String reason, boolean wasReady) {
-                        told.add(reason);
+                    public void onDisconnected(String reason, boolean wasReady) {
+                        outcomes.add(reason);
                     }
 
                     @Override
-                    public void received(Message message) {}
+                    public void onMessage(Message message) {}
                 });
         try {
             loops.execute(connection::connect);
-            String first = told.poll(20, TimeUnit.SECONDS);
+            String first = outcomes.poll(20, TimeUnit.SECONDS);
             if (first == null) {
-                throw new AssertionError("neither let in nor refused");
+                throw new AssertionError("neither accepted nor rejected");
             }
             return first.isEmpty() ? null : first;
         } finally {
@@ -406,56 +415,59 @@ class WireSecurityTest {
     }
 
     @Test
-    void aNodeWithAGoodCertificateIsLetInAsOne() throws Exception {
-        assertThat(whyNot(STRANGER, Tls.dialling(trusted(), files.ca().issue("b"))))
+    void acceptsPeerWithValidCertificate() throws Exception {
+        assertThat(rejectionReason(
+                        NON_MEMBER, Tls.clientContext(trusted(), files.ca().issue("b"))))
                 .isNull();
     }
 
     @Test
-    void whoeverSaysThatItIsANodeAndShowsNoCertificateIsRefused() throws Exception {
-        assertThat(whyNot(STRANGER, Tls.dialling(trusted(), null)))
+    void rejectsPeerWithoutCertificate() throws Exception {
+        assertThat(rejectionReason(NON_MEMBER, Tls.clientContext(trusted(), null)))
                 .contains("tls.peer-trust")
-                .contains("this one has shown none");
-        log.await("refused node 'visitor' of 127.0.0.1", "has shown none");
+                .contains("none was presented");
+        log.await("rejected node 'visitor' from 127.0.0.1", "none was presented");
     }
 
     @Test
-    void aNodesCertificateDoesNotMakeAClientAUser() throws Exception {
-        assertThat(whyNot(null, Tls.dialling(trusted(), files.ca().issue("b")))).contains("asks for a user");
+    void nodeCertificateDoesNotAuthenticateClient() throws Exception {
+        assertThat(rejectionReason(null, Tls.clientContext(trusted(), files.ca().issue("b"))))
+                .contains("requires a user");
     }
 
-    /** By itself the JDK does not show a certificate that the other side has not asked for; somebody else's may. */
+    /** The JDK withholds a certificate from a CA that the server did not request, but other TLS clients may send it. */
     @Test
-    void aForeignCertificateIsRefused() throws Exception {
-        Tls.Identity foreign = new Authority(folder, "foreign-ca").issue("foreign");
+    void rejectsPeerWithUntrustedCa() throws Exception {
+        Tls.Identity foreign = new TestCertificateAuthority(folder, "foreign-ca").issue("foreign");
 
-        assertThat(whyNot(STRANGER, showingAnyhow(foreign)))
-                .startsWith("it does not accept the certificate shown to it");
-        log.await("refused 127.0.0.1", "its certificate is of no authority that is trusted here");
-        assertThat(whyNot(STRANGER, Tls.dialling(trusted(), foreign))).contains("has shown none");
+        assertThat(rejectionReason(NON_MEMBER, contextAlwaysPresenting(foreign)))
+                .startsWith("it rejected our certificate");
+        log.await("rejected 127.0.0.1", "its certificate is not signed by a trusted CA");
+        assertThat(rejectionReason(NON_MEMBER, Tls.clientContext(trusted(), foreign)))
+                .contains("none was presented");
     }
 
     @Test
-    void anExpiredCertificateOfANodeIsRefused() throws Exception {
-        Tls.Identity expired = files.ca().issue("expired", Authority::expired);
+    void rejectsPeerWithExpiredCertificate() throws Exception {
+        Tls.Identity expired = files.ca().issue("expired", TestCertificateAuthority::expired);
 
-        assertThat(whyNot(STRANGER, showingAnyhow(expired)))
-                .startsWith("it does not accept the certificate shown to it");
-        log.await("refused 127.0.0.1", "its certificate, or that of its authority, has expired");
+        assertThat(rejectionReason(NON_MEMBER, contextAlwaysPresenting(expired)))
+                .startsWith("it rejected our certificate");
+        log.await("rejected 127.0.0.1", "its certificate, or that of its authority, has expired");
     }
 
-    private static SslContext showingAnyhow(Tls.Identity identity) throws IOException {
+    private static SslContext contextAlwaysPresenting(Tls.Identity identity) throws IOException {
         return SslContextBuilder.forClient()
                 .trustManager(trusted())
-                .keyManager(new Insistent(identity))
+                .keyManager(new FixedKeyManager(identity))
                 .build();
     }
 
-    /** Shows its certificate whoever asks. */
-    private static final class Insistent extends X509ExtendedKeyManager {
+    /** A key manager that presents its certificate regardless of the issuers that the server accepts. */
+    private static final class FixedKeyManager extends X509ExtendedKeyManager {
         private final Tls.Identity identity;
 
-        Insistent(Tls.Identity identity) {
+        FixedKeyManager(Tls.Identity identity) {
             this.identity = identity;
         }
 

@@ -20,8 +20,8 @@ import io.murmur.client.WriteBehind;
 import io.murmur.client.WriteBehindOptions;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply;
-import io.murmur.protocol.feed.FollowerEntry;
-import io.murmur.protocol.feed.FollowerGroup;
+import io.murmur.protocol.feed.ConsumerGroupState;
+import io.murmur.protocol.feed.ConsumerStateEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,11 +43,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Write-behind to a map that fails as a database does. With PostgreSQL and killed processes: {@code DatabaseAwayTest}. */
+/**
+ * Tests write-behind against a fake database that can fail. {@code DatabaseOutageTest} uses PostgreSQL and real
+ * processes.
+ */
 @Timeout(120)
 class WriteBehindTest {
 
-    private static final WriteBehindOptions SOON = WriteBehindOptions.of(Duration.ofMillis(50), 10);
+    private static final WriteBehindOptions OPTIONS = WriteBehindOptions.of(Duration.ofMillis(50), 10);
 
     private final TestCluster cluster;
     private final MurmurClient client;
@@ -58,12 +61,12 @@ class WriteBehindTest {
 
         final Map<String, Long> rows = new ConcurrentHashMap<>();
         final List<Integer> batches = new CopyOnWriteArrayList<>();
-        volatile boolean isAway;
+        volatile boolean isDown;
         volatile Consumer<Long> check = value -> {};
 
         @Override
         public void writeAll(Map<String, Long> values, Set<String> deleted) throws Exception {
-            boolean fails = isAway;
+            boolean fails = isDown;
             batches.add(values.size() + deleted.size());
             if (fails) {
                 throw new IOException("away");
@@ -105,28 +108,28 @@ class WriteBehindTest {
     }
 
     @Test
-    void whatOneCouldNotWriteTheNextWritesInBatches() {
-        Map<String, Long> together = Maps.uniqueIndex(numbered(100).values(), i -> "{slot}" + i);
-        table.isAway = true;
-        try (WriteBehind<String, Long> first = cache.writeBehind(table, SOON)) {
-            together.forEach(first::put);
-            Await.until("it has tried", () -> table.batches.size() > 3);
+    void nextWorkerWritesBacklogInBatches() {
+        Map<String, Long> sameSlotEntries = Maps.uniqueIndex(numbered(100).values(), i -> "{slot}" + i);
+        table.isDown = true;
+        try (WriteBehind<String, Long> first = cache.writeBehind(table, OPTIONS)) {
+            sameSlotEntries.forEach(first::put);
+            Await.until("the worker has retried", () -> table.batches.size() > 3);
         }
-        table.isAway = false;
-        try (WriteBehind<String, Long> second = cache.writeBehind(table, SOON)) {
-            awaitRows(together);
+        table.isDown = false;
+        try (WriteBehind<String, Long> second = cache.writeBehind(table, OPTIONS)) {
+            awaitRows(sameSlotEntries);
             Await.until("none is set aside", () -> second.setAside().isEmpty());
         }
         assertThat(Collections.max(table.batches)).isEqualTo(10);
     }
 
     @Test
-    void onlyItsOwnDeletionDeletesARowAndThatIsNotLoadedMeanwhile() {
+    void onlyExplicitDeleteRemovesRowAndPreventsReload() {
         table.rows.putAll(Map.of("deleted", 1L, "forgotten", 1L, "not loaded", 1L));
-        table.isAway = true;
-        try (WriteBehind<String, Long> rows = cache.writeBehind(table, SOON)) {
+        table.isDown = true;
+        try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS)) {
             rows.delete("deleted");
-            Await.until("it follows", () -> !table.batches.isEmpty());
+            Await.until("the consumer is running", () -> !table.batches.isEmpty());
             assertThat(cache.loading(key -> Optional.ofNullable(table.rows.get(key)))
                             .get("deleted"))
                     .isEmpty();
@@ -137,7 +140,7 @@ class WriteBehindTest {
                             .get("not loaded"))
                     .hasMessageContaining("away");
             cache.blocking().increment("counted", 5);
-            table.isAway = false;
+            table.isDown = false;
 
             awaitRows(Map.of("forgotten", 1L, "not loaded", 1L, "counted", 5L));
             Await.until(
@@ -147,8 +150,8 @@ class WriteBehindTest {
     }
 
     @Test
-    void aMirrorLosesWhatTheCacheLoses() {
-        try (WriteBehind<String, Long> rows = cache.writeBehind(table, SOON.mirroringRemovals())) {
+    void mirrorModePropagatesCacheRemovals() {
+        try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS.mirroringRemovals())) {
             rows.put("a", 1L);
             awaitRows(Map.of("a", 1L));
             cache.blocking().delete("a");
@@ -157,17 +160,17 @@ class WriteBehindTest {
     }
 
     @Test
-    void aMirrorThatWasAwayForTooLongSaysThatItHasMissedRemovals() {
-        FollowerEntry<FollowerGroup> entry = FollowerEntry.group("rows", "write-behind");
+    void mirrorModeLogsMissedRemovalsAfterLongDowntime() {
+        ConsumerStateEntry<ConsumerGroupState> entry = ConsumerStateEntry.group("rows", "write-behind");
         ChangePosition longAgo = new ChangePosition(1, 1, 1, ClientReply.Keys.NO_SLOT, null, 0);
         client.cache("rows", Codec.bytes(), Codec.bytes())
                 .blocking()
-                .put(entry.key().bytes(), entry.encode(FollowerGroup.at(longAgo)));
+                .put(entry.key().bytes(), entry.encode(ConsumerGroupState.at(longAgo)));
         Logger logger = (Logger) LoggerFactory.getLogger(WriteBehind.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.addAppender(log);
-        try (WriteBehind<String, Long> rows = cache.writeBehind(table, SOON.mirroringRemovals())) {
+        try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS.mirroringRemovals())) {
             rows.put("a", 1L);
             awaitRows(Map.of("a", 1L));
         } finally {
@@ -179,7 +182,7 @@ class WriteBehindTest {
     }
 
     @Test
-    void badEntriesHoldUpOnlyThemselvesUntilTheyAreMendedOrGivenUp() {
+    void failingEntriesAreSetAsideWithoutBlockingOthers() {
         table.check = value -> {
             if (value < 0) {
                 throw new AssertionError("below\nzero");
@@ -189,12 +192,13 @@ class WriteBehindTest {
         client.cache("rows", Codec.string(), Codec.string())
                 .blocking()
                 .putAll(Map.of("negative", "-1", "word", "many"));
-        try (WriteBehind<String, Long> rows = cache.writeBehind(table, SOON)) {
+        try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS)) {
             awaitRows(numbered(30));
             Await.until("both are set aside", () -> rows.setAside().size() == 2);
             assertThat(rows.setAside())
-                    .anyMatch(one -> one.key().equals("negative") && one.why().endsWith("below zero"));
-            assertThat(Http.page(cluster.node("a"), "/caches/rows")
+                    .anyMatch(entry ->
+                            entry.key().equals("negative") && entry.why().endsWith("below zero"));
+            assertThat(Http.getJson(cluster.node("a"), "/caches/rows")
                             .path("setAside")
                             .findValuesAsText("key"))
                     .containsExactlyInAnyOrder("negative", "word");
@@ -208,19 +212,19 @@ class WriteBehindTest {
     }
 
     @Test
-    void aFullCacheEvictsOnlyWhatHasBeenWrittenAndEachValueIsWrittenOnce() {
+    void fullCacheEvictsOnlyPersistedValues() {
         cache.blocking().putAll(numbered(200));
         client.changeCache("rows", CacheOptions.DEFAULT.withMaxEntries(50).withEviction(CacheOptions.Eviction.TTL))
                 .join();
         Await.until(
-                "it is full",
+                "the cache is full",
                 () -> cache.blocking().putAll(numbered(200)).done().isEmpty());
 
         try (WriteBehind<String, Long> rows =
-                cache.writeBehind(table, SOON.withTimeToLiveOnceWritten(Duration.ofHours(1)))) {
+                cache.writeBehind(table, OPTIONS.withTimeToLiveOnceWritten(Duration.ofHours(1)))) {
             awaitRows(numbered(200));
             Await.until(
-                    "it is within its budget",
+                    "the cache is within its size limit",
                     () -> Iterables.size(cache.blocking().keys()) <= 50);
             assertThat(rows.setAside()).isEmpty();
         }
@@ -228,48 +232,47 @@ class WriteBehindTest {
     }
 
     @Test
-    void aCacheThatMayEvictAnyValueIsRefusedAlsoWhenItBecomesOne() {
-        try (WriteBehind<String, Long> rows = cache.writeBehind(table, SOON)) {
+    void rejectsCacheThatCanEvictUnwrittenValues() {
+        try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS)) {
             client.changeCache("rows", CacheOptions.DEFAULT.withMaxEntries(50)).join();
 
-            assertThatThrownBy(() -> cache.writeBehind(table, SOON))
+            assertThatThrownBy(() -> cache.writeBehind(table, OPTIONS))
                     .hasMessageContaining("set its eviction to ttl or none");
             Await.until(
-                    "values are refused",
+                    "writes are rejected",
                     () -> catchThrowable(() -> rows.put("a", 1L)) instanceof MurmurException.BadRequest);
         }
     }
 
-    /** The group's entry is made to say what it says after a member was silent for 30 s. */
+    /** Simulates a member's 30 s session timeout by overwriting the consumer group's entry. */
     @Test
-    void aValueThatAMemberWritesAfterItHasLostItsKeyIsWrittenOver() {
-        CompletableFuture<Boolean> goesOn = new CompletableFuture<>();
+    void overwritesStaleWriteOfExpiredMember() {
+        CompletableFuture<Boolean> resume = new CompletableFuture<>();
         table.check = value -> {
             if (value == 1) {
-                goesOn.join();
+                resume.join();
             }
         };
-        FollowerEntry<FollowerGroup> entry = FollowerEntry.group("rows", "write-behind");
+        ConsumerStateEntry<ConsumerGroupState> entry = ConsumerStateEntry.group("rows", "write-behind");
         BlockingCache<byte[], byte[]> stored =
                 client.cache("rows", Codec.bytes(), Codec.bytes()).blocking();
-        Supplier<FollowerGroup> group =
+        Supplier<ConsumerGroupState> group =
                 () -> entry.decode(stored.get(entry.key().bytes()).orElse(null));
-        try (WriteBehind<String, Long> rows = cache.writeBehind(table, SOON)) {
+        try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS)) {
             rows.put("a", 1L);
-            Await.until("it is being written", () -> !table.batches.isEmpty());
-            stored.getAndPut(entry.key().bytes(), entry.encode(FollowerGroup.NEW));
-            Await.until("the member finds out", () -> !group.get().members().isEmpty());
+            Await.until("the write is in flight", () -> !table.batches.isEmpty());
+            stored.getAndPut(entry.key().bytes(), entry.encode(ConsumerGroupState.NEW));
+            Await.until("the member rejoins", () -> !group.get().members().isEmpty());
 
-            // Another member deals with the next value, and leaves.
+            // Simulate another member that writes the next value and then leaves.
             rows.put("a", 2L);
             table.rows.put("a", 2L);
-            FollowerGroup past = FollowerGroup.at(ChangePosition.NOW);
+            ConsumerGroupState past = ConsumerGroupState.at(ChangePosition.NOW);
             stored.getAndPut(entry.key().bytes(), entry.encode(past));
-            Await.until(
-                    "the member is heard of again", () -> !group.get().members().isEmpty());
-            goesOn.complete(true);
+            Await.until("the member rejoins again", () -> !group.get().members().isEmpty());
+            resume.complete(true);
 
-            Await.until("it is written once more", () -> table.batches.size() == 2);
+            Await.until("the value is rewritten", () -> table.batches.size() == 2);
             awaitRows(Map.of("a", 2L));
         }
     }

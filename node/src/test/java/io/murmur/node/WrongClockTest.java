@@ -33,16 +33,16 @@ class WrongClockTest {
             Node b = cluster.start("b");
             cluster.start("c");
             awaitReady(cluster);
-            assertThat(say(b, "SET lease 1 EX 3600")).isEqualTo("OK");
+            assertThat(execute(b, "SET lease 1 EX 3600")).isEqualTo("OK");
 
             clock.setError(Duration.ofHours(5));
-            say(a, "SET k stale");
+            execute(a, "SET k stale");
             log.await("ERROR not ready", "ms ahead of");
             assertThat(Http.get(a, "/health/ready").statusCode()).isEqualTo(503);
             assertThat(Http.get(a, "/health/ready").body()).contains("system clock", "NTP");
             assertThat(Http.get(b, "/health/ready").statusCode()).isEqualTo(200);
-            assertThat(say(a, "SET k stale")).contains("CLOCKDRIFT");
-            assertThat(say(a, "GET lease")).isEqualTo("\"1\"");
+            assertThat(execute(a, "SET k stale")).contains("CLOCKDRIFT");
+            assertThat(execute(a, "GET lease")).isEqualTo("\"1\"");
             try (MurmurClient client = cluster.client()) {
                 for (int i = 0; i < 30; i++) {
                     TestCluster.strings(client).put("key-" + i, "value");
@@ -99,33 +99,34 @@ class WrongClockTest {
         Await.until(
                 "all nodes accept the step",
                 () -> clocks.stream()
-                        .allMatch(one -> Math.abs(one.unixMillis() - clock.wallMillis()) < 60_000
-                                && one.leadMillis() == clocks.getFirst().leadMillis()));
+                        .allMatch(nodeClock -> Math.abs(nodeClock.unixMillis() - clock.wallMillis()) < 60_000
+                                && nodeClock.leadMillis() == clocks.getFirst().leadMillis()));
         awaitReady(cluster);
     }
 
     private static void awaitReady(TestCluster cluster) {
         for (Node node : cluster.nodes()) {
             Await.until(
-                    "the node is ready", () -> node.readiness().lacking().join().isEmpty());
+                    "the node is ready",
+                    () -> node.readiness().unavailableReason().join().isEmpty());
         }
     }
 
     private static void assertWritable(TestCluster cluster) throws IOException {
         for (Node node : cluster.nodes()) {
-            assertThat(say(node, "SET k new")).isEqualTo("OK");
-            assertThat(say(node, "GET k")).isEqualTo("\"new\"");
-            assertThat(say(node, "DEL k")).isEqualTo("1");
-            assertThat(say(node, "FLUSHALL")).isEqualTo("OK");
-            assertThat(say(node, "INCR k")).isEqualTo("1");
+            assertThat(execute(node, "SET k new")).isEqualTo("OK");
+            assertThat(execute(node, "GET k")).isEqualTo("\"new\"");
+            assertThat(execute(node, "DEL k")).isEqualTo("1");
+            assertThat(execute(node, "FLUSHALL")).isEqualTo("OK");
+            assertThat(execute(node, "INCR k")).isEqualTo("1");
         }
     }
 
     private static void assertAbsoluteTimesAreRealTimes(TestCluster cluster) throws IOException {
         long expiry = Instant.now().getEpochSecond() + 300;
-        assertThat(say(cluster.node("a"), "SET k v EXAT " + expiry)).isEqualTo("OK");
-        assertThat(say(cluster.node("b"), "EXPIRETIME k")).isEqualTo(Long.toString(expiry));
-        assertThat(Long.parseLong(say(cluster.node("c"), "TTL k"))).isBetween(1L, 300L);
+        assertThat(execute(cluster.node("a"), "SET k v EXAT " + expiry)).isEqualTo("OK");
+        assertThat(execute(cluster.node("b"), "EXPIRETIME k")).isEqualTo(Long.toString(expiry));
+        assertThat(Long.parseLong(execute(cluster.node("c"), "TTL k"))).isBetween(1L, 300L);
         try (MurmurClient client = cluster.client()) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
             assertThat(cache.put("other", "v").version().writtenAt()).isBefore(Instant.ofEpochSecond(expiry));
@@ -133,9 +134,9 @@ class WrongClockTest {
         }
     }
 
-    private static String say(Node node, String command) throws IOException {
+    private static String execute(Node node, String command) throws IOException {
         try (RespClient client = new RespClient(node.respPort())) {
-            return client.say(command);
+            return client.run(command);
         }
     }
 

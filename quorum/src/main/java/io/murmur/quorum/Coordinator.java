@@ -52,16 +52,18 @@ final class Coordinator {
             case ClientRequest.Delete delete -> writes.delete(delete, sinceNanos, caller(id, delete.traced(), reply));
             case ClientRequest.GetAll all -> getAll(all, reply);
             case ClientRequest.PutAll all -> putAll(all, sinceNanos, reply);
-            case ClientRequest.Change asked -> atomics.change(asked, caller(id, asked.traced(), reply));
+            case ClientRequest.Change change -> atomics.change(change, caller(id, change.traced(), reply));
             case ClientRequest.Clear clear ->
                 writes.clear(
                         clear,
                         sinceNanos,
                         result -> reply.accept(new ClientReply.One(
                                 id, context.environment().ring().current().epoch(), result)));
-            case ClientRequest.ManageCache manage -> throw new IllegalStateException("no shard's: " + manage);
-            case ClientRequest.GetKeys keys -> throw new IllegalStateException("no shard's: " + keys);
-            case ClientRequest.GetChanges changes -> throw new IllegalStateException("no shard's: " + changes);
+            case ClientRequest.ManageCache manage ->
+                throw new IllegalStateException("not a shard-level request: " + manage);
+            case ClientRequest.GetKeys keys -> throw new IllegalStateException("not a shard-level request: " + keys);
+            case ClientRequest.GetChanges changes ->
+                throw new IllegalStateException("not a shard-level request: " + changes);
             case ClientRequest.GetRing ignored -> {
                 Ring ring = context.environment().ring().current();
                 reply.accept(new ClientReply.RingReply(
@@ -77,7 +79,7 @@ final class Coordinator {
     private void getAll(ClientRequest.GetAll all, Consumer<ClientReply> reply) {
         List<Key> keys = all.keys();
         MultiKeyReply batch = multiKeyReply(all.id(), keys.size(), reply);
-        context.environment().storage().expect(keys);
+        context.environment().storage().prefetch(keys);
         for (int i = 0; i < keys.size(); i++) {
             reads.get(all, keys.get(i), all.level(), batch.entry(i));
         }
@@ -101,11 +103,11 @@ final class Coordinator {
         }
     }
 
-    /** Returns the callback that turns the result of a single-key call into its reply. */
+    /** Returns the callback that turns the result of a single-key request into its reply. */
     private Caller caller(long id, boolean traced, Consumer<ClientReply> reply) {
-        return (result, track) -> {
-            context.slowCalls().addIfSlow(track);
-            Trace trace = traced && track != null ? track.trace() : null;
+        return (result, recorder) -> {
+            context.slowCalls().addIfSlow(recorder);
+            Trace trace = traced && recorder != null ? recorder.snapshot() : null;
             reply.accept(new ClientReply.One(
                     id, context.environment().ring().current().epoch(), result, trace));
         };
@@ -113,7 +115,7 @@ final class Coordinator {
 
     private MultiKeyReply multiKeyReply(long id, int size, Consumer<ClientReply> reply) {
         return new MultiKeyReply(size, context.settings().maxReplyBytes(), (results, slowest) -> {
-            // Only the slowest key is recorded, or one large request would fill the list of slow calls.
+            // Record only the slowest key, or one large request would fill the slow request log.
             context.slowCalls().addIfSlow(slowest);
             reply.accept(new ClientReply.Many(
                     id, context.environment().ring().current().epoch(), results));

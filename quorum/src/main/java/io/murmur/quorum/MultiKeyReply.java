@@ -10,44 +10,44 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Results of a call of several keys, gathered in the order of its keys. */
+/** Collects the per-key results of a multi-key request, in request order. */
 final class MultiKeyReply {
 
     private final Result[] results;
-    private final BiConsumer<List<Result>, @Nullable TraceRecorder> then;
+    private final BiConsumer<List<Result>, @Nullable TraceRecorder> callback;
 
     private @Nullable TraceRecorder slowest;
     private long bytesLeft;
-    private int missing;
+    private int pendingResults;
 
     /**
-     * @param maxBytes of all values; those past it fail
-     * @param then told all results, and the call that took longest
+     * @param maxBytes the maximum total size of the values; keys beyond this limit fail
+     * @param callback receives all results and the trace of the slowest key
      */
-    MultiKeyReply(int size, long maxBytes, BiConsumer<List<Result>, @Nullable TraceRecorder> then) {
+    MultiKeyReply(int size, long maxBytes, BiConsumer<List<Result>, @Nullable TraceRecorder> callback) {
         this.results = new Result[size];
         this.bytesLeft = maxBytes;
-        this.then = then;
-        this.missing = size;
+        this.callback = callback;
+        this.pendingResults = size;
         if (size == 0) {
-            end();
+            complete();
         }
     }
 
-    /** Returns who waits for the result of the key at an index. */
+    /** Returns the callback for the result of the key at {@code index}. */
     Caller entry(int index) {
-        return (result, track) -> {
-            if (track != null && (slowest == null || track.tookNanos() > slowest.tookNanos())) {
-                slowest = track;
+        return (result, trace) -> {
+            if (trace != null && (slowest == null || trace.elapsedNanos() > slowest.elapsedNanos())) {
+                slowest = trace;
             }
-            results[index] = bounded(result);
-            if (--missing == 0) {
-                end();
+            results[index] = enforceSizeLimit(result);
+            if (--pendingResults == 0) {
+                complete();
             }
         };
     }
 
-    private Result bounded(Result result) {
+    private Result enforceSizeLimit(Result result) {
         if (result instanceof ClientReply.Value value && value.cell() != null) {
             bytesLeft -= value.cell().value().length;
             if (bytesLeft < 0) {
@@ -57,7 +57,7 @@ final class MultiKeyReply {
         return result;
     }
 
-    private void end() {
-        then.accept(Arrays.asList(results), slowest);
+    private void complete() {
+        callback.accept(Arrays.asList(results), slowest);
     }
 }

@@ -1,10 +1,10 @@
 package io.murmur.quorum;
 
-import io.murmur.cluster.Promises;
+import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.GroupFunction;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
@@ -22,17 +22,17 @@ import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.AccessListener;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.ClockGate;
-import io.murmur.quorum.call.Pending;
+import io.murmur.quorum.call.PendingOperation;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounters;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.common.QuorumStatistics;
 import io.murmur.quorum.paxos.CasCoordinator;
-import io.murmur.quorum.paxos.GroupLock;
+import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.plan.ReplicaPlans;
-import io.murmur.quorum.read.KeyLists;
+import io.murmur.quorum.read.KeyScanner;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.quorum.read.ReadCoordinator;
@@ -40,7 +40,7 @@ import io.murmur.quorum.replica.DecisionPause;
 import io.murmur.quorum.replica.DigestComparison;
 import io.murmur.quorum.replica.Replica;
 import io.murmur.quorum.replica.WriteAcknowledgements;
-import io.murmur.quorum.transaction.GroupChanges;
+import io.murmur.quorum.transaction.TransactionCoordinator;
 import io.murmur.quorum.write.WriteCoordinator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -55,10 +55,10 @@ public final class QuorumShard {
     private final CallContext context;
     private final ClockGate clockGate;
     private final CasCoordinator atomics;
-    private final GroupChanges transactions;
+    private final TransactionCoordinator transactions;
     private final WriteCoordinator writes;
     private final Coordinator coordinator;
-    private final KeyLists keyLists;
+    private final KeyScanner keyScanner;
     private int backgroundChanges;
 
     /**
@@ -78,12 +78,12 @@ public final class QuorumShard {
         this.replica = new Replica(environment, settings, hybridClock, counters, greatestTimestamp, greatestPromise);
         this.context = new CallContext(environment, settings, hybridClock, replica, counters);
         this.clockGate = context.clockGate();
-        this.atomics = new CasCoordinator(context, this::sendBatches, this::settleLock);
-        this.transactions = new GroupChanges(context, atomics);
+        this.atomics = new CasCoordinator(context, this::sendBatches, this::resolveLock);
+        this.transactions = new TransactionCoordinator(context, atomics);
         ReadCoordinator reads = new ReadCoordinator(context, replica, atomics, this::sendWritesOf);
         this.writes = new WriteCoordinator(context, replica, atomics, reads::sendBatches);
         this.coordinator = new Coordinator(context, reads, writes, atomics);
-        this.keyLists = new KeyLists(context, this::coordinate);
+        this.keyScanner = new KeyScanner(context, this::coordinate);
     }
 
     private void sendBatches() {
@@ -94,25 +94,26 @@ public final class QuorumShard {
         writes.sendBeforeReading(key);
     }
 
-    private void settleLock(Key key, GroupLock lock) {
-        transactions.settle(key, lock);
+    private void resolveLock(Key key, TransactionLock lock) {
+        transactions.resolveLock(key, lock);
     }
 
     /** Returns the promises of this shard's replica, for code that copies cells between replicas. */
-    public Promises promises() {
+    public PaxosPromises promises() {
         return replica.promises();
     }
 
-    /** A coordinator asks this shard's replica; the answer goes back through the network. */
+    /** Passes a coordinator's request to this shard's replica, and sends the reply over the network. */
     public void receive(NodeId from, PeerRequest request) {
         if (request instanceof PeerRequest.Write write && ClearMark.isKey(write.key())) {
-            // It is newer than what has been promised ahead: who went on with that would not know what became of it.
+            // The clear is newer than any prepared ballot. A proposal under such a ballot would have an unknown
+            // outcome.
             atomics.dropPreparedBallot(write.key());
         }
         replica.handle(from, request, reply -> environment.network().send(from, reply));
     }
 
-    /** A coordinator has many keys written, all of which are this shard's. */
+    /** Serves a batch of writes. All its keys must belong to this shard. */
     public void receive(NodeId from, StoreWrites request) {
         WriteAcknowledgements.serve(
                 environment,
@@ -122,26 +123,26 @@ public final class QuorumShard {
                 reply -> environment.network().send(from, reply));
     }
 
-    /** A coordinator asks for many keys, of which some may be this shard's. */
+    /** Serves the digest reads of a batch whose keys belong to this shard. */
     public void receive(NodeId from, CompareDigests request) {
-        DigestComparison.answer(environment, settings, replica, from, request);
+        DigestComparison.handle(environment, settings, replica, from, request);
     }
 
-    /** These are about to be read: see {@link Storage#expect}. */
-    public void expect(List<Key> keys) {
-        environment.storage().expect(keys);
+    /** Notifies the storage that these keys are about to be read; see {@link Storage#prefetch}. */
+    public void prefetch(List<Key> keys) {
+        environment.storage().prefetch(keys);
     }
 
-    /** Coordinates a client's call, of any keys, and replies exactly once; at once or later. */
+    /** Coordinates a client request for any keys. Calls {@code reply} exactly once, possibly before returning. */
     public void coordinate(ClientRequest request, Consumer<ClientReply> reply) {
         coordinate(request, context.now(), reply);
     }
 
     /**
-     * The same for a call that came to this node some time ago. A write without a version of its own is not begun long after that: this node may have stood still
-     * meanwhile, and its client have sent it again elsewhere, and gone on.
+     * Coordinates a client request that arrived earlier. A write without a client-assigned version fails if it has
+     * waited too long: this node may have stalled while the client retried elsewhere and wrote newer values.
      *
-     * @param sinceNanos when it came, on the monotonic clock
+     * @param sinceNanos the arrival time, on the monotonic clock
      */
     public void coordinate(ClientRequest request, long sinceNanos, Consumer<ClientReply> reply) {
         if (clockGate.mustDelay()) {
@@ -152,97 +153,102 @@ public final class QuorumShard {
     }
 
     /**
-     * Changes a key atomically, whatever else goes on with it anywhere, and answers exactly once; at once or later.
+     * Applies a function to a key atomically across the cluster. Calls {@code callback} exactly once, possibly before
+     * returning.
      *
-     * @param deadlineNanos on the monotonic clock
+     * @param deadlineNanos the deadline, on the monotonic clock
      */
-    public <R> void change(Key key, long deadlineNanos, ChangeFunction<R> change, Consumer<CasOutcome<R>> then) {
-        change(key, context.now(), deadlineNanos, change, then);
+    public <R> void change(Key key, long deadlineNanos, ChangeFunction<R> change, Consumer<CasOutcome<R>> callback) {
+        change(key, context.now(), deadlineNanos, change, callback);
     }
 
-    /** The same for a call that came to this node some time ago. */
+    /** Applies a function to a key atomically, measuring timeouts from the arrival time {@code sinceNanos}. */
     public <R> void change(
-            Key key, long sinceNanos, long deadlineNanos, ChangeFunction<R> change, Consumer<CasOutcome<R>> then) {
+            Key key, long sinceNanos, long deadlineNanos, ChangeFunction<R> change, Consumer<CasOutcome<R>> callback) {
         if (clockGate.mustDelay()) {
-            clockGate.delay(() -> change(key, sinceNanos, deadlineNanos, change, then));
+            clockGate.delay(() -> change(key, sinceNanos, deadlineNanos, change, callback));
             return;
         }
-        atomics.change(key, sinceNanos, deadlineNanos, change, null, then);
-    }
-
-    /** The same, once, however often it is asked for, here and elsewhere, with this origin. */
-    public <R> void changeOnce(
-            Key key, long deadlineNanos, ChangeFunction<R> change, Origin origin, Consumer<CasOutcome<R>> then) {
-        if (clockGate.mustDelay()) {
-            clockGate.delay(() -> changeOnce(key, deadlineNanos, change, origin, then));
-            return;
-        }
-        atomics.change(key, context.now(), deadlineNanos, change, origin, then);
+        atomics.change(key, sinceNanos, deadlineNanos, change, null, callback);
     }
 
     /**
-     * Changes several keys of one cache and one slot together, or none of them, whatever else goes on with them anywhere, and answers exactly once; at once or
-     * later.
-     *
-     * @param keys in their order, each once
-     * @param deadlineNanos on the monotonic clock
+     * Applies a function to a key atomically and at most once per {@code origin}, even if it is retried on another
+     * node.
      */
-    public <R> void changeAll(
-            List<Key> keys, long deadlineNanos, GroupFunction<R> change, Consumer<CasOutcome<R>> then) {
-        changeAll(keys, context.now(), deadlineNanos, change, then);
+    public <R> void changeOnce(
+            Key key, long deadlineNanos, ChangeFunction<R> change, Origin origin, Consumer<CasOutcome<R>> callback) {
+        if (clockGate.mustDelay()) {
+            clockGate.delay(() -> changeOnce(key, deadlineNanos, change, origin, callback));
+            return;
+        }
+        atomics.change(key, context.now(), deadlineNanos, change, origin, callback);
     }
 
-    /** The same for a call that came to this node some time ago. */
+    /**
+     * Runs a transaction on several keys of one cache and slot. Calls {@code callback} exactly once, possibly before
+     * returning.
+     *
+     * @param keys the keys, sorted and distinct
+     * @param deadlineNanos the deadline, on the monotonic clock
+     */
+    public <R> void changeAll(
+            List<Key> keys, long deadlineNanos, TransactionFunction<R> change, Consumer<CasOutcome<R>> callback) {
+        changeAll(keys, context.now(), deadlineNanos, change, callback);
+    }
+
+    /** Runs a transaction, measuring timeouts from the arrival time {@code sinceNanos}. */
     public <R> void changeAll(
             List<Key> keys,
             long sinceNanos,
             long deadlineNanos,
-            GroupFunction<R> change,
-            Consumer<CasOutcome<R>> then) {
+            TransactionFunction<R> change,
+            Consumer<CasOutcome<R>> callback) {
         if (clockGate.mustDelay()) {
-            clockGate.delay(() -> changeAll(keys, sinceNanos, deadlineNanos, change, then));
+            clockGate.delay(() -> changeAll(keys, sinceNanos, deadlineNanos, change, callback));
             return;
         }
-        transactions.change(keys, sinceNanos, deadlineNanos, change, then);
+        transactions.change(keys, sinceNanos, deadlineNanos, change, callback);
     }
 
-    /** Lists some keys of a cache that hold a value, and answers exactly once; at once or later. */
-    public void keys(KeysCall call, Consumer<KeysOutcome> then) {
+    /** Lists one page of a cache's keys. Calls {@code callback} exactly once, possibly before returning. */
+    public void keys(KeysCall call, Consumer<KeysOutcome> callback) {
         if (clockGate.mustDelay()) {
-            clockGate.delay(() -> keys(call, then));
+            clockGate.delay(() -> keys(call, callback));
             return;
         }
-        Failure refusal = clockGate.readRefusal();
-        if (refusal == null) {
-            keyLists.list(call, then);
+        Failure rejection = clockGate.readRejection();
+        if (rejection == null) {
+            keyScanner.list(call, callback);
         } else {
-            then.accept(new KeysOutcome.Failed(refusal));
+            callback.accept(new KeysOutcome.Failed(rejection));
         }
     }
 
     /**
-     * A ring has been adopted, the first or a newer one: {@link QuorumEnvironment#ring} returns it by now. Requests that waited for it are served
-     * or refused, and calls that were routed by a former one are routed again.
+     * Notifies this shard that {@link QuorumEnvironment#ring} has its first or a newer ring. Serves or rejects parked
+     * requests, and reroutes operations that used a previous ring.
      */
     public void ringChanged() {
         replica.serveParked();
         context.plans().ringChanged();
-        writes.releaseBatches();
-        context.calls().forEach(Pending.class, Pending::ringChanged);
+        writes.detachBatchedWrites();
+        context.calls().forEach(PendingOperation.class, PendingOperation::ringChanged);
     }
 
-    /** Returns what keeps changes of several keys out of a backup's snapshots; to be told of each change to what the storage holds. */
+    /**
+     * Returns the pause that blocks transaction commits during a backup. It must be notified of every storage change.
+     */
     public DecisionPause decisionPause() {
         return replica.decisionPause();
     }
 
-    /**
-     * Why calls at a cache's own levels would fail just now for the keys of a partition, as too few owners can be reached; null when they
-     * would not.
-     */
-    public @Nullable String lacking(int partition) {
-        String lacking = context.plans().lacking(partition);
-        return lacking == null && clockGate.isAwaitingComparison() ? "comparing its clock with other nodes" : lacking;
+    /** Returns why a partition cannot be served now at the caches' default consistency levels, or null if it can. */
+    public @Nullable String unavailabilityReason(int partition) {
+        String unavailabilityReason = context.plans().unavailabilityReason(partition);
+        return unavailabilityReason == null && clockGate.isAwaitingComparison()
+                ? "comparing its clock with other nodes"
+                : unavailabilityReason;
     }
 
     /** Returns the gate that must be notified of the status of the node's clock. */
@@ -255,38 +261,45 @@ public final class QuorumShard {
         return context.hybridClock().highWaterMillis();
     }
 
-    /** Calls on their way; 0 when a stopping node has drained. Of what this node does by itself nobody waits for the end. */
+    /**
+     * Returns the number of requests in flight, excluding background operations. It is 0 once a stopping node has
+     * drained.
+     */
     public int pendingCalls() {
         return context.pendingCalls() + clockGate.delayedRequests() - backgroundChanges;
     }
 
     /**
-     * This node is about to stop: the owners that have not answered yet, though their writes have, are waited for no longer, and hints are kept
-     * for them. To be called once all calls have drained, and before the hints stop.
+     * Stops waiting for late acknowledgements of completed writes, and stores hints instead. Call it at shutdown, after
+     * requests have drained and before hinted handoff stops.
      */
-    public void giveUpLateOwners() {
-        writes.releaseBatches();
-        context.lateAcknowledgements().giveUpAll();
+    public void hintLateReplicas() {
+        writes.detachBatchedWrites();
+        context.lateAcknowledgements().hintAll();
     }
 
     /**
-     * Calls on their way, those that began first first, as far as they have come. Each key of a call of several keys is one.
+     * Returns the partial traces of the requests in flight, oldest first, with one trace per key.
      *
-     * @param most of them
+     * @param limit the maximum number of traces
      */
-    public List<Trace> underway(int most) {
-        writes.releaseBatches();
-        return Pending.underway(environment.calls(), environment.clock().monotonicNanos(), most);
+    public List<Trace> inFlightTraces(int limit) {
+        writes.detachBatchedWrites();
+        return PendingOperation.inFlightTraces(
+                environment.calls(), environment.clock().monotonicNanos(), limit);
     }
 
-    /** The last calls, at most 100, that took {@link QuorumSettings#slowThreshold} or longer; the latest first. */
-    public List<Trace> slow() {
+    /**
+     * Returns the traces of up to 100 recent requests that took at least {@link QuorumSettings#slowThreshold}, newest
+     * first.
+     */
+    public List<Trace> slowTraces() {
         return context.slowCalls().latestFirst().stream()
-                .map(TraceRecorder::trace)
+                .map(TraceRecorder::snapshot)
                 .toList();
     }
 
-    /** A snapshot of the counts, to be taken on the shard's thread. */
+    /** Returns a snapshot of the counters. */
     public QuorumStatistics statistics() {
         return context.counters().snapshot(context.pendingCalls());
     }
@@ -322,14 +335,14 @@ public final class QuorumShard {
      * Changes a key atomically on the node's own behalf. The new cell gets a version of the current time, and the
      * operation does not count among the {@link #pendingCalls}, so a stopping node does not wait for it.
      */
-    public <R> void changeInBackground(Key key, ChangeFunction<R> change, Consumer<CasOutcome<R>> then) {
-        // A ballot that was prepared with the previous change is as old as the value.
+    public <R> void changeInBackground(Key key, ChangeFunction<R> change, Consumer<CasOutcome<R>> callback) {
+        // A prepared ballot is as old as the previous change, so it would not give the cell a current version.
         atomics.dropPreparedBallot(key);
         backgroundChanges++;
         atomics.change(
                 key, context.now(), context.now() + settings.writeTimeout().toNanos(), change, null, outcome -> {
                     backgroundChanges--;
-                    then.accept(outcome);
+                    callback.accept(outcome);
                 });
     }
 }

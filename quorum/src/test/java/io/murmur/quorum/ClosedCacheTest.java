@@ -1,8 +1,8 @@
 package io.murmur.quorum;
 
-import static io.murmur.quorum.Bench.SECOND;
-import static io.murmur.quorum.Bench.WALL_MILLIS;
-import static io.murmur.quorum.Bench.live;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
+import static io.murmur.quorum.ShardTestBench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
@@ -20,23 +20,24 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A cache that was made while the cluster runs, and is about to be dropped. */
+/** Tests a cache that is created at run time, and closed before it is dropped. */
 class ClosedCacheTest {
 
-    private static final CacheSettings MADE = CacheSettings.named("made");
+    private static final CacheSettings CREATED = CacheSettings.named("made");
     private static final Key KEY = Key.of("made", "key");
 
-    private final Caches caches = Caches.of(Map.of("cache", Bench.CACHE));
-    private final Bench bench = new Bench(Layouts.ring(3), settings -> QuorumSettings.of(caches, Bench.SHARD));
+    private final Caches caches = Caches.of(Map.of("cache", ShardTestBench.CACHE));
+    private final ShardTestBench bench =
+            new ShardTestBench(Layouts.ring(3), settings -> QuorumSettings.of(caches, ShardTestBench.SHARD));
 
-    private PeerReply answer(PeerRequest request) {
+    private PeerReply replyTo(PeerRequest request) {
         bench.sent.clear();
         bench.receive(SECOND, request);
         assertThat(bench.sent).hasSize(1);
         return (PeerReply) bench.sent.get(0).message();
     }
 
-    private void isRefused(PeerReply reply) {
+    private void assertRejected(PeerReply reply) {
         assertThat(reply)
                 .isInstanceOfSatisfying(
                         PeerReply.Refused.class,
@@ -48,36 +49,40 @@ class ClosedCacheTest {
     }
 
     @Test
-    void itIsServedFromTheRingOnThatHasIt() {
-        isRefused(answer(write(1)));
+    void servesCacheOnceRingDefinesIt() {
+        assertRejected(replyTo(write(1)));
 
-        caches.adopt(bench.ring.with(List.of(MADE), List.of()));
+        caches.adopt(bench.ring.withCaches(List.of(CREATED), List.of()));
 
-        assertThat(answer(write(1))).isEqualTo(new PeerReply.WriteReply(256, 1, null));
+        assertThat(replyTo(write(1))).isEqualTo(new PeerReply.WriteReply(256, 1, null));
     }
 
     @Test
-    void onceItIsClosedANodeThatHasItInItsConfigurationDoesNotServeItEither() {
-        Caches configured = Caches.of(Map.of("made", MADE));
+    void closedCacheIsNotServedEvenIfConfigured() {
+        Caches configured = Caches.of(Map.of("made", CREATED));
 
-        configured.adopt(bench.ring.with(List.of(MADE), List.of("made")));
+        configured.adopt(bench.ring.withCaches(List.of(CREATED), List.of("made")));
 
         assertThat(configured.get("made")).isNull();
-        assertThat(configured.getToClear("made")).isEqualTo(MADE);
+        assertThat(configured.getIncludingClosed("made")).isEqualTo(CREATED);
     }
 
     @Test
-    void onceItIsClosedItTakesMarksAndNothingElse() {
+    void closedCacheAcceptsOnlyClearMarks() {
         Ring ring = bench.ring;
-        caches.adopt(ring.with(List.of(MADE), List.of("made")));
+        caches.adopt(ring.withCaches(List.of(CREATED), List.of("made")));
         int first = ring.firstSlot(ring.partitionOf(KEY.slot()));
         Key mark = ClearMark.key("made", first, first + ring.slotsPerPartition() - 1);
 
-        isRefused(answer(write(1)));
-        bench.call(new ClientRequest.Get(1, 1, bench.inFiveSeconds(), KEY, null));
+        assertRejected(replyTo(write(1)));
+        bench.submit(new ClientRequest.Get(1, 1, bench.inFiveSeconds(), KEY, null));
         assertThat(bench.failure(Failure.BadRequest.class).detail()).contains("there is no cache 'made'");
-        assertThat(answer(new Write(
-                        256, 1, bench.inFiveSeconds(), mark, ClearMark.cell(Bench.version(WALL_MILLIS + 5, SECOND)))))
+        assertThat(replyTo(new Write(
+                        256,
+                        1,
+                        bench.inFiveSeconds(),
+                        mark,
+                        ClearMark.cell(ShardTestBench.version(WALL_MILLIS + 5, SECOND)))))
                 .isEqualTo(new PeerReply.WriteReply(256, 1, null));
     }
 }

@@ -33,20 +33,23 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A few nodes whose messages are lost, doubled and reordered, whose clocks differ and which crash; all by a seed. What is asked of them is up to others. */
+/**
+ * Simulates a small cluster with clock skew, crashes, and lost, duplicated and reordered messages, all determined by a
+ * seed. Subclasses supply the workload.
+ */
 @SuppressWarnings("this-escape") // The nodes call back only after construction.
 public abstract class FaultyNodes {
 
     private static final Duration RESTART = Duration.ofMillis(250);
 
-    /** What outlives a crash. */
+    /** The state that survives a crash. */
     public static final class Disk {
         public final Map<Key, Cell> held = new HashMap<>();
         public long promise;
         public long timestamp;
     }
 
-    /** Writes and promises wait for the log, in order; what has not come out of it when the process ends never has been. */
+    /** Storage that queues writes and promises in a log. Entries that have not been synced are lost in a crash. */
     public final class LoggedStorage implements Storage {
         private final Disk disk;
         private final Deque<Runnable> log = new ArrayDeque<>();
@@ -56,42 +59,42 @@ public abstract class FaultyNodes {
         }
 
         @Override
-        public void read(Key key, Consumer<ReadOutcome> then) {
-            then.accept(new ReadOutcome.Found(disk.held.get(key)));
+        public void read(Key key, Consumer<ReadOutcome> callback) {
+            callback.accept(new ReadOutcome.Found(disk.held.get(key)));
         }
 
         @Override
-        public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
+        public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
             log.add(() -> {
                 disk.timestamp = Math.max(disk.timestamp, cell.version().timestamp());
-                then.accept(new WriteOutcome.Held(disk.held.merge(key, cell, Cell::mergePresent)));
+                callback.accept(new WriteOutcome.Stored(disk.held.merge(key, cell, Cell::mergePresent)));
             });
         }
 
         @Override
-        public void promise(long timestamp, Consumer<PromiseOutcome> then) {
+        public void promise(long timestamp, Consumer<PromiseOutcome> callback) {
             if (forgetsPromises) {
-                then.accept(new PromiseOutcome.Kept());
+                callback.accept(new PromiseOutcome.Recorded());
                 return;
             }
             log.add(() -> {
                 disk.promise = Math.max(disk.promise, timestamp);
                 disk.timestamp = Math.max(disk.timestamp, timestamp);
-                then.accept(new PromiseOutcome.Kept());
+                callback.accept(new PromiseOutcome.Recorded());
             });
         }
 
         @Override
-        public void settled(Runnable then) {
-            log.add(then);
+        public void afterPendingWrites(Runnable callback) {
+            log.add(callback);
         }
 
         @Override
-        public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> then) {
-            throw new AssertionError("nobody scans here");
+        public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+            throw new AssertionError("unexpected scan");
         }
 
-        /** Returns what is durable now. */
+        /** Returns the durable cells. */
         public Map<Key, Cell> held() {
             return disk.held;
         }
@@ -103,7 +106,7 @@ public abstract class FaultyNodes {
         }
     }
 
-    /** A node's life. */
+    /** One run of a node, from start to crash. */
     public final class Node {
         public final NodeId id;
         public final LoggedStorage storage;
@@ -116,7 +119,7 @@ public abstract class FaultyNodes {
             Disk disk = disks.computeIfAbsent(id, none -> new Disk());
             this.storage = new LoggedStorage(disk);
             long skewMillis = skews.computeIfAbsent(id, none -> random.nextLong(201) - 100);
-            Timers ofThisLife = (delay, task) -> time.after(delay, () -> {
+            Timers timersUntilCrash = (delay, task) -> time.after(delay, () -> {
                 if (!isDown) {
                     task.run();
                 }
@@ -128,13 +131,13 @@ public abstract class FaultyNodes {
                 }
 
                 @Override
-                public void newerAt(NodeId node) {}
+                public void fetchNewerFrom(NodeId node) {}
             };
             calls = new PeerCalls(0, rings, new Random(random.nextLong()));
             QuorumEnvironment environment = new QuorumEnvironment(
                     id,
                     time.clock(skewMillis),
-                    ofThisLife,
+                    timersUntilCrash,
                     (to, message) -> send(this, to, message),
                     calls,
                     storage,
@@ -144,7 +147,7 @@ public abstract class FaultyNodes {
                     Hints.NONE);
             shard = new QuorumShard(
                     environment,
-                    Bench.withBackgroundRepairShare(QuorumSettings.of(Map.of("cache", CACHE), 0), 0),
+                    ShardTestBench.withBackgroundRepairShare(QuorumSettings.of(Map.of("cache", CACHE), 0), 0),
                     disk.timestamp,
                     disk.promise);
         }
@@ -157,7 +160,7 @@ public abstract class FaultyNodes {
                 case PeerRequest request -> shard.receive(from, request);
                 case StoreWrites request -> shard.receive(from, request);
                 case Message.Reply reply -> calls.receive(from, reply);
-                default -> throw new AssertionError("nobody sends this here: " + message);
+                default -> throw new AssertionError("unexpected message: " + message);
             }
         }
     }
@@ -166,57 +169,57 @@ public abstract class FaultyNodes {
 
     public final Random random;
 
-    /** A mistake to be noticed: promises are answered before they are durable, and lost in a crash. */
+    /** Enables a mutant: promises are acknowledged without being durable, and are lost in a crash. */
     public boolean forgetsPromises;
 
     public final Map<NodeId, Node> nodes = new LinkedHashMap<>();
-    public final HandTime time = new HandTime();
+    public final ManualShardTime time = new ManualShardTime();
     private final Ring ring;
-    private final double trouble;
+    private final double faultRate;
     private final Map<NodeId, Disk> disks = new HashMap<>();
     private final Map<NodeId, Long> skews = new HashMap<>();
-    private final List<Runnable> onTheirWay = new ArrayList<>();
+    private final List<Runnable> inFlight = new ArrayList<>();
 
-    /** @param trouble how many messages are lost or doubled, 0 to 1 */
-    public FaultyNodes(long seed, double trouble) {
+    /** @param faultRate the probability that a message is subject to loss or duplication, 0 to 1 */
+    public FaultyNodes(long seed, double faultRate) {
         random = new Random(seed);
-        this.trouble = trouble;
+        this.faultRate = faultRate;
         ring = random.nextBoolean() ? Layouts.ring(3) : Layouts.withoutOwnersInFirstRegion();
         ring.members().forEach(member -> nodes.put(member.id(), new Node(member.id())));
     }
 
-    /** Asks some of them for something. */
-    public abstract void call();
+    /** Submits the next requests of the workload. */
+    public abstract void submitRequests();
 
-    /** A node has crashed: whoever waits for its answers gets none. */
-    public abstract void lost(Node node);
+    /** Called when a node crashes. Its pending requests never complete. */
+    public abstract void onCrash(Node node);
 
-    public Node anyNode() {
+    public Node randomNode() {
         return new ArrayList<>(nodes.values()).get(random.nextInt(nodes.size()));
     }
 
     private void send(Node from, NodeId to, Message message) {
-        for (int copies = random.nextDouble() < trouble ? random.nextInt(3) : 1; copies > 0; copies--) {
-            onTheirWay.add(() -> Objects.requireNonNull(nodes.get(to)).receive(from.id, message));
+        for (int copies = random.nextDouble() < faultRate ? random.nextInt(3) : 1; copies > 0; copies--) {
+            inFlight.add(() -> Objects.requireNonNull(nodes.get(to)).receive(from.id, message));
         }
     }
 
     public void run(int steps, boolean withCrashes) {
         for (int i = 0; i < steps; i++) {
             int chance = random.nextInt(100);
-            if (chance < 60 && !onTheirWay.isEmpty()) {
-                onTheirWay.remove(random.nextInt(onTheirWay.size())).run();
+            if (chance < 60 && !inFlight.isEmpty()) {
+                inFlight.remove(random.nextInt(inFlight.size())).run();
             } else if (chance < 80) {
-                anyNode().storage.sync();
+                randomNode().storage.sync();
             } else if (chance < 88) {
-                call();
+                submitRequests();
             } else if (chance < 89 && withCrashes) {
-                crash(anyNode());
+                crash(randomNode());
             } else if (chance > 92) {
-                time.pass(Duration.ofMillis(random.nextInt(withCrashes ? 20 : 6)));
+                time.advance(Duration.ofMillis(random.nextInt(withCrashes ? 20 : 6)));
             }
         }
-        calmDown();
+        quiesce();
     }
 
     private void crash(Node node) {
@@ -224,20 +227,20 @@ public abstract class FaultyNodes {
             return;
         }
         node.isDown = true;
-        lost(node);
-        // By then its clock is past all that it has stamped, as that of a node that is no owner has to be.
+        onCrash(node);
+        // The delay moves the clock past every version that the node issued, which a non-replica does not persist.
         time.after(RESTART, () -> nodes.put(node.id, new Node(node.id)));
     }
 
-    public void calmDown() {
+    public void quiesce() {
         for (int i = 0; i < 300; i++) {
             for (int round = 0; round < 4; round++) {
-                List<Runnable> arriving = List.copyOf(onTheirWay);
-                onTheirWay.clear();
+                List<Runnable> arriving = List.copyOf(inFlight);
+                inFlight.clear();
                 arriving.forEach(Runnable::run);
                 nodes.values().forEach(node -> node.storage.sync());
             }
-            time.pass(Duration.ofMillis(10));
+            time.advance(Duration.ofMillis(10));
         }
         for (Node node : nodes.values()) {
             assertThat(node.shard.pendingCalls()).isZero();

@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 
-/** Small clusters in which every node owns every key. */
+/** Creates small rings for tests. */
 public final class Layouts {
 
     public static final int PARTITIONS = 16;
@@ -20,7 +20,7 @@ public final class Layouts {
 
     private Layouts() {}
 
-    /** So many nodes in each region, each in a zone of its own, numbered from 1 on. */
+    /** Returns a ring with the given node count per region. Nodes are numbered from 1, and each has its own zone. */
     public static Ring ring(int... nodesInRegion) {
         int replicas = Math.max(1, Arrays.stream(nodesInRegion).max().orElse(1));
         return RingPlanner.first(PARTITIONS, replicas, members(nodesInRegion));
@@ -38,12 +38,12 @@ public final class Layouts {
         return members;
     }
 
-    /** At rest: these own every key. */
+    /** Returns a stable ring in which {@code owners} own every partition. */
     public static Ring owning(long epoch, List<Member> members, List<NodeId> owners) {
         return new Ring(epoch, PARTITIONS, MAX_REPLICAS, members, Collections.nCopies(PARTITIONS, owners));
     }
 
-    /** Joint: these own every key, and those are to. */
+    /** Returns a joint ring in which every partition moves from {@code owners} to {@code next}. */
     public static Ring moving(long epoch, List<Member> members, List<NodeId> owners, List<NodeId> next) {
         return new Ring(
                 epoch,
@@ -60,14 +60,17 @@ public final class Layouts {
                         List.of()));
     }
 
-    /** The first node is alone in its region and owns nothing; the next three own all. */
+    /** Returns a ring in which node 1 is alone in its region and owns nothing, and nodes 2 to 4 own every partition. */
     public static Ring withoutOwnersInFirstRegion() {
         Ring ring = ring(1, 3);
         List<NodeId> others = List.of(node(2), node(3), node(4));
         return new Ring(1, PARTITIONS, 3, ring.members(), Collections.nCopies(PARTITIONS, others));
     }
 
-    /** Nodes 1 and 3 share a zone, 2 is in another of that region, and 4 is in another region; all own all. */
+    /**
+     * Returns a ring of four replicas: nodes 1 and 3 share a zone, node 2 is in another zone, and node 4 in another
+     * region.
+     */
     public static Ring zones() {
         List<Member> members = List.of(
                 new Member(node(1), "n1", "host", 7000, "here", "zone-1", 1),
@@ -77,7 +80,7 @@ public final class Layouts {
         return RingPlanner.first(PARTITIONS, 3, members);
     }
 
-    /** The same members and owners under another number. */
+    /** Returns a copy of a ring with another epoch. */
     public static Ring atEpoch(long epoch, Ring ring) {
         List<List<NodeId>> owners = new ArrayList<>();
         for (int partition = 0; partition < ring.partitions(); partition++) {
@@ -94,8 +97,8 @@ public final class Layouts {
         return new NodeId(number, number);
     }
 
-    /** The owners of the first partition as this node sees them. */
-    public static ReplicaPlan placement(Ring ring, int coordinator) {
+    /** Returns a coordinator's plan for partition 0. */
+    public static ReplicaPlan plan(Ring ring, int coordinator) {
         return new ReplicaPlan(ring, 0, ring.replicas(), node(coordinator));
     }
 }

@@ -1,11 +1,11 @@
 package io.murmur.quorum;
 
-import static io.murmur.quorum.Bench.SECOND;
-import static io.murmur.quorum.Bench.THIRD;
-import static io.murmur.quorum.Bench.WALL_MILLIS;
-import static io.murmur.quorum.Bench.live;
 import static io.murmur.quorum.Layouts.node;
 import static io.murmur.quorum.Layouts.nodes;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
+import static io.murmur.quorum.ShardTestBench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
@@ -28,7 +28,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Calls in a joint ring, and calls under whose feet the ring changes, as their coordinator, node 1, sees them. */
+/** Tests how a coordinator, node 1, handles joint rings and ring changes during a request. */
 class RingChangeTest {
 
     private static final NodeId FOURTH = node(4);
@@ -37,175 +37,175 @@ class RingChangeTest {
     private static final Cell.Live OLDER = live(WALL_MILLIS, "older");
     private static final Cell.Live NEWER = live(WALL_MILLIS + 1, "newer");
 
-    /** Of {1, 2, 3} the third goes and the fourth comes. */
+    /** The ring before node 4 replaces node 3. */
     private static final Ring BEFORE = Layouts.owning(1, MEMBERS, nodes(1, 2, 3));
 
     private static final Ring JOINT = Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(1, 2, 4));
     private static final Ring AFTER = Layouts.owning(3, MEMBERS, nodes(1, 2, 4));
 
-    private final Bench bench = new Bench(JOINT);
+    private final ShardTestBench bench = new ShardTestBench(JOINT);
 
     @Test
-    void aQuorumReadInAJointRingAsksOnlyKeptOwners() {
+    void jointQuorumReadPrefersReplicasInBothLists() {
         bench.get(Level.QUORUM);
 
-        assertThat(bench.sent).extracting(Bench.Sent::to).containsExactly(SECOND);
+        assertThat(bench.sent).extracting(ShardTestBench.Sent::to).containsExactly(SECOND);
         assertThat(bench.lastTo(SECOND, ReadDigest.class).epoch()).isEqualTo(2);
-        bench.answer(SECOND, null);
+        bench.respond(SECOND, null);
         assertThat(bench.result()).isEqualTo(new Value(null, null, 2));
     }
 
     @Test
-    void aReadAtOneInAJointRingIsAnsweredByOneKeptOwner() {
+    void jointReadAtOneUsesOneReplicaInBothLists() {
         bench.get(Level.ONE);
 
         assertThat(bench.result()).isEqualTo(new Value(null, null, 1));
         assertThat(bench.sent).isEmpty();
     }
 
-    /** This node is the one that goes: its own copy would be nearer, but with it a second owner had to be asked. */
+    /** The local replica is nearer, but it is leaving, so using it would require a second replica. */
     @Test
-    void aReadAtOneByAnOwnerThatGoesAsksAKeptOne() {
-        Bench going = new Bench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(2, 3, 4)));
+    void leavingReplicaReadsFromRemainingReplica() {
+        ShardTestBench going = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(2, 3, 4)));
 
         going.get(Level.ONE);
 
-        assertThat(going.sent).hasSize(1).extracting(Bench.Sent::to).isSubsetOf(SECOND, THIRD);
+        assertThat(going.sent).hasSize(1).extracting(ShardTestBench.Sent::to).isSubsetOf(SECOND, THIRD);
         assertThat(going.storage.reads).isZero();
     }
 
     @Test
-    void aReadAtOneOfDisjointListsAsksBoth() {
-        Bench apart = new Bench(Layouts.moving(2, MEMBERS, nodes(2, 3), nodes(4, 5)));
+    void readAtOneQueriesBothDisjointLists() {
+        ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(2, 3), nodes(4, 5)));
 
-        apart.get(Level.ONE);
+        disjoint.get(Level.ONE);
 
-        assertThat(apart.sent).hasSize(2);
-        NodeId current = apart.sent.stream()
-                .map(Bench.Sent::to)
+        assertThat(disjoint.sent).hasSize(2);
+        NodeId current = disjoint.sent.stream()
+                .map(ShardTestBench.Sent::to)
                 .filter(nodes(2, 3)::contains)
                 .findFirst()
                 .orElseThrow();
-        NodeId next = apart.sent.stream()
-                .map(Bench.Sent::to)
+        NodeId next = disjoint.sent.stream()
+                .map(ShardTestBench.Sent::to)
                 .filter(nodes(4, 5)::contains)
                 .findFirst()
                 .orElseThrow();
-        apart.answer(next, null);
-        assertThat(apart.replies).as("the next owners alone").isEmpty();
-        apart.answer(current, null);
-        assertThat(apart.result(Value.class).answered()).isEqualTo(2);
+        disjoint.respond(next, null);
+        assertThat(disjoint.replies).as("the next owners alone").isEmpty();
+        disjoint.respond(current, null);
+        assertThat(disjoint.result(Value.class).responses()).isEqualTo(2);
     }
 
     @Test
-    void aReadWhoseKeptOwnerRefusesTakesOneMoreOfEachList() {
+    void jointReadReplacesRejectingReplicaInBothLists() {
         bench.get(Level.QUORUM);
 
-        bench.refuse(SECOND, new Failure.Overloaded("there"));
+        bench.reject(SECOND, new Failure.Overloaded("there"));
 
-        assertThat(bench.sent).extracting(Bench.Sent::to).containsExactly(SECOND, THIRD, FOURTH);
-        bench.answer(FOURTH, null);
+        assertThat(bench.sent).extracting(ShardTestBench.Sent::to).containsExactly(SECOND, THIRD, FOURTH);
+        bench.respond(FOURTH, null);
         assertThat(bench.replies).isEmpty();
-        bench.answer(THIRD, null);
-        assertThat(bench.result(Value.class).answered()).isEqualTo(3);
+        bench.respond(THIRD, null);
+        assertThat(bench.result(Value.class).responses()).isEqualTo(3);
     }
 
     @Test
-    void aReadWhoseKeptOwnerIsSlowIsHedgedInBothLists() {
+    void jointReadHedgesInBothLists() {
         for (int i = 0; i < 40; i++) {
             bench.get(Level.ONE);
         }
         bench.replies.clear();
         bench.get(Level.QUORUM);
 
-        bench.pass(Duration.ofMillis(51));
+        bench.advance(Duration.ofMillis(51));
 
-        assertThat(bench.sent).extracting(Bench.Sent::to).containsExactly(SECOND, THIRD, FOURTH);
-        bench.answer(THIRD, null);
-        bench.answer(FOURTH, null);
-        assertThat(bench.result(Value.class).answered()).isEqualTo(3);
+        assertThat(bench.sent).extracting(ShardTestBench.Sent::to).containsExactly(SECOND, THIRD, FOURTH);
+        bench.respond(THIRD, null);
+        bench.respond(FOURTH, null);
+        assertThat(bench.result(Value.class).responses()).isEqualTo(3);
         assertThat(bench.shard.statistics().hedges()).isEqualTo(2);
     }
 
     @Test
-    void aReadIsUnavailableWhereEitherListIs() {
-        Bench apart = new Bench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(1, 4, 5)));
-        apart.dead.addAll(nodes(4, 5));
+    void jointReadIsUnavailableIfEitherListLacksQuorum() {
+        ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(1, 4, 5)));
+        disjoint.dead.addAll(nodes(4, 5));
 
-        apart.get(Level.QUORUM);
-        apart.passAnAbsence();
+        disjoint.get(Level.QUORUM);
+        disjoint.advancePastGracePeriod();
 
-        assertThat(apart.failure(Failure.Unavailable.class)).isEqualTo(new Failure.Unavailable(1, 2));
+        assertThat(disjoint.failure(Failure.Unavailable.class)).isEqualTo(new Failure.Unavailable(1, 2));
     }
 
     @Test
-    void aWriteIsDoneOnlyWhenBothListsHaveIt() {
-        Bench apart = new Bench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(4, 5, 6)));
-        apart.put("value", Level.QUORUM);
-        assertThat(apart.sent).as("all but the own copy").hasSize(5);
+    void jointWriteNeedsQuorumInBothLists() {
+        ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(4, 5, 6)));
+        disjoint.put("value", Level.QUORUM);
+        assertThat(disjoint.sent).as("all remote replicas").hasSize(5);
 
-        apart.acknowledge(SECOND);
-        apart.acknowledge(THIRD);
-        apart.acknowledge(FOURTH);
-        assertThat(apart.replies).as("one of the next owners").isEmpty();
-        apart.acknowledge(FIFTH);
+        disjoint.acknowledge(SECOND);
+        disjoint.acknowledge(THIRD);
+        disjoint.acknowledge(FOURTH);
+        assertThat(disjoint.replies).as("one of the next owners").isEmpty();
+        disjoint.acknowledge(FIFTH);
 
-        Written written = apart.result(Written.class);
+        Written written = disjoint.result(Written.class);
         assertThat(written.acknowledged()).isGreaterThanOrEqualTo(written.required());
         assertThat(written.required()).isEqualTo(2);
     }
 
     @Test
-    void theNextOwnersAloneDoNotMakeAWriteDone() {
-        Bench apart = new Bench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(4, 5, 6)));
-        apart.storage.isSlow = true;
-        apart.put("value", Level.ONE);
+    void nextOwnersAloneCannotCompleteWrite() {
+        ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(4, 5, 6)));
+        disjoint.storage.isSlow = true;
+        disjoint.put("value", Level.ONE);
 
-        nodes(4, 5, 6).forEach(apart::acknowledge);
+        nodes(4, 5, 6).forEach(disjoint::acknowledge);
 
-        assertThat(apart.replies).isEmpty();
-        apart.storage.catchUp();
-        assertThat(apart.result()).isInstanceOf(Written.class);
+        assertThat(disjoint.replies).isEmpty();
+        disjoint.storage.catchUp();
+        assertThat(disjoint.result()).isInstanceOf(Written.class);
     }
 
     @Test
-    void aTimeoutSpeaksOfTheListThatLacksMost() {
-        Bench apart = new Bench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(4, 5, 6)));
-        apart.put("value", Level.QUORUM);
-        apart.acknowledge(SECOND);
-        apart.acknowledge(THIRD);
+    void timeoutReportsListWithLargestShortfall() {
+        ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(4, 5, 6)));
+        disjoint.put("value", Level.QUORUM);
+        disjoint.acknowledge(SECOND);
+        disjoint.acknowledge(THIRD);
 
-        apart.pass(Duration.ofSeconds(1));
+        disjoint.advance(Duration.ofSeconds(1));
 
-        assertThat(apart.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(0, 2, Effect.UNKNOWN));
+        assertThat(disjoint.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(0, 2, Effect.UNKNOWN));
     }
 
-    /** Whoever reads next may read by any of three rings, and must meet an owner that holds what was answered. */
+    /** The next read may use the old, joint or new ring, and must find the returned cell in each case. */
     @Test
-    void aReadRepairInAJointRingReachesBothLists() {
+    void jointReadRepairReachesBothLists() {
         for (List<NodeId> order : List.of(nodes(2, 3, 4), nodes(4, 3, 2))) {
-            Bench apart = new Bench(Layouts.moving(2, MEMBERS, nodes(1, 2), nodes(3, 4)));
-            apart.storage.held.put(Bench.KEY, NEWER);
-            apart.get(Level.QUORUM);
-            order.forEach(owner -> apart.answer(owner, OLDER));
+            ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2), nodes(3, 4)));
+            disjoint.storage.held.put(ShardTestBench.KEY, NEWER);
+            disjoint.get(Level.QUORUM);
+            order.forEach(owner -> disjoint.respond(owner, OLDER));
 
             for (NodeId owner : order) {
-                assertThat(apart.replies).as("before " + owner).isEmpty();
-                assertThat(apart.lastTo(owner, Write.class).cell()).isEqualTo(NEWER);
-                apart.acknowledge(owner);
+                assertThat(disjoint.replies).as("before " + owner).isEmpty();
+                assertThat(disjoint.lastTo(owner, Write.class).cell()).isEqualTo(NEWER);
+                disjoint.acknowledge(owner);
             }
 
-            assertThat(apart.result()).isEqualTo(new Value(NEWER, NEWER.version(), 4));
+            assertThat(disjoint.result()).isEqualTo(new Value(NEWER, NEWER.version(), 4));
         }
     }
 
     @Test
-    void aRepairThatAKeptOwnerRefusesTakesOneMoreOfEachList() {
-        bench.storage.held.put(Bench.KEY, NEWER);
+    void jointRepairReplacesRejectingReplicaInBothLists() {
+        bench.storage.held.put(ShardTestBench.KEY, NEWER);
         bench.get(Level.QUORUM);
-        bench.answer(SECOND, OLDER);
+        bench.respond(SECOND, OLDER);
 
-        bench.refuse(SECOND, new Failure.StorageFailed("disk full", Effect.UNKNOWN));
+        bench.reject(SECOND, new Failure.StorageFailed("disk full", Effect.UNKNOWN));
 
         bench.acknowledge(THIRD);
         assertThat(bench.replies).isEmpty();
@@ -213,11 +213,11 @@ class RingChangeTest {
         assertThat(bench.value()).isEqualTo("newer");
     }
 
-    /** The third of three owners in the own region is replaced by the seventh; the other region stays. */
+    /** Nodes 3 and 4 replace nodes 1 and 2 in the local region. The other region is unchanged. */
     @Test
-    void aLocalQuorumIsOneOfEachListInTheOwnRegion() {
+    void localQuorumNeedsLocalMajorityInBothLists() {
         List<Member> two = Layouts.members(4, 3);
-        Bench wide = new Bench(Layouts.moving(2, two, nodes(1, 2, 5, 6, 7), nodes(3, 4, 5, 6, 7)));
+        ShardTestBench wide = new ShardTestBench(Layouts.moving(2, two, nodes(1, 2, 5, 6, 7), nodes(3, 4, 5, 6, 7)));
         wide.put("value", Level.LOCAL_QUORUM);
 
         nodes(5, 6, 7).forEach(wide::acknowledge);
@@ -230,9 +230,9 @@ class RingChangeTest {
     }
 
     @Test
-    void anEachQuorumIsOneOfEachListInEveryRegion() {
+    void eachQuorumNeedsEveryRegionInBothLists() {
         List<Member> two = Layouts.members(2, 4);
-        Bench wide = new Bench(Layouts.moving(2, two, nodes(1, 2, 3, 4), nodes(1, 2, 5, 6)));
+        ShardTestBench wide = new ShardTestBench(Layouts.moving(2, two, nodes(1, 2, 3, 4), nodes(1, 2, 5, 6)));
         wide.put("value", Level.EACH_QUORUM);
 
         wide.acknowledge(SECOND);
@@ -246,14 +246,14 @@ class RingChangeTest {
     }
 
     @Test
-    void aWriteRefusedByANewerRingIsRoutedAgainWithoutAnError() {
-        Bench moving = new Bench(BEFORE);
+    void reroutesWriteAfterStaleRingRejection() {
+        ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.put("value", Level.QUORUM);
         Cell written = moving.lastTo(SECOND, Write.class).cell();
 
-        moving.refuseByRing(SECOND, 2);
-        moving.refuseByRing(THIRD, 2);
-        assertThat(moving.replies).as("the ring is on its way").isEmpty();
+        moving.rejectAsStale(SECOND, 2);
+        moving.rejectAsStale(THIRD, 2);
+        assertThat(moving.replies).as("waiting for the newer ring").isEmpty();
         assertThat(moving.askedForRing).containsExactlyInAnyOrder(SECOND, THIRD);
         moving.adopt(JOINT);
 
@@ -264,63 +264,63 @@ class RingChangeTest {
         assertThat(moving.result(Written.class).version()).isEqualTo(written.version());
         assertThat(moving.shard.statistics().reroutes()).isEqualTo(1);
         assertThat(moving.shard.statistics().restamps()).isZero();
-        assertThatNothingIsLeft(moving);
+        assertNoPendingWork(moving);
     }
 
     @Test
-    void aReadRefusedByANewerRingIsRoutedAgainWithoutAnError() {
-        Bench moving = new Bench(BEFORE);
+    void reroutesReadAfterStaleRingRejection() {
+        ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.get(Level.QUORUM);
 
-        moving.refuseByRing(SECOND, 2);
-        moving.refuseByRing(THIRD, 2);
+        moving.rejectAsStale(SECOND, 2);
+        moving.rejectAsStale(THIRD, 2);
         assertThat(moving.replies).isEmpty();
         moving.adopt(JOINT);
 
         assertThat(moving.lastTo(SECOND, ReadDigest.class).epoch()).isEqualTo(2);
-        moving.answer(SECOND, OLDER);
-        moving.answer(SECOND, moving.lastTo(SECOND, Read.class), OLDER);
+        moving.respond(SECOND, OLDER);
+        moving.respond(SECOND, moving.lastTo(SECOND, Read.class), OLDER);
         assertThat(moving.value()).isEqualTo("older");
-        assertThatNothingIsLeft(moving);
+        assertNoPendingWork(moving);
     }
 
     @Test
-    void aRepairRefusedByANewerRingLetsTheReadStartAgain() {
-        Bench moving = new Bench(BEFORE);
-        moving.storage.held.put(Bench.KEY, NEWER);
+    void restartsReadWhenRepairIsRejectedAsStale() {
+        ShardTestBench moving = new ShardTestBench(BEFORE);
+        moving.storage.held.put(ShardTestBench.KEY, NEWER);
         moving.get(Level.QUORUM);
-        moving.answer(SECOND, OLDER);
-        moving.refuseByRing(SECOND, 2);
-        moving.refuseByRing(THIRD, 2);
+        moving.respond(SECOND, OLDER);
+        moving.rejectAsStale(SECOND, 2);
+        moving.rejectAsStale(THIRD, 2);
         assertThat(moving.replies).isEmpty();
 
         moving.adopt(JOINT);
 
         assertThat(moving.lastTo(SECOND, PeerRequest.class)).isInstanceOf(ReadDigest.class);
-        moving.answer(SECOND, NEWER);
+        moving.respond(SECOND, NEWER);
         assertThat(moving.value()).isEqualTo("newer");
-        assertThatNothingIsLeft(moving);
+        assertNoPendingWork(moving);
     }
 
     @Test
-    void aRepairForWhichTheRingDoesNotComeFailsAsStaleAtTheReadsDeadline() {
-        Bench moving = new Bench(BEFORE);
-        moving.storage.held.put(Bench.KEY, NEWER);
+    void repairFailsAtDeadlineIfNewerRingNeverArrives() {
+        ShardTestBench moving = new ShardTestBench(BEFORE);
+        moving.storage.held.put(ShardTestBench.KEY, NEWER);
         moving.get(Level.QUORUM);
-        moving.answer(SECOND, OLDER);
-        moving.refuseByRing(SECOND, 7);
-        moving.refuseByRing(THIRD, 7);
+        moving.respond(SECOND, OLDER);
+        moving.rejectAsStale(SECOND, 7);
+        moving.rejectAsStale(THIRD, 7);
 
-        moving.pass(Duration.ofMillis(500));
+        moving.advance(Duration.ofMillis(500));
 
         assertThat(moving.failure(Failure.StaleRing.class)).isEqualTo(new Failure.StaleRing(7, Effect.NONE));
-        assertThatNothingIsLeft(moving);
+        assertNoPendingWork(moving);
     }
 
-    /** Before any owner has refused. */
+    /** Rerouting does not wait for a stale-ring rejection. */
     @Test
-    void whenTheOwnRingMovesOnCallsAreRoutedAgainAtOnceInTheirOrder() {
-        Bench moving = new Bench(BEFORE);
+    void ringChangeReroutesRequestsImmediatelyInOrder() {
+        ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.storage.isSlow = true;
         for (int i = 0; i < 50; i++) {
             moving.put("value " + i, Level.QUORUM);
@@ -338,20 +338,20 @@ class RingChangeTest {
         assertThat(moving.replies).isEmpty();
     }
 
-    /** A late acknowledgement by an owner of the former ring says nothing of the next owners. */
+    /** An acknowledgement under the previous ring proves nothing about the next owners. */
     @Test
-    void answersOfARoundBeforeTheRingChangedDoNotCountAfterIt() {
-        Bench moving = new Bench(BEFORE);
+    void ignoresRepliesFromBeforeRingChange() {
+        ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.storage.isSlow = true;
         moving.put("value", Level.QUORUM);
         moving.get(Level.QUORUM);
-        Write formerJoin = moving.lastTo(SECOND, Write.class);
-        ReadDigest formerRead = moving.lastTo(SECOND, ReadDigest.class);
+        Write previousWrite = moving.lastTo(SECOND, Write.class);
+        ReadDigest previousRead = moving.lastTo(SECOND, ReadDigest.class);
         moving.adopt(JOINT);
 
         for (NodeId owner : List.of(SECOND, THIRD, FOURTH)) {
-            moving.calls.receive(owner, new PeerReply.WriteReply(formerJoin.id(), 1, null));
-            moving.answer(owner, formerRead, null);
+            moving.calls.receive(owner, new PeerReply.WriteReply(previousWrite.id(), 1, null));
+            moving.respond(owner, previousRead, null);
         }
         moving.storage.catchUp();
 
@@ -360,10 +360,9 @@ class RingChangeTest {
         assertThat(moving.replies).hasSize(1);
     }
 
-    /** Nor may acknowledgements of the former round be added to those of the next. */
     @Test
-    void acknowledgementsBeforeAndAfterTheRingChangedAreNotAddedUp() {
-        Bench moving = new Bench(BEFORE);
+    void doesNotCombineAcksAcrossRings() {
+        ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.put("value", Level.ALL);
         moving.acknowledge(SECOND);
         moving.adopt(JOINT);
@@ -372,14 +371,14 @@ class RingChangeTest {
         moving.acknowledge(FOURTH);
 
         assertThat(moving.replies)
-                .as("the second has acknowledged the former round alone")
+                .as("node 2 has acknowledged only the previous round")
                 .isEmpty();
         moving.acknowledge(SECOND);
         assertThat(moving.result(Written.class).acknowledged()).isEqualTo(3);
     }
 
     @Test
-    void aRingThatLeavesThePartitionAsItIsLeavesItsCallsAlone() {
+    void doesNotRerouteIfPartitionIsUnchanged() {
         bench.put("value", Level.ALL);
         bench.get(Level.QUORUM);
         int sent = bench.sent.size();
@@ -390,35 +389,35 @@ class RingChangeTest {
         bench.acknowledge(SECOND);
         bench.acknowledge(THIRD);
         bench.acknowledge(FOURTH);
-        bench.answer(SECOND, bench.lastTo(SECOND, ReadDigest.class), null);
+        bench.respond(SECOND, bench.lastTo(SECOND, ReadDigest.class), null);
         assertThat(bench.replies).hasSize(1);
     }
 
-    /** It refused by a newer ring in which the partition is the same: it does not own the key, and no ring will change that. */
+    /** The partition is unchanged in the newer ring, so rerouting cannot help. */
     @Test
-    void whoRefusesThoughTheNewerRingChangesNothingIsLost() {
+    void staleRejectionIsFinalIfNewerRingLeavesPartitionUnchanged() {
         bench.put("value", Level.ALL);
-        bench.refuseByRing(SECOND, 5);
+        bench.rejectAsStale(SECOND, 5);
         assertThat(bench.replies).isEmpty();
 
         bench.adopt(later(5, JOINT));
 
         assertThat(bench.failure(Failure.StaleRing.class)).isEqualTo(new Failure.StaleRing(5, Effect.UNKNOWN));
-        assertThatNothingIsLeft(bench);
+        assertNoPendingWork(bench);
     }
 
     @Test
-    void whoRefusesByNoNewerRingIsLostAtOnce() {
+    void staleRejectionWithoutNewerEpochFailsImmediately() {
         bench.get(Level.ALL);
 
-        bench.refuseByRing(SECOND, 2);
+        bench.rejectAsStale(SECOND, 2);
 
         assertThat(bench.failure(Failure.StaleRing.class).epoch()).isEqualTo(2);
         assertThat(bench.askedForRing).isEmpty();
     }
 
     @Test
-    void anyAnswerThatTellsOfANewerRingIsAReasonToAskForIt() {
+    void fetchesRingWhenReplyHasNewerEpoch() {
         bench.receive(FIFTH, new PeerReply.ReadReply(12345, 2, null));
         assertThat(bench.askedForRing).isEmpty();
 
@@ -427,21 +426,21 @@ class RingChangeTest {
         assertThat(bench.askedForRing).containsExactly(FIFTH);
     }
 
-    /** The ring is there, the shard has not been told, and another answer says that the level cannot be met any more. */
+    /** A rejection makes the quorum impossible after the ring is installed, but before the shard is notified. */
     @Test
-    void aCallDoesNotFailBetweenTheRingsComingAndTheShardsHearingOfIt() {
-        Bench moving = new Bench(BEFORE);
+    void requestSurvivesDelayedRingNotification() {
+        ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.put("value", Level.ALL);
         moving.get(Level.ALL);
         Write write = moving.lastTo(SECOND, Write.class);
         ReadDigest read = moving.lastTo(SECOND, ReadDigest.class);
         for (PeerRequest request : List.of(write, read)) {
-            moving.refuse(SECOND, request, new Failure.StaleRing(2, Effect.NONE));
+            moving.reject(SECOND, request, new Failure.StaleRing(2, Effect.NONE));
         }
 
         moving.ring = JOINT;
-        moving.refuse(THIRD, write, new Failure.Overloaded("there"));
-        moving.refuse(THIRD, read, new Failure.Overloaded("there"));
+        moving.reject(THIRD, write, new Failure.Overloaded("there"));
+        moving.reject(THIRD, read, new Failure.Overloaded("there"));
 
         assertThat(moving.replies).isEmpty();
         assertThat(moving.lastTo(FOURTH, Write.class).epoch()).isEqualTo(2);
@@ -451,30 +450,30 @@ class RingChangeTest {
     }
 
     @Test
-    void aRepairDoesNotFailBetweenTheRingsComingAndTheShardsHearingOfIt() {
-        Bench moving = new Bench(BEFORE);
-        moving.storage.held.put(Bench.KEY, NEWER);
+    void repairSurvivesDelayedRingNotification() {
+        ShardTestBench moving = new ShardTestBench(BEFORE);
+        moving.storage.held.put(ShardTestBench.KEY, NEWER);
         moving.get(Level.QUORUM);
-        moving.answer(SECOND, OLDER);
-        moving.refuseByRing(SECOND, 2);
+        moving.respond(SECOND, OLDER);
+        moving.rejectAsStale(SECOND, 2);
 
         moving.ring = JOINT;
-        moving.refuse(THIRD, new Failure.Overloaded("there"));
+        moving.reject(THIRD, new Failure.Overloaded("there"));
 
         assertThat(moving.replies).isEmpty();
         assertThat(moving.lastTo(SECOND, ReadDigest.class).epoch()).isEqualTo(2);
     }
 
-    /** Else a write under contention could fail for no other reason than that the ring has changed several times. */
+    /** Otherwise repeated ring changes alone could fail a contended write. */
     @Test
-    void roundsByFormerRingsDoNotCountAgainstTheBoundOnStampingAnew() {
-        Bench moving = new Bench(BEFORE);
+    void reroutesDoNotCountTowardsRestampLimit() {
+        ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.put("value", Level.ALL);
         for (int epoch = 2; epoch < 30; epoch++) {
             moving.adopt(Layouts.atEpoch(epoch, BEFORE));
         }
 
-        moving.supersede(SECOND, Bench.version(WALL_MILLIS + 300, SECOND));
+        moving.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
 
         assertThat(moving.replies).isEmpty();
         moving.acknowledge(SECOND);
@@ -482,11 +481,11 @@ class RingChangeTest {
         assertThat(moving.result()).isInstanceOf(Written.class);
     }
 
-    /** Its clients have yet to notice, and the default level is a local one. */
+    /** Clients may still use the departed node, and the default level is region-local. */
     @Test
-    void aNodeThatHasLeftStillKnowsWhichOwnersAreLocal() {
+    void departedNodeStillKnowsItsRegion() {
         List<Member> stay = MEMBERS.subList(1, 6);
-        Bench leaving = new Bench(BEFORE);
+        ShardTestBench leaving = new ShardTestBench(BEFORE);
         leaving.shard.ringChanged();
         leaving.adopt(Layouts.owning(3, stay, nodes(2, 3, 4)));
 
@@ -498,26 +497,26 @@ class RingChangeTest {
     }
 
     @Test
-    void aCallThatIsRoutedAgainKeepsItsDeadline() {
-        Bench moving = new Bench(BEFORE);
+    void reroutedRequestKeepsDeadline() {
+        ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.get(Level.QUORUM);
         moving.put("value", Level.QUORUM);
-        moving.pass(Duration.ofMillis(400));
+        moving.advance(Duration.ofMillis(400));
         moving.adopt(JOINT);
 
-        moving.pass(Duration.ofMillis(100));
+        moving.advance(Duration.ofMillis(100));
         assertThat(moving.replies).as("the read").hasSize(1);
-        moving.pass(Duration.ofMillis(500));
+        moving.advance(Duration.ofMillis(500));
 
         assertThat(moving.replies).hasSize(2);
-        assertThatNothingIsLeft(moving);
+        assertNoPendingWork(moving);
     }
 
     @Test
-    void aSupersededWriteIsStampedAboveWhatItMetWhenItIsRoutedAgain() {
-        Bench moving = new Bench(BEFORE);
+    void restampsSupersededWriteWhenRerouting() {
+        ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.put("value", Level.QUORUM);
-        Version greater = Bench.version(WALL_MILLIS + 300, SECOND);
+        Version greater = ShardTestBench.version(WALL_MILLIS + 300, SECOND);
         moving.supersede(SECOND, greater);
 
         moving.adopt(JOINT);
@@ -527,8 +526,8 @@ class RingChangeTest {
     }
 
     @Test
-    void aCallOutlivesAWholeChangeOfTheRing() {
-        Bench moving = new Bench(BEFORE);
+    void requestSurvivesCompleteRingTransition() {
+        ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.put("value", Level.QUORUM);
         moving.adopt(JOINT);
         moving.adopt(later(3, JOINT));
@@ -542,24 +541,24 @@ class RingChangeTest {
         assertThat(moving.sentTo(THIRD, Write.class)).as("no owner any more").isEmpty();
         assertThat(moving.lastTo(FOURTH, Write.class).epoch()).isEqualTo(5);
         assertThat(moving.result()).isInstanceOf(Written.class);
-        assertThatNothingIsLeft(moving);
+        assertNoPendingWork(moving);
     }
 
-    /** The shard hears of the ring a little after the ring source does. */
+    /** The ring source has the new ring before the shard is notified. */
     @Test
-    void theOwnCopyRefusesWhatWasRoutedBeforeTheRingMovedOn() {
-        Bench moving = new Bench(BEFORE);
+    void localReplicaRejectsRequestOfPreviousRing() {
+        ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.dead.add(THIRD);
         moving.get(Level.QUORUM);
-        moving.answer(SECOND, moving.lastTo(SECOND, ReadDigest.class), NEWER);
+        moving.respond(SECOND, moving.lastTo(SECOND, ReadDigest.class), NEWER);
         moving.ring = AFTER;
-        moving.answer(SECOND, moving.lastTo(SECOND, Read.class), NEWER);
+        moving.respond(SECOND, moving.lastTo(SECOND, Read.class), NEWER);
 
-        assertThat(moving.storage.held).as("no repair by the former ring").isEmpty();
+        assertThat(moving.storage.held).as("no repair under the previous ring").isEmpty();
         assertThat(moving.lastTo(SECOND, ReadDigest.class).epoch()).isEqualTo(3);
     }
 
-    /** The same but for its number. */
+    /** Returns a copy with a newer ring epoch and unchanged partition epochs. */
     private static Ring later(long epoch, Ring ring) {
         return new Ring(
                 epoch,
@@ -568,15 +567,15 @@ class RingChangeTest {
                 ring.members(),
                 Collections.nCopies(ring.partitions(), ring.owners(0)),
                 ring.voters(),
-                Collections.nCopies(ring.partitions(), ring.since(0)),
+                Collections.nCopies(ring.partitions(), ring.ownershipEpoch(0)),
                 ring.transition());
     }
 
-    private static void assertThatNothingIsLeft(Bench bench) {
+    private static void assertNoPendingWork(ShardTestBench bench) {
         assertThat(bench.shard.pendingCalls()).isZero();
-        // Owners slower than the level needed are waited for until then.
-        bench.pass(Duration.ofSeconds(1));
+        // Late acknowledgements are awaited until the write deadline.
+        bench.advance(Duration.ofSeconds(1));
         assertThat(bench.calls.size()).isZero();
-        assertThat(bench.timersWaiting()).isZero();
+        assertThat(bench.pendingTimers()).isZero();
     }
 }

@@ -7,7 +7,10 @@ import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.Tracer;
 
-/** Spans of calls for OpenTelemetry, by its conventions for databases: named as {@code get users}, and children of the caller's span. */
+/**
+ * Records an OpenTelemetry span for each operation, following the semantic conventions for databases. A span has a name
+ * such as {@code get users}, and is a child of the caller's span.
+ */
 public final class CallSpans implements CallObserver {
 
     private final Tracer tracer;

@@ -6,8 +6,8 @@ import io.murmur.client.CallObserver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Timers of calls for Micrometer: {@code murmur.client.calls}, with the tags {@code operation}, {@code cache}, {@code outcome} (SUCCESS or ERROR) and {@code exception} (the
- * exception's simple name, or none).
+ * Records each operation in the Micrometer timer {@code murmur.client.calls}. Its tags are {@code operation},
+ * {@code cache}, {@code outcome} (SUCCESS or ERROR) and {@code exception} (the simple class name, or {@code none}).
  */
 public final class CallTimers implements CallObserver {
 
@@ -25,7 +25,7 @@ public final class CallTimers implements CallObserver {
 
     private Timer timer(String operation, String cache, @Nullable Throwable failure) {
         return Timer.builder("murmur.client.calls")
-                .description("Calls of the Murmur client")
+                .description("Duration of Murmur client operations")
                 .tags("operation", operation, "cache", cache)
                 .tags("outcome", failure == null ? "SUCCESS" : "ERROR")
                 .tags("exception", failure == null ? "none" : failure.getClass().getSimpleName())

@@ -1,6 +1,7 @@
 /**
- * Observers of a client's calls for what a team already has: {@link io.murmur.client.telemetry.CallTimers} for Micrometer, {@link io.murmur.client.telemetry.CallSpans} for OpenTelemetry.
- * Each needs its library, which the client does not bring.
+ * Metrics and tracing for the client: {@link io.murmur.client.telemetry.CallTimers} for Micrometer, and
+ * {@link io.murmur.client.telemetry.CallSpans} for OpenTelemetry. Both libraries are optional dependencies, which the
+ * application must add.
  */
 @NullMarked
 package io.murmur.client.telemetry;

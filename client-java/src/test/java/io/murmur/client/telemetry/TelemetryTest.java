@@ -13,7 +13,7 @@ import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import org.junit.jupiter.api.Test;
 
-/** What Micrometer and OpenTelemetry are told of calls. */
+/** Tests the Micrometer timers and OpenTelemetry spans of client operations. */
 class TelemetryTest {
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
@@ -26,7 +26,7 @@ class TelemetryTest {
     private final CallObserver observer = new CallTimers(registry).and(new CallSpans(telemetry));
 
     @Test
-    void aCallThatSucceedsIsTimedAndHasASpan() {
+    void recordsTimerAndSpanOnSuccess() {
         observer.begin("get", "users").end(null);
 
         assertThat(registry.get("murmur.client.calls")
@@ -42,7 +42,7 @@ class TelemetryTest {
     }
 
     @Test
-    void aCallThatFailsSaysWhy() {
+    void recordsExceptionOnFailure() {
         observer.begin("put", "users").end(new IllegalStateException("the disk is full"));
 
         assertThat(registry.get("murmur.client.calls")

@@ -1,9 +1,9 @@
 package io.murmur.cache;
 
-import io.murmur.cache.eviction.BudgetShares;
-import io.murmur.cache.eviction.CacheUse;
+import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.cache.eviction.ShardEviction;
-import io.murmur.cache.expiry.Expiries;
+import io.murmur.cache.eviction.SizeLimitShares;
+import io.murmur.cache.expiry.ExpiryNotifier;
 import io.murmur.cache.feed.ChangeReporter;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.model.NodeId;
@@ -17,7 +17,7 @@ public final class CacheShard {
 
     private final ShardEviction eviction;
     private final ChangeReporter changeReporter;
-    private final Expiries expiries;
+    private final ExpiryNotifier expiries;
 
     /**
      * Creates the cache policies of a shard, and sets the access listener of {@code quorum}.
@@ -26,10 +26,11 @@ public final class CacheShard {
      * @param settings the settings of {@code quorum}
      * @param shares the same instance for all shards of the node
      */
-    public CacheShard(QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum, BudgetShares shares) {
+    public CacheShard(
+            QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum, SizeLimitShares shares) {
         this.eviction = new ShardEviction(environment, settings, quorum, shares);
         this.changeReporter = new ChangeReporter(environment, settings, quorum);
-        this.expiries = new Expiries(environment, settings, quorum, changeReporter);
+        this.expiries = new ExpiryNotifier(environment, settings, quorum, changeReporter);
         quorum.setAccessListener(eviction);
     }
 
@@ -40,24 +41,26 @@ public final class CacheShard {
     }
 
     /** Starts or renews a node's subscription to the changes of this shard's replica. */
-    public void track(NodeId from, TrackingMessage.Track track) {
-        if (changeReporter.receive(from, track) && track.isForFollowers()) {
+    public void track(NodeId from, TrackingMessage.Track request) {
+        if (changeReporter.receive(from, request) && request.isForChangeFeed()) {
             expiries.cachesChanged();
         }
     }
 
     /** Returns the detector of expired values. It must be registered as an observer of the shard's storage. */
-    public Expiries expiries() {
+    public ExpiryNotifier expiries() {
         return expiries;
     }
 
-    /** Returns the reporter of changes to subscribed nodes. It must be registered as an observer of the shard's storage. */
+    /**
+     * Returns the reporter of changes to subscribed nodes. It must be registered as an observer of the shard's storage.
+     */
     public ChangeReporter changeReporter() {
         return changeReporter;
     }
 
-    /** Returns, by name, the usage of each cache that has been accessed or has a size limit. */
-    public Map<String, CacheUse> uses() {
+    /** Returns the usage of each cache that has been accessed or has a size limit. */
+    public Map<String, CacheUsage> uses() {
         return eviction.uses();
     }
 }

@@ -1,14 +1,14 @@
 package io.murmur.cache;
 
-import io.murmur.cache.eviction.BudgetShares;
+import io.murmur.cache.eviction.SizeLimitShares;
 import io.murmur.model.ring.Ring;
-import io.murmur.quorum.Bench;
 import io.murmur.quorum.Layouts;
+import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.common.QuorumSettings;
 import java.util.function.UnaryOperator;
 
-/** A {@link Bench} whose shard also has eviction, expiry and change reporting. */
-public final class CacheBench extends Bench {
+/** A {@link ShardTestBench} whose shard also has eviction, expiry and change reporting. */
+public final class CacheBench extends ShardTestBench {
 
     public final CacheShard cache;
 
@@ -21,12 +21,16 @@ public final class CacheBench extends Bench {
     }
 
     public CacheBench(Ring ring, UnaryOperator<QuorumSettings> change) {
-        this(ring, change, 1, 0, new BudgetShares());
+        this(ring, change, 1, 0, new SizeLimitShares());
     }
 
     /** @param shares the same instance for all shards of the node */
     public CacheBench(
-            Ring ring, UnaryOperator<QuorumSettings> change, long seed, long greatestTimestamp, BudgetShares shares) {
+            Ring ring,
+            UnaryOperator<QuorumSettings> change,
+            long seed,
+            long greatestTimestamp,
+            SizeLimitShares shares) {
         super(ring, change, seed, greatestTimestamp);
         cache = new CacheShard(environment, settings, shard, shares);
     }

@@ -3,14 +3,18 @@ package io.murmur.cluster;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** Backoff before another try: twice as long each time, up to a bound, and at random, so that those who wait do not come together. */
-public record Backoff(Duration shortest, Duration longest, RandomGenerator random) {
+/** Computes retry delays with capped exponential backoff and jitter. */
+public record Backoff(Duration initialDelay, Duration maxDelay, RandomGenerator random) {
 
     private static final int MAX_DOUBLINGS = 16;
 
-    /** @param failures so far, from 0 */
+    /**
+     * Returns the delay before the next attempt.
+     *
+     * @param failures the number of previous failures, starting at 0
+     */
     public Duration after(int failures) {
-        long most = Math.min(longest.toNanos(), shortest.toNanos() << Math.min(failures, MAX_DOUBLINGS));
-        return Duration.ofNanos(most / 2 + random.nextLong(most / 2 + 1));
+        long maxNanos = Math.min(maxDelay.toNanos(), initialDelay.toNanos() << Math.min(failures, MAX_DOUBLINGS));
+        return Duration.ofNanos(maxNanos / 2 + random.nextLong(maxNanos / 2 + 1));
     }
 }

@@ -5,40 +5,45 @@ import io.murmur.model.Key;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observer of each change to what a shard's storage holds, at the moment from which on scans see it: so that sums over the cells can be kept
- * without reading them. Cells past their slot's purge boundary ({@link PurgeBoundaries}) are not held. On the shard's thread; must not call the
- * storage.
+ * Receives each change to a shard's storage when it becomes visible to scans, so that aggregates such as digests can be
+ * maintained incrementally. Cells past their slot's {@linkplain PurgeBoundaries purge boundary} count as absent.
+ *
+ * <p>Runs on the shard's thread and must not call the storage.
  */
 public interface CellObserver {
 
-    /** A key's cell is another. */
-    void changed(Key key, @Nullable Cell former, Cell now);
+    /** Called when a key's cell is replaced. The previous cell is null if the key was absent. */
+    void changed(Key key, @Nullable Cell previous, Cell current);
 
     /**
-     * A key's cell is another, or the same as before; what it was, only the tables know, and they were not asked.
+     * Called when a key is written and its previous cell is unknown, because the SSTables were not read. The key may be
+     * unchanged.
      *
-     * @param written the one that has come; they may hold a greater one
-     * @param isRead whether it is known all the same that reads find this one now
+     * @param written the written cell; an SSTable may contain a newer one
+     * @param isVisible whether reads are known to return the written cell
      */
-    void overwritten(Key key, Cell written, boolean isRead);
+    void overwritten(Key key, Cell written, boolean isVisible);
 
-    /** What the slots {@code firstSlot..lastSlot} hold is not what it was: dead cells have been forgotten, or a damaged file was lost. */
+    /**
+     * Called when the slots {@code firstSlot..lastSlot} change in bulk, because cells were purged or a damaged file was
+     * lost.
+     */
     void changed(int firstSlot, int lastSlot);
 
-    /** Returns one that tells this one first, and then another. */
+    /** Returns an observer that notifies this observer and then {@code other}. */
     default CellObserver and(CellObserver other) {
         CellObserver first = this;
         return new CellObserver() {
             @Override
-            public void changed(Key key, @Nullable Cell former, Cell now) {
-                first.changed(key, former, now);
-                other.changed(key, former, now);
+            public void changed(Key key, @Nullable Cell previous, Cell current) {
+                first.changed(key, previous, current);
+                other.changed(key, previous, current);
             }
 
             @Override
-            public void overwritten(Key key, Cell written, boolean isRead) {
-                first.overwritten(key, written, isRead);
-                other.overwritten(key, written, isRead);
+            public void overwritten(Key key, Cell written, boolean isVisible) {
+                first.overwritten(key, written, isVisible);
+                other.overwritten(key, written, isVisible);
             }
 
             @Override

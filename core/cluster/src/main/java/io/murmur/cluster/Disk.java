@@ -8,67 +8,79 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The files below a storage. Names are relative, with {@code /} between folder and file ({@code log/0000000001.log}); folders come into
- * being with their first file.
+ * The file system as the storage engine sees it. Names are relative paths such as {@code log/0000000001.log}. A
+ * directory is created with its first file.
  *
- * <p>The promise is the POSIX one and no more: appended bytes survive a crash only after {@link Appender#sync()}; a created, renamed or
- * deleted name survives only after {@link #syncFolder}. Before that, any part of the unsynced change may be found after a crash, torn at
- * any byte. All calls block and belong on the log thread or the background pool, never on an event loop; no thread that calls may be
- * interrupted.
+ * <p>Durability follows POSIX: appended bytes survive a crash only after {@link Appender#sync()}, and a creation,
+ * rename or deletion only after {@link #syncFolder}. A crash may leave any part of an unsynced change, torn at any
+ * byte.
+ *
+ * <p>All methods block. Call them on the log thread or the background pool, never on an event loop, and do not
+ * interrupt the calling thread.
  */
 public interface Disk {
 
     /**
-     * Bytes of a large file that are written without a sync, at most. Some file systems (ext4) have whoever syncs a file wait for what was written to
-     * others and is not synced yet, and the log is synced all the time.
+     * Maximum number of bytes written to a large file between fsyncs. On some file systems (ext4), an fsync also waits
+     * for the unsynced data of other files, which would stall the commit log.
      */
     int MAX_UNSYNCED_BYTES = 4 << 20;
 
-    /** Creates an empty file to append to; fails when the name exists. */
+    /** Creates an empty file for appending. Fails if the file exists. */
     Appender create(String name) throws IOException;
 
-    /** Opens an existing file to read. */
+    /** Opens an existing file for reading. */
     Source open(String name) throws IOException;
 
-    /** The names of the files in a folder, with the folder's name in front, sorted; empty when there is no such folder. */
+    /**
+     * Returns the sorted names of a directory's files, prefixed with the directory, or an empty list if it does not
+     * exist.
+     */
     List<String> list(String folder) throws IOException;
 
-    /** Renames a file, replacing what had that name; into another folder, too, and then both folders are to be synced. */
+    /** Renames a file, replacing any existing target. After a move between directories, the caller must sync both. */
     void rename(String from, String to) throws IOException;
 
-    /** Deletes a file; without effect when there is none. */
+    /** Deletes a file if it exists. */
     void delete(String name) throws IOException;
 
-    /** Makes the content of an existing file durable, whoever wrote it. */
+    /** Makes the content of an existing file durable, even if it was not written through this interface. */
     void sync(String name) throws IOException;
 
-    /** Makes creations, renames and deletions in a folder durable. */
+    /** Makes file creations, renames and deletions in a directory durable. */
     void syncFolder(String folder) throws IOException;
 
-    /** Bytes that can still be written. */
+    /** Returns the free disk space in bytes. */
     long freeBytes() throws IOException;
 
-    /** The size of the whole disk in bytes. */
+    /** Returns the disk's capacity in bytes. */
     long totalBytes() throws IOException;
 
-    /** Where the file is in the real file system, when it is there: its content may then be mapped into memory. */
+    /** Returns the file's path for memory mapping, or empty if the file is not in a real file system. */
     Optional<Path> path(String name);
 
     /** A file being appended to. */
     interface Appender extends Closeable {
-        /** Appends all remaining bytes, or throws; after a throw, any part of them may be in the file. */
+        /** Appends all remaining bytes. After an exception, the file may contain any part of them. */
         void append(ByteBuffer bytes) throws IOException;
 
         /**
-         * Takes note that few bytes are about to be appended and synced, as they will be again and again. The disk may fill the file with zeros ahead of them: a
-         * sync then has no length and no new block to record, and takes half the time. Until the file is closed, and after a crash, those zeros are found behind its bytes.
+         * Hints that many small appends will follow, each with an fsync. The implementation may preallocate the file
+         * with zeros, which halves the fsync time because no metadata changes. The zeros remain after the data until
+         * the file is closed, and after a crash.
          */
-        default void expectShortSyncs() {}
+        default void expectSmallSyncs() {}
 
-        /** Makes all appended bytes durable (fdatasync). After a throw nothing is known and the file must not be used again. */
+        /**
+         * Makes all appended bytes durable (fdatasync). After an exception, the file's state is unknown and it must not
+         * be used again.
+         */
         void sync() throws IOException;
 
-        /** Appends all remaining bytes and makes them durable, {@link #MAX_UNSYNCED_BYTES} at a time. After a throw the file must not be used again. */
+        /**
+         * Appends all remaining bytes and makes them durable, {@link #MAX_UNSYNCED_BYTES} at a time. After a throw the
+         * file must not be used again.
+         */
         default void appendDurably(ByteBuffer bytes) throws IOException {
             int end = bytes.limit();
             while (bytes.position() < end) {
@@ -78,13 +90,16 @@ public interface Disk {
             }
         }
 
-        /** Bytes that have been appended. */
+        /** Returns the number of bytes appended. */
         long size();
     }
 
-    /** A file being read; may be read by several threads. */
+    /** A file that is open for reading. Thread-safe. */
     interface Source extends Closeable {
-        /** Fills the buffer from this position as far as the file goes and returns the number of bytes read, 0 at the end. */
+        /**
+         * Reads from {@code position} until the buffer is full or the file ends. Returns the number of bytes read,
+         * which is 0 at the end of the file.
+         */
         int read(long position, ByteBuffer into) throws IOException;
 
         long size() throws IOException;

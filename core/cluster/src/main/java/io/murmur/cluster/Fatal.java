@@ -1,14 +1,16 @@
 package io.murmur.cluster;
 
 /**
- * End of this node, at once: what it believes of its own disk is no longer true (invariant 8). Never returns to the failed work; nothing
- * is acknowledged after it was called. Callable from any thread.
+ * Stops the node immediately when the state of its disk can no longer be trusted (invariant 8). The failed work is
+ * never resumed, and no further write is acknowledged. Thread-safe.
  */
 @FunctionalInterface
 public interface Fatal {
 
     /**
-     * @param reason one line for the operator: what failed and what to do
+     * Stops the node.
+     *
+     * @param reason one line for the operator that states the failure and the remedy
      */
     void stop(String reason, Throwable cause);
 }

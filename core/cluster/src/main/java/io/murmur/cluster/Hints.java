@@ -6,20 +6,23 @@ import io.murmur.model.NodeId;
 import java.util.function.Consumer;
 
 /**
- * Store of cells for owners that are away, which brings them there when they are back (Dynamo, section 4.6). One shard's view: all calls and
- * callbacks on the shard's thread; nothing blocks.
+ * Stores writes for unreachable replicas and delivers them when the replicas recover (hinted handoff; Dynamo, section
+ * 4.6).
+ *
+ * <p>Each shard has one instance. Methods and callbacks run on the shard's thread and never block.
  */
 @FunctionalInterface
 public interface Hints {
 
-    /** Keeps nothing; what an owner misses is left to anti-entropy. */
-    Hints NONE = (target, key, cell, then) -> then.accept(false);
+    /** Discards all hints, leaving missed writes to anti-entropy. */
+    Hints NONE = (target, key, cell, callback) -> callback.accept(false);
 
     /**
-     * Keeps a cell for an owner.
+     * Stores a hint for the replica {@code target}.
      *
-     * @param then called once, unless the process ends first: true once the hint is durable here, false when it is not kept (a bound, a
-     *     full disk); then the key's partition is owed to anti-entropy, and the keeper has seen to that
+     * @param callback called once, unless the process exits first. Receives true when the hint is durable, or false if
+     *     it was dropped because of a limit or a full disk, in which case the key's partition is already marked for
+     *     repair
      */
-    void keep(NodeId target, Key key, Cell cell, Consumer<Boolean> then);
+    void store(NodeId target, Key key, Cell cell, Consumer<Boolean> callback);
 }

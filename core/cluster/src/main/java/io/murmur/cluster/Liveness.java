@@ -3,8 +3,8 @@ package io.murmur.cluster;
 import io.murmur.model.NodeId;
 
 /**
- * Belief about who is alive. A belief, not a fact: requests to a live node may fail and a dead one may have just returned; only
- * availability depends on it, never safety.
+ * The failure detector's view of which nodes are alive. The view may be out of date, so only availability depends on
+ * it, never safety.
  */
 @FunctionalInterface
 public interface Liveness {

@@ -2,16 +2,16 @@ package io.murmur.cluster;
 
 import java.util.concurrent.Executor;
 
-/** Thread of a node that owns the parts on it: runs tasks one at a time, in the order given, and their {@link Timers}. From any thread. */
+/** An event loop: a single thread that runs tasks in submission order, as well as {@link Timers}. Thread-safe. */
 public interface Loop extends Executor {
 
-    /** Returns whether the caller is on this thread. */
+    /** Returns whether the caller is running on this event loop. */
     boolean isCurrent();
 
-    /** Returns this thread's timers, which are for tasks on it. */
+    /** Returns this event loop's timers, which may only be used on its thread. */
     Timers timers();
 
-    /** Runs the task at once when the caller is on this thread, else as a task of its own. */
+    /** Runs the task inline if the caller is on this event loop, and submits it otherwise. */
     default void run(Runnable task) {
         if (isCurrent()) {
             task.run();

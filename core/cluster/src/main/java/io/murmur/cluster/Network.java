@@ -4,11 +4,11 @@ import io.murmur.model.NodeId;
 import io.murmur.protocol.Message;
 
 /**
- * Messages to other nodes (and, for replies, to clients).
+ * Sends messages to other nodes, and replies to clients, on a best-effort basis.
  *
- * <p>A message may be lost, delayed, repeated and reordered; that it was sent says nothing about its arrival. {@code send} never blocks
- * and never throws: a message for an unknown, unreachable or congested node is dropped and counted. A message to the own node is
- * delivered after the current task has ended, never from within {@code send}. Call only on the owner's thread.
+ * <p>Messages may be lost, delayed, duplicated or reordered. {@code send} never blocks or throws: a message for an
+ * unknown, unreachable or congested node is dropped and counted. A message to the local node is delivered after the
+ * current task, never inline. Use only on the owning thread.
  */
 public interface Network {
 

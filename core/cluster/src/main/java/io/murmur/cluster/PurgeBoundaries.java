@@ -4,47 +4,58 @@ import io.murmur.model.Cell;
 import io.murmur.model.Version;
 
 /**
- * Purge boundaries of a replica: the times up to which it has forgotten tombstones and expired cells: each slot's purge boundary (invariant 5). A tombstone, or an expired value, that is past
- * its slot's purge boundary is held by nobody any more: no read, scan or write sees it, and its bytes go with the next compaction. A cell that is
- * older than the purge boundary and comes for a key that is not held is not taken: the deletion that it lost against may have been forgotten. Only
- * what a rebuilding takes from the other owners is not judged ({@link Rebuild#write}).
+ * Tracks each slot's purge boundary: the time before which tombstones and expired values are discarded (invariant 5).
+ * Such cells are invisible to reads, scans and writes, and the next compaction removes them. A write to an absent key
+ * is ignored if it is older than the boundary, because a newer tombstone may have been purged. Only
+ * {@link Rebuild#write} skips this check.
  *
- * <p>A purge boundary says: every owner holds all that was written before it. Who raises one answers for that.
+ * <p>Before raising a boundary, the caller must ensure that every replica has all older writes.
  *
- * <p>One shard's view. All calls and callbacks on the shard's thread.
+ * <p>Each shard has one instance. Methods and callbacks run on the shard's thread.
  */
 public interface PurgeBoundaries {
 
-    /** Nothing has been forgotten. */
+    /** The boundary of a slot that has never been purged. */
     long NONE = 0;
 
-    /** A slot's purge boundary in wall-clock milliseconds since the Unix epoch, {@link #NONE} at first. It never goes back, but when the slot is rebuilt. */
+    /**
+     * Returns a slot's purge boundary in milliseconds since the Unix epoch, initially {@link #NONE}. It only decreases
+     * when the slot is rebuilt.
+     */
     long of(int slot);
 
     /**
-     * Raises the purge boundaries of {@code firstSlot..lastSlot} to a moment; one that is later stays. They count once they are durable, and so is
-     * by then all that was written before, whatever its {@link Durability}.
+     * Raises the purge boundaries of {@code firstSlot..lastSlot} to at least {@code wallMillis}. They take effect once
+     * they and all earlier writes are durable, regardless of the writes' {@link Durability}.
      *
-     * <p>Damaged slots ({@link Rebuild}) are left out, and {@code then} does not tell of which: they keep {@link #NONE}, for {@link #of} to
-     * say, and are to be raised again when they are whole.
+     * <p>Damaged slots ({@link Rebuild}) are skipped silently. {@link #of} returns {@link #NONE} for them, and the
+     * caller must raise them again after the rebuild.
      *
-     * @param then called once they are durable and count, unless the process ends first; what was written before counts by the new purge boundary
-     *     then, too
+     * @param callback called when the boundaries are durable and apply to all earlier writes, unless the process exits
+     *     first
      */
-    void raise(int firstSlot, int lastSlot, long wallMillis, Runnable then);
+    void raise(int firstSlot, int lastSlot, long wallMillis, Runnable callback);
 
-    /** Whether a cell is dead and as old as that: a tombstone written before the purge boundary, or a value written and expired before it. */
-    static boolean isPast(Cell cell, long purgeBoundaryMillis) {
+    /**
+     * Returns whether a cell can be purged: it is a tombstone written before the boundary, or a value that was written
+     * and expired before it.
+     */
+    static boolean isPurgeable(Cell cell, long purgeBoundaryMillis) {
         return isOlder(cell, purgeBoundaryMillis)
                 && !(cell instanceof Cell.Live live && live.expiresAtMillis() >= purgeBoundaryMillis);
     }
 
-    /** Whether a cell was written before the purge boundary: if nothing is held for its key, it comes too late. */
+    /**
+     * Returns whether a cell was written before the purge boundary. Writing such a cell to an absent key has no effect.
+     */
     static boolean isOlder(Cell cell, long purgeBoundaryMillis) {
         return cell.version().wallMillis() < purgeBoundaryMillis;
     }
 
-    /** What stands for all that has been forgotten: greater than any cell that is older than the purge boundary, and lesser than any other. */
+    /**
+     * Returns a tombstone that represents all purged cells. It supersedes exactly the cells that are older than the
+     * boundary.
+     */
     static Cell tombstone(long purgeBoundaryMillis) {
         return new Cell.Tombstone(Version.before(purgeBoundaryMillis));
     }

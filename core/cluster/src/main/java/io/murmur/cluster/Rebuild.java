@@ -7,33 +7,39 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slots of which a damaged file has taken cells. Reads and writes of theirs are refused as {@link Storage.StorageFault#DAMAGED} until they
- * have been rebuilt from the other owners (invariant 8), which goes on over restarts: what is damaged is known durably.
+ * Tracks and restores slots that lost cells to a damaged file. Their reads and writes are rejected with
+ * {@link Storage.StorageFault#DAMAGED} until they are rebuilt from the other replicas (invariant 8). This state
+ * survives restarts.
  *
- * <p>One shard's view. All calls and callbacks on the shard's thread.
+ * <p>Each shard has one instance. Methods and callbacks run on the shard's thread.
  */
 public interface Rebuild {
 
-    /** Whether the slot is damaged and not yet rebuilt. */
-    boolean isDue(int slot);
-
-    /** Is told whenever further slots are found damaged; at once if some are already. At most one. */
-    void whenDue(Runnable then);
+    /** Returns whether the slot is damaged and not yet rebuilt. */
+    boolean needsRebuild(int slot);
 
     /**
-     * Writes a cell that another owner holds, durably, also into a damaged slot. It is taken however old it is, never for late: this
-     * replica's purge boundary speaks of what it owned before, and the rebuilding raises it when all has been taken.
+     * Sets the single listener that runs whenever more slots are found damaged. It runs immediately if any are damaged
+     * already.
      */
-    void write(Key key, Cell cell, Consumer<WriteOutcome> then);
-
-    /** Scans like {@link Storage#scan}, also damaged slots: what is left there. */
-    void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<Storage.ScanOutcome> then);
+    void onRebuildNeeded(Runnable callback);
 
     /**
-     * The slots are whole again; calls back once that is durable, and reads and writes are served. Those of them that have been damaged since
-     * the last call for them, or since the start, remain due, since what was rebuilt may have been lost again or never been missed; then
-     * {@link #whenDue} is told once more after the callback. So damage found while the node runs is rebuilt twice, the second time with
-     * little left to do. While a damaged file could not be set aside yet, this waits for it.
+     * Durably writes a cell copied from another replica, even into a damaged slot. Ignores the local purge boundary,
+     * which describes this replica's previous data and is raised when the rebuild completes.
      */
-    void done(int firstSlot, int lastSlot, Runnable then);
+    void write(Key key, Cell cell, Consumer<WriteOutcome> callback);
+
+    /** Scans like {@link Storage#scan}, but includes the remaining cells of damaged slots. */
+    void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<Storage.ScanOutcome> callback);
+
+    /**
+     * Marks the slots as rebuilt, and runs the callback when that is durable and they serve requests again. Waits until
+     * all damaged files are quarantined.
+     *
+     * <p>Slots damaged since the previous call for them (or since startup) stay damaged, because the rebuild may have
+     * missed the lost cells. The {@link #onRebuildNeeded} listener then runs again after the callback. Damage found at
+     * run time is therefore rebuilt twice; the second pass is cheap.
+     */
+    void markRebuilt(int firstSlot, int lastSlot, Runnable callback);
 }

@@ -4,15 +4,15 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 
 /**
- * The ring as a shard sees it: an immutable snapshot that may change between any two calls. What it returns is kept on this node's disk,
- * so that no restart takes it back.
+ * Supplies the node's current ring, which may change between any two calls. Every returned ring is already durable, so
+ * a restart never reverts to an older one.
  *
- * <p>Callable from any thread; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public interface RingSource {
 
     Ring current();
 
-    /** A node's message tells of a newer ring than the current one: it is asked for it. Cheap, and may be called for every message. */
-    void newerAt(NodeId node);
+    /** Requests the ring from a node whose message showed a newer epoch. Cheap enough to call for every message. */
+    void fetchNewerFrom(NodeId node);
 }

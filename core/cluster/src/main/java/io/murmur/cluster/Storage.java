@@ -8,73 +8,74 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shard's view of a replica's cells. Every change is a {@link #write}; there is no overwrite and no removal.
+ * Stores the cells of one shard of a replica. Every change, including a deletion, is a {@link #write} that is merged by
+ * version.
  *
- * <p><b>Visible means durable.</b> A cell written with {@link Durability#FSYNC} is seen by reads only once it would survive a crash;
- * otherwise a quorum read could return a cell that the crash of one replica takes back (invariant 3).
+ * <p><b>Visible means durable.</b> A cell written with {@link Durability#FSYNC} becomes readable only when it would
+ * survive a crash. Otherwise a quorum read could return a cell that is lost when one replica crashes (invariant 3).
  *
- * <p><b>Reads keep the order of arrival.</b> A read sees every write of its key that was called before it, unless that write was refused. It
- * waits for those that are not durable yet.
+ * <p><b>Reads respect arrival order.</b> A read waits for and sees all earlier writes of its key, except rejected ones.
  *
- * <p><b>A clear is a cell, too.</b> From the moment at which a {@link io.murmur.model.ClearMark} is seen, no cell that it covers is there
- * any more: neither for reads and scans nor for writes. What is read of such a key is a tombstone of the mark's version.
+ * <p><b>A clear is also a cell.</b> Once a {@link io.murmur.model.ClearMark} is visible, the cells it covers are hidden
+ * from reads, scans and writes. Reading such a key returns a tombstone with the mark's version.
  *
- * <p>All calls and all callbacks are on the owning shard's thread; a callback may come before the call returns. Nothing blocks.
- * Each callback is called exactly once, unless the process ends first.
+ * <p>Methods and callbacks run on the shard's thread and never block. Each callback runs exactly once, possibly before
+ * the method returns, unless the process exits first.
  */
 public interface Storage {
 
     /**
-     * Reads the cell of a key, be it a tombstone or expired; judging that is the reader's business. Only what is past the slot's purge
-     * purge boundary ({@link PurgeBoundaries}) is not held any more, here, in scans and in what a write answers.
+     * Reads a key's cell, which may be a tombstone or expired. As in scans and writes, cells past the slot's
+     * {@linkplain PurgeBoundaries purge boundary} count as absent.
      */
-    void read(Key key, Consumer<ReadOutcome> then);
+    void read(Key key, Consumer<ReadOutcome> callback);
 
     /**
-     * What {@link #read} would find, where that is known without a look into any table and no write of the key is waited for; null where it is
-     * not. A reader that has its answer at once needs to keep no books about it.
+     * Returns the result of {@link #read} synchronously, or null if that requires an SSTable lookup or must wait for a
+     * pending write. This fast path spares the caller from tracking the read.
      */
-    default ReadOutcome.@Nullable Found readAtOnce(Key key) {
+    default ReadOutcome.@Nullable Found readFromMemory(Key key) {
         return null;
     }
 
     /**
-     * These keys are about to be read, one after another. Whoever holds cells in memory may touch them now, all of them in one short loop, so
-     * that their misses of the processor's cache overlap. Without any other effect.
+     * Hints that these keys are about to be read. The implementation may touch their cells in one tight loop, so that
+     * the CPU cache misses overlap. Has no visible effect.
      */
-    default void expect(List<Key> keys) {}
+    default void prefetch(List<Key> keys) {}
 
-    /** Merges a cell into a key; answers when the change is durable by the given measure. */
-    void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then);
+    /** Merges a cell into a key, and runs the callback when the requested durability is reached. */
+    void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback);
 
     /**
-     * Runs this once every write called before has taken its effect: it is seen by reads and scans, or has been refused. Whoever reads
-     * then knows all that may be acknowledged of those writes.
+     * Runs the callback when all earlier writes are visible or have been rejected. A subsequent read sees every one of
+     * them that can be acknowledged.
      */
-    void settled(Runnable then);
+    void afterPendingWrites(Runnable callback);
 
     /**
-     * Notes durably that a ballot of this timestamp has been promised, of whatever key: the storage knows the greatest such reading after a
-     * restart. When this calls back, every write called before has taken its effect, as of {@link #settled}.
+     * Durably records that a ballot with this timestamp was promised for some key. The highest such timestamp survives
+     * a restart. As with {@link #afterPendingWrites}, all earlier writes complete before the callback runs.
      */
-    void promise(long timestamp, Consumer<PromiseOutcome> then);
+    void promise(long timestamp, Consumer<PromiseOutcome> callback);
 
     /**
-     * Reads entries of the slots {@code firstSlot..lastSlot} in key order, each key once, tombstones and expired cells included.
+     * Reads the slots {@code firstSlot..lastSlot} in key order, one entry per key, including tombstones and expired
+     * cells.
      *
-     * @param after start behind this key, or null to start at the first
-     * @param limit at most so many entries
+     * @param after the exclusive start key, or null to start at the first key
+     * @param limit the maximum number of entries
      */
-    void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> then);
+    void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback);
 
-    /** Returns what is known of which values are used. */
-    default Uses uses() {
-        return Uses.NONE;
+    /** Returns the access counters that eviction uses. */
+    default AccessCounters uses() {
+        return AccessCounters.NONE;
     }
 
-    /** What a read found. */
+    /** The result of a read. */
     sealed interface ReadOutcome {
-        /** The cell held, or null when this replica has none. */
+        /** A successful read. The cell is null if this replica has none for the key. */
         record Found(@Nullable Cell cell) implements ReadOutcome {
             public static final Found NOTHING = new Found(null);
         }
@@ -82,35 +83,36 @@ public interface Storage {
         record Refused(StorageFault fault, String detail) implements ReadOutcome {}
     }
 
-    /** What became of a write. */
+    /** The result of a write. */
     sealed interface WriteOutcome {
         /**
-         * The write is durable, and this cell is what the replica holds for the key now: the one written, or a greater one.
+         * A durable write.
          *
-         * @param mayBeLater whether the greater one may have come after the one written had become visible
+         * @param cell the key's current cell: the written one or a newer one
+         * @param mayHaveBeenVisible whether the newer cell may have arrived after the written one became visible
          */
-        record Held(Cell cell, boolean mayBeLater) implements WriteOutcome {
-            public Held(Cell cell) {
+        record Stored(Cell cell, boolean mayHaveBeenVisible) implements WriteOutcome {
+            public Stored(Cell cell) {
                 this(cell, false);
             }
         }
 
-        /** Nothing was changed, or it is unknown whether it was: never an acknowledgement. */
+        /** A failed write, which may or may not have been applied. It must not be acknowledged. */
         record Refused(StorageFault fault, String detail) implements WriteOutcome {}
     }
 
-    /** What became of a promise. */
+    /** The result of recording a Paxos promise. */
     sealed interface PromiseOutcome {
-        /** It is durable. */
-        record Kept() implements PromiseOutcome {}
+        /** The promise is durable. */
+        record Recorded() implements PromiseOutcome {}
 
-        /** It is not, or it is unknown whether it is. */
+        /** The promise is not known to be durable. */
         record Refused(StorageFault fault, String detail) implements PromiseOutcome {}
     }
 
-    /** A page of a scan. */
+    /** The result of a scan. */
     sealed interface ScanOutcome {
-        /** Entries in key order; {@code more} when the range may hold further ones behind the last. */
+        /** One page of entries in key order. {@code more} is true if further entries may follow. */
         record Page(List<Entry> entries, boolean more) implements ScanOutcome {}
 
         record Refused(StorageFault fault, String detail) implements ScanOutcome {}
@@ -119,13 +121,13 @@ public interface Storage {
     /** A key and its cell. */
     record Entry(Key key, Cell cell) {}
 
-    /** Why a storage refused. */
+    /** The reason why the storage rejected an operation. */
     enum StorageFault {
-        /** Less free disk than the floor; reads go on. */
+        /** Free disk space is below the configured minimum. Reads still work. */
         DISK_FULL,
-        /** The slot's files are damaged and not yet rebuilt from the other owners. */
+        /** The slot's files are damaged and not yet rebuilt from the other replicas. */
         DAMAGED,
-        /** Too much is waiting already, or the machine has no file handle or memory to spare; later it may. */
+        /** Too many operations are queued, or file descriptors or memory are exhausted. A retry may succeed. */
         OVERLOADED,
         /** The storage has been closed or has stopped after a failed fsync. */
         STOPPED

@@ -3,19 +3,22 @@ package io.murmur.cluster;
 import java.time.Duration;
 
 /**
- * Tasks to be run later, each on the thread of the owner of this object (a shard's event loop, or the control loop).
+ * Schedules delayed tasks on one event loop (a shard's, or the control loop).
  *
- * <p>A task runs once, at the earliest when its delay has passed, in no fixed order against tasks of about the same time, and not at all
- * after {@link Timer#cancel()} returned. Call only on the owner's thread.
+ * <p>A task runs once, no earlier than its delay, and never after {@link Timer#cancel()} has returned. Tasks with
+ * similar deadlines run in no defined order. Use only on that event loop.
  */
 public interface Timers {
 
-    /** Runs the task once after at least this delay; a delay of zero or less means as soon as the current task has ended. */
+    /**
+     * Runs the task once after at least this delay; a delay of zero or less means as soon as the current task has
+     * ended.
+     */
     Timer after(Duration delay, Runnable task);
 
-    /** A task that waits. */
+    /** A handle to a scheduled task. */
     interface Timer {
-        /** The task will not run from now on. Without effect on a task that has run. */
+        /** Cancels the task. Does nothing if it has already run. */
         void cancel();
     }
 }

@@ -5,8 +5,8 @@
  * <ul>
  *   <li>{@link Loop}, {@link Timers}, {@link Backoff}: scheduling.
  *   <li>{@link Network}: best-effort delivery of messages to other nodes.
- *   <li>{@link Storage}: the durable cells of one replica, with {@link Promises}, {@link Uses}, {@link CellObserver},
- *       {@link Rebuild} and {@link PurgeBoundaries}. {@link Disk}: the files below it.
+ *   <li>{@link Storage}: the durable cells of one replica, with {@link PaxosPromises}, {@link AccessCounters},
+ *       {@link CellObserver}, {@link Rebuild} and {@link PurgeBoundaries}. {@link Disk}: the files below it.
  *   <li>{@link Hints}: writes that are kept for unreachable replicas.
  *   <li>{@link Liveness}, {@link RingSource}: a node's view of the cluster.
  *   <li>{@link Fatal}: stops the node after an unrecoverable error.

@@ -6,20 +6,20 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** How a large file is written. */
+/** Tests that large appends are synced in bounded chunks. */
 class DiskTest {
 
-    /** Counts what is appended. */
-    private static final class Counting implements Disk.Appender {
+    /** An appender that only counts appended and synced bytes. */
+    private static final class CountingAppender implements Disk.Appender {
         long size;
         long synced;
-        long mostUnsynced;
+        long maxUnsynced;
 
         @Override
         public void append(ByteBuffer bytes) {
             size += bytes.remaining();
             bytes.position(bytes.limit());
-            mostUnsynced = Math.max(mostUnsynced, size - synced);
+            maxUnsynced = Math.max(maxUnsynced, size - synced);
         }
 
         @Override
@@ -37,13 +37,13 @@ class DiskTest {
     }
 
     @Test
-    void othersNeverWaitForMoreThanAPartOfIt() throws IOException {
+    void appendDurablyLimitsUnsyncedBytes() throws IOException {
         int bytes = 2 * Disk.MAX_UNSYNCED_BYTES + 1;
-        try (Counting file = new Counting()) {
+        try (CountingAppender file = new CountingAppender()) {
             file.appendDurably(ByteBuffer.allocate(bytes));
 
             assertThat(file.synced).isEqualTo(bytes);
-            assertThat(file.mostUnsynced).isEqualTo(Disk.MAX_UNSYNCED_BYTES);
+            assertThat(file.maxUnsynced).isEqualTo(Disk.MAX_UNSYNCED_BYTES);
         }
     }
 }

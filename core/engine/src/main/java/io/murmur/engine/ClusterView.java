@@ -12,20 +12,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cluster as this node knows it at a moment.
+ * A snapshot of the cluster as this node sees it.
  *
- * @param listening for how long this node has taken part in gossip: who has not been heard of for lack of time is not dead
- * @param ended the change of the ring that ended last, since this process started
+ * @param gossipUptime how long this node has been gossiping; used to avoid declaring undiscovered nodes dead too early
+ * @param ended the last ring change that ended since this process started, or null
  */
 public record ClusterView(
         @Nullable Ring ring,
         List<EndpointView> endpoints,
-        Duration listening,
+        Duration gossipUptime,
         @Nullable BootstrapProgress progress,
-        @Nullable EndedChange ended) {
+        @Nullable EndedRingChange ended) {
 
-    /** Longer than rumour takes from any node that is alive, and than a conviction takes. */
-    public static final Duration TO_BE_HEARD = Duration.ofSeconds(30);
+    /** Time after which an undiscovered node counts as dead. Exceeds gossip propagation and failure detection times. */
+    public static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(30);
 
     private Optional<EndpointView> endpoint(NodeId node) {
         return endpoints.stream()
@@ -33,13 +33,16 @@ public record ClusterView(
                 .findAny();
     }
 
-    /** What is believed of a node; null when this one has never heard of it. */
-    public @Nullable LivenessState standing(NodeId node) {
-        return endpoint(node).map(EndpointView::standing).orElse(null);
+    /** Returns the liveness of a node, or null if gossip has not discovered it. */
+    public @Nullable LivenessState liveness(NodeId node) {
+        return endpoint(node).map(EndpointView::liveness).orElse(null);
     }
 
-    /** Returns who is not known to go by the ring of this epoch yet, though not dead: also who this node has not met so far. */
-    public List<NodeId> behind(long epoch) {
+    /**
+     * Returns the nodes that are not known to have adopted the ring of {@code epoch}, excluding dead nodes but
+     * including those not discovered yet.
+     */
+    public List<NodeId> nodesBehind(long epoch) {
         return ring == null
                 ? List.of()
                 : ring.participants().stream()
@@ -54,9 +57,9 @@ public record ClusterView(
                 .orElse(0L);
     }
 
-    /** Whether a node counts as dead: as one does that has not been heard of for so long. */
+    /** Returns whether a node has been declared dead, or is still undiscovered after {@link #DISCOVERY_TIMEOUT}. */
     public boolean isDead(NodeId node) {
-        LivenessState standing = standing(node);
-        return standing == null ? listening.compareTo(TO_BE_HEARD) >= 0 : standing == LivenessState.DEAD;
+        LivenessState liveness = liveness(node);
+        return liveness == null ? gossipUptime.compareTo(DISCOVERY_TIMEOUT) >= 0 : liveness == LivenessState.DEAD;
     }
 }

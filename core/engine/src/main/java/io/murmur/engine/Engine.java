@@ -1,7 +1,7 @@
 package io.murmur.engine;
 
 import io.murmur.antientropy.BootstrapTask;
-import io.murmur.cache.eviction.BudgetShares;
+import io.murmur.cache.eviction.SizeLimitShares;
 import io.murmur.cache.feed.ChangeJournals;
 import io.murmur.cache.feed.ChangeTracker;
 import io.murmur.cluster.ClockStatus;
@@ -24,7 +24,7 @@ import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.WritesStored;
-import io.murmur.engine.EngineEnvironment.OfControl;
+import io.murmur.engine.EngineEnvironment.ControlEnvironment;
 import io.murmur.engine.clock.ClockMonitor;
 import io.murmur.membership.DiskRingStore;
 import io.murmur.membership.PartitionSyncs;
@@ -61,15 +61,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whole Murmur node on ports: storage, coordinators and replicas, hints, anti-entropy, gossip and the ring, put together. It has no socket, thread, file or
- * clock of its own, so the process and the simulator run the same. Its methods may be called from any thread, where nothing else is said.
+ * Assembles a complete node: storage, coordinators, replicas, hinted handoff, anti-entropy, gossip and the ring. All
+ * sockets, threads, files and clocks come from an {@link EngineEnvironment}, so the server and the simulator run the
+ * same code.
+ *
+ * <p>Thread-safe unless a method says otherwise.
  */
 public final class Engine implements Receiver {
 
     private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
 
-    /** So often is looked whether calls on their way have ended. */
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
+    /** How often shutdown checks whether the requests in flight have completed. */
+    private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(5);
 
     private final EngineSettings settings;
     private final Loop control;
@@ -80,7 +83,7 @@ public final class Engine implements Receiver {
     private final ReplicaStore store;
     private final List<EngineShard> shards = new ArrayList<>();
     private final ShardRouter router;
-    private final KeyCensus census;
+    private final KeyCountEstimator keyCountEstimator;
     private final @Nullable Membership membership;
     private final RingSource rings;
     private final ChangeTracker changes;
@@ -91,7 +94,7 @@ public final class Engine implements Receiver {
     private Engine(
             EngineSettings settings,
             EngineEnvironment environment,
-            Interception interception,
+            EngineTestHooks interception,
             MembershipListener listener)
             throws IOException {
         this.settings = settings;
@@ -99,8 +102,8 @@ public final class Engine implements Receiver {
         this.fatal = environment.fatal();
         this.control = environment.control().loop();
         DiskRingStore ringStore = new DiskRingStore(environment.disk(), environment.reads(), control, fatal);
-        Ring kept = environment.control().ring() == null ? RingConsensus.storedRing(ringStore) : null;
-        check(kept);
+        Ring storedRing = environment.control().ring() == null ? RingConsensus.storedRing(ringStore) : null;
+        checkSettings(storedRing);
         this.clocks = clockMonitor(environment);
         this.clock = interception.clock(clocks.clock());
         List<Executor> loops = environment.shards().stream()
@@ -117,7 +120,7 @@ public final class Engine implements Receiver {
                         loops,
                         environment.shards().get(0).loop().timers()),
                 environment.fatal());
-        this.rings = environment.control().ring() == null ? new AgreedRing() : given(environment.control());
+        this.rings = environment.control().ring() == null ? new AgreedRing() : suppliedRing(environment.control());
         this.router = new ShardRouter(shards, settings.store().shardOfSlot(), this::ring);
         this.changes = tracker(environment, false);
         this.journals = new ChangeJournals(
@@ -126,19 +129,19 @@ public final class Engine implements Receiver {
                 environment.control().random(),
                 settings.membership().caches(),
                 () -> tracker(environment, true),
-                settings.keysWorthAReport());
-        this.census = new KeyCensus(settings.self().id(), clock, shards, this::ring);
-        BudgetShares shares = new BudgetShares();
+                settings.minKeysPerReport());
+        this.keyCountEstimator = new KeyCountEstimator(settings.self().id(), clock, shards, this::ring);
+        SizeLimitShares shares = new SizeLimitShares();
         for (int index = 0; index < environment.shards().size(); index++) {
             shards.add(new EngineShard(index, settings, environment, interception, rings, clocks, shares, store));
         }
         this.membership =
                 environment.control().ring() == null ? membership(environment, interception, ringStore) : null;
 
-        if (kept != null) {
-            settings.membership().caches().adopt(kept);
+        if (storedRing != null) {
+            settings.membership().caches().adopt(storedRing);
         }
-        this.ring = kept;
+        this.ring = storedRing;
     }
 
     private ClockMonitor clockMonitor(EngineEnvironment environment) {
@@ -160,7 +163,7 @@ public final class Engine implements Receiver {
         }
     }
 
-    private ChangeTracker tracker(EngineEnvironment environment, boolean isForFollowers) {
+    private ChangeTracker tracker(EngineEnvironment environment, boolean isForChangeFeed) {
         return new ChangeTracker(
                 settings.self().id(),
                 clock,
@@ -168,84 +171,85 @@ public final class Engine implements Receiver {
                 environment.control().network(),
                 environment.control().random(),
                 this::ring,
-                this::isAway,
+                this::isDown,
                 settings.membership().caches(),
-                isForFollowers);
+                isForChangeFeed);
     }
 
     /** Refuses to start if the settings conflict with the stored ring. */
-    private void check(@Nullable Ring kept) throws IOException {
-        String conflict = kept == null ? null : settings.membership().conflictWith(kept);
+    private void checkSettings(@Nullable Ring storedRing) throws IOException {
+        String conflict = storedRing == null ? null : settings.membership().conflictWith(storedRing);
         if (conflict != null) {
             throw new IOException(conflict);
         }
     }
 
     /**
-     * Opens a node: recovers what its disk holds. Blocks; nothing else may use the disk from now on.
+     * Opens a node and recovers its data from disk. Blocks. The engine needs exclusive use of the disk.
      *
-     * @param interception {@link Interception#NONE}, but in tests
-     * @param listener told on the control thread
-     * @throws IOException when the disk cannot be had, or the stored ring is damaged or conflicts with the settings; the message says what to do
+     * @param interception {@link EngineTestHooks#NONE}, except in tests
+     * @param listener called on the control thread
+     * @throws IOException if the disk is inaccessible, or the stored ring is corrupt or conflicts with the settings
      */
     public static Engine open(
             EngineSettings settings,
             EngineEnvironment environment,
-            Interception interception,
+            EngineTestHooks interception,
             MembershipListener listener)
             throws IOException {
         return new Engine(settings, environment, interception, listener);
     }
 
-    private Membership membership(EngineEnvironment environment, Interception interception, DiskRingStore ringStore)
+    private Membership membership(EngineEnvironment environment, EngineTestHooks interception, DiskRingStore ringStore)
             throws IOException {
-        OfControl world = environment.control();
+        ControlEnvironment controlEnvironment = environment.control();
         return new Membership(
                 new Membership.Environment(
                         environment.clock(),
                         control.timers(),
-                        world.network(),
-                        world.random(),
+                        controlEnvironment.network(),
+                        controlEnvironment.random(),
                         ringStore,
                         interception.syncs(this::catchUp),
-                        world.seeds(),
-                        world.connected()),
+                        controlEnvironment.seeds(),
+                        controlEnvironment.connected()),
                 settings.membership(),
-                new Adoption());
+                new RingDistributor());
     }
 
-    // ---- life
+    // ---- lifecycle
 
     /**
-     * Begins to take part in the cluster. On the control thread.
+     * Starts participating in the cluster. Must be called on the control thread.
      *
-     * @param attributes what the others are told of this node
-     * @throws IOException when what was asked of a former life cannot be read
+     * @param attributes creates the attributes that this node publishes through gossip
+     * @throws IOException if the membership state of a previous run cannot be read
      */
     public void start(Function<Member, EndpointAttributes> attributes) throws IOException {
         if (membership == null) {
-            tellShards();
+            notifyShards();
         } else {
             membership.start(attributes);
         }
     }
 
     /**
-     * Ends this node's part in the cluster in order: tells the others, waits for calls on their way, and leaves what owners still miss to them as hints.
+     * Shuts down gracefully: notifies the other nodes, waits for requests in flight, and stores hints for writes that
+     * replicas have not acknowledged.
      *
-     * @param then run once nothing more is to be written
+     * @param callback called when all disk writes have finished
      */
-    public void stop(Runnable then) {
+    public void stop(Runnable callback) {
         control.run(() -> {
             if (membership != null) {
-                membership.farewell();
+                membership.announceShutdown();
             }
-            drain(then);
+            drain(callback);
         });
     }
 
-    private void drain(Runnable then) {
-        EngineShard.askEach(shards, shard -> shard.quorum().pendingCalls())
+    private void drain(Runnable callback) {
+        EngineShard.queryAll(shards, shard -> shard.quorum().pendingCalls())
                 .thenAcceptAsync(
                         pending -> {
                             if (pending.stream().allMatch(calls -> calls == 0)) {
@@ -255,17 +259,17 @@ public final class Engine implements Receiver {
                                                     if (membership != null) {
                                                         membership.stop();
                                                     }
-                                                    then.run();
+                                                    callback.run();
                                                 },
                                                 control);
                             } else {
-                                control.timers().after(LOOK_AGAIN, () -> drain(then));
+                                control.timers().after(DRAIN_POLL_INTERVAL, () -> drain(callback));
                             }
                         },
                         control);
     }
 
-    /** Ends the shards' work: what owners still miss is left to them as hints. Completes when those are durable. */
+    /** Stops the shards and stores hints for unacknowledged writes. The future completes when the hints are durable. */
     public CompletableFuture<Void> stopShards() {
         clocks.stop();
         return CompletableFuture.allOf(shards.stream()
@@ -279,12 +283,12 @@ public final class Engine implements Receiver {
 
     // ---- the ring
 
-    /** Returns the ring that this node goes by; null while there is none. */
+    /** Returns the current ring, or null if there is none yet. */
     public @Nullable Ring ring() {
         return membership == null ? rings.current() : ring;
     }
 
-    /** The ring that the nodes have agreed on. */
+    /** Supplies the ring that the nodes have agreed on through consensus. */
     private final class AgreedRing implements RingSource {
         @Override
         public Ring current() {
@@ -296,38 +300,38 @@ public final class Engine implements Receiver {
         }
 
         @Override
-        public void newerAt(NodeId node) {
+        public void fetchNewerFrom(NodeId node) {
             control.execute(() -> membership().newerAt(node));
         }
     }
 
-    private static RingSource given(OfControl world) {
+    private static RingSource suppliedRing(ControlEnvironment controlEnvironment) {
         return new RingSource() {
             @Override
             public Ring current() {
-                return Objects.requireNonNull(world.ring()).get();
+                return Objects.requireNonNull(controlEnvironment.ring()).get();
             }
 
             @Override
-            public void newerAt(NodeId node) {}
+            public void fetchNewerFrom(NodeId node) {}
         };
     }
 
-    /** Hands each new ring on to the shards, behind the listener. */
-    private final class Adoption implements MembershipListener {
+    /** Passes each new ring first to the listener and then to the shards. */
+    private final class RingDistributor implements MembershipListener {
         @Override
         public void adopted(Ring next) {
             String conflict = settings.membership().conflictWith(next);
             if (conflict != null) {
                 membership().stop();
-                refused(conflict);
+                onJoinRejected(conflict);
                 fatal.stop(conflict, new SettingsConflictException());
                 return;
             }
             settings.membership().caches().adopt(next);
             ring = next;
             listener.adopted(next);
-            tellShards();
+            notifyShards();
         }
 
         @Override
@@ -336,18 +340,18 @@ public final class Engine implements Receiver {
         }
 
         @Override
-        public void awaits(String what) {
-            listener.awaits(what);
+        public void onWaiting(String status) {
+            listener.onWaiting(status);
         }
 
         @Override
-        public void copied(String why) {
-            listener.copied(why);
+        public void onDuplicateIdentity(String reason) {
+            listener.onDuplicateIdentity(reason);
         }
 
         @Override
-        public void refused(String why) {
-            listener.refused(why);
+        public void onJoinRejected(String reason) {
+            listener.onJoinRejected(reason);
         }
 
         @Override
@@ -361,59 +365,70 @@ public final class Engine implements Receiver {
         private static final long serialVersionUID = 1L;
 
         SettingsConflictException() {
-            super("see 'Cluster-wide settings' in docs/operations.md", null, false, false);
+            super("see 'Cluster-wide settings' in docs/guides/operations.md", null, false, false);
         }
     }
 
-    private void tellShards() {
+    private void notifyShards() {
         for (EngineShard shard : shards) {
             shard.loop().run(shard::ringChanged);
         }
         clocks.ringChanged(rings.current());
     }
 
-    /** Catches up on the shard that owns the partition, and answers on the control thread. */
-    private PartitionSyncs.Handle catchUp(int partition, Consumer<@Nullable String> then) {
+    /** Bootstraps a partition on its shard, and runs the callback on the control thread. */
+    private PartitionSyncs.Handle catchUp(int partition, Consumer<@Nullable String> callback) {
         EngineShard shard = shards.get(partition % shards.size());
         ShardBootstrap handle = new ShardBootstrap(shard.loop());
         shard.loop()
-                .execute(() -> handle.begin(shard.sync().catchUp(partition, outcome -> {
+                .execute(() -> handle.start(shard.sync().catchUp(partition, outcome -> {
                     String failure = ShardBootstrap.failure(outcome);
-                    control.execute(() -> then.accept(failure));
+                    control.execute(() -> callback.accept(failure));
                 })));
         return handle;
     }
 
-    private boolean isAway(NodeId node) {
+    private boolean isDown(NodeId node) {
         return membership != null && membership.isConvicted(node);
     }
 
-    /** Returns what this node knows of the others. For the control thread alone. */
+    /** Returns the membership state. Use it only on the control thread. */
     public Membership membership() {
         if (membership == null) {
-            throw new IllegalStateException("this node is told its ring");
+            throw new IllegalStateException("membership is disabled because this engine's ring is supplied externally");
         }
         return membership;
     }
 
-    /** Reads what the control thread knows; completes there. */
-    public <T> CompletableFuture<T> look(Function<ClusterView, T> question) {
-        return CompletableFuture.supplyAsync(() -> question.apply(membership().view()), control::run);
+    /**
+     * Applies a function to the current cluster view. The function runs, and the future completes, on the control
+     * thread.
+     */
+    public <T> CompletableFuture<T> queryCluster(Function<ClusterView, T> query) {
+        return CompletableFuture.supplyAsync(() -> query.apply(membership().view()), control::run);
     }
 
-    /** Has the ring changed; answers on the control thread with the ring in which the change has begun, or with why not. */
-    public void change(RingChange change, BiConsumer<@Nullable Ring, @Nullable String> then) {
-        control.run(() -> membership().change(change, then));
+    /**
+     * Proposes a ring change. The callback runs on the control thread, and receives either the ring in which the change
+     * has started or the reason for the failure.
+     */
+    public void change(RingChange change, BiConsumer<@Nullable Ring, @Nullable String> callback) {
+        control.run(() -> membership().change(change, callback));
     }
 
-    /** Has the caches changed; answers on the control thread with a ring that has the change, or with why there is none. */
-    public void change(CacheChange change, BiConsumer<@Nullable Ring, @Nullable String> then) {
-        control.run(() -> membership().change(change, then));
+    /**
+     * Proposes a change to the cache definitions. The callback runs on the control thread, and receives either a ring
+     * that includes the change or the reason for the failure.
+     */
+    public void change(CacheChange change, BiConsumer<@Nullable Ring, @Nullable String> callback) {
+        control.run(() -> membership().change(change, callback));
     }
 
-    // ---- what comes in
+    // ---- incoming messages
 
-    /** Sets the listener for pub/sub messages of other nodes. It is called on the thread that calls {@link #receive}. */
+    /**
+     * Sets the listener for pub/sub messages of other nodes. It is called on the thread that calls {@link #receive}.
+     */
     public void onPubSub(BiConsumer<NodeId, PubSubMessage> listener) {
         pubSubListener = listener;
     }
@@ -435,26 +450,26 @@ public final class Engine implements Receiver {
                     shard.loop().run(() -> shard.quorum().receive(from, request));
                 }
             }
-            case PeerReply reply -> toAsker(from, reply);
+            case PeerReply reply -> routeReply(from, reply);
             case StoreWrites request -> {
                 if (ring() != null) {
                     router.store(from, request);
                 }
             }
-            case WritesStored reply -> toAsker(from, reply);
+            case WritesStored reply -> routeReply(from, reply);
             case CompareDigests request -> {
                 if (ring() != null) {
                     router.compare(from, request);
                 }
             }
-            case DigestsCompared reply -> toAsker(from, reply);
+            case DigestsCompared reply -> routeReply(from, reply);
             case SyncRequest request -> {
                 if (ring() != null) {
                     EngineShard shard = shards.get(request.partition() % shards.size());
                     shard.loop().run(() -> shard.sync().receive(from, request));
                 }
             }
-            case SyncReply reply -> toAsker(from, reply);
+            case SyncReply reply -> routeReply(from, reply);
             case TrackingMessage.Track track -> {
                 if (ring() != null) {
                     shards.forEach(shard -> shard.loop().run(() -> shard.cache().track(from, track)));
@@ -465,19 +480,19 @@ public final class Engine implements Receiver {
                     changes.receive(from, report);
                     journals.receive(from, report);
                 });
-            case GossipMessage rumour -> control.run(() -> membership().receive(from, rumour));
+            case GossipMessage gossip -> control.run(() -> membership().receive(from, gossip));
             case ClockMessage time -> control.run(() -> clocks.receive(from, time));
-            case RingMessage about -> control.run(() -> membership().receive(from, about));
-            case ClientRequest ignored -> LOG.error("a client's request from a node: {}", message);
+            case RingMessage ringMessage -> control.run(() -> membership().receive(from, ringMessage));
+            case ClientRequest ignored -> LOG.error("ignoring a client request sent by a node: {}", message);
             case PubSubMessage pubSub -> pubSubListener.accept(from, pubSub);
-            case ClientReply ignored -> LOG.error("a client's reply from a node: {}", message);
-            case Handshake ignored -> LOG.error("a greeting behind the first: {}", message);
-            default -> throw new IllegalStateException("unexpected: " + message);
+            case ClientReply ignored -> LOG.error("ignoring a client reply sent by a node: {}", message);
+            case Handshake ignored -> LOG.error("ignoring a repeated handshake: {}", message);
+            default -> throw new IllegalStateException("unexpected message: " + message);
         }
     }
 
-    /** The low 8 bits of a request's id are the shard that asked. */
-    private void toAsker(NodeId from, Message.Reply reply) {
+    /** Routes a reply to the shard that sent the request, whose index is in the low 8 bits of the request id. */
+    private void routeReply(NodeId from, Message.Reply reply) {
         int index = (int) (reply.id() & 0xFF);
         if (index < shards.size()) {
             EngineShard shard = shards.get(index);
@@ -486,54 +501,54 @@ public final class Engine implements Receiver {
     }
 
     @Override
-    public void call(ClientRequest request, long sinceNanos, Executor home, Consumer<ClientReply> reply) {
-        if (request instanceof ClientRequest.GetChanges asked) {
-            control.run(() -> journals.answer(asked, result -> {
+    public void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
+        if (request instanceof ClientRequest.GetChanges getChanges) {
+            control.run(() -> journals.poll(getChanges, result -> {
                 Ring now = ring();
-                ClientReply answer = new ClientReply.One(asked.id(), now == null ? 0 : now.epoch(), result);
-                home.execute(() -> reply.accept(answer));
+                ClientReply response = new ClientReply.One(getChanges.id(), now == null ? 0 : now.epoch(), result);
+                callerLoop.execute(() -> reply.accept(response));
             }));
         } else {
-            router.call(request, sinceNanos, home, reply);
+            router.call(request, sinceNanos, callerLoop, reply);
         }
     }
 
     @Override
-    public void expect(List<Key> keys) {
-        router.expect(keys);
+    public void prefetch(List<Key> keys) {
+        router.prefetch(keys);
     }
 
-    /** Changes a key atomically; see {@link QuorumShard#change}. The outcome is told on the caller's thread, its home. */
+    /** Changes a key atomically; see {@link QuorumShard#change}. The callback runs on the caller's event loop. */
     public <R> void change(
             Key key,
             long sinceNanos,
             long deadlineNanos,
             ChangeFunction<R> change,
-            Executor home,
-            Consumer<CasOutcome<R>> then) {
-        router.shardOf(key).change(key, sinceNanos, deadlineNanos, change, home, then);
+            Executor callerLoop,
+            Consumer<CasOutcome<R>> callback) {
+        router.shardOf(key).change(key, sinceNanos, deadlineNanos, change, callerLoop, callback);
     }
 
     /**
-     * Lists keys of one slot's shard; see {@link QuorumShard#keys}.
+     * Lists the keys in a range of slots that belong to one shard; see {@link QuorumShard#keys}.
      *
-     * @param home the caller's thread, on which the outcome is told
+     * @param callerLoop the caller's event loop, which runs the callback
      */
-    public void keys(KeysCall call, Executor home, Consumer<KeysOutcome> then) {
-        router.keys(call, home, then);
+    public void keys(KeysCall call, Executor callerLoop, Consumer<KeysOutcome> callback) {
+        router.keys(call, callerLoop, callback);
     }
 
-    /** Does something with what tells of changes to keys whose values clients of this node keep; on the control thread. */
-    public void withChangeTracker(Consumer<ChangeTracker> what) {
-        control.run(() -> what.accept(changes));
+    /** Runs an action on the control thread with the tracker that produces invalidations for client-side caches. */
+    public void withChangeTracker(Consumer<ChangeTracker> action) {
+        control.run(() -> action.accept(changes));
     }
 
-    /** Asks what each owner of a key holds; told on the thread of its shard. */
-    public void copies(Key key, int replicas, Consumer<KeyReplicas.Seen> then) {
-        router.copies(key, replicas, then);
+    /** Reads a key from each of its replicas, for diagnostics. The callback runs on the thread of the key's shard. */
+    public void inspectReplicas(Key key, int replicas, Consumer<ReplicaInspector.Result> callback) {
+        router.inspectReplicas(key, replicas, callback);
     }
 
-    // ---- for those who look
+    // ---- accessors and monitoring
 
     /** Returns the cluster time, which versions and expiry times refer to. */
     public Clock clock() {
@@ -545,9 +560,9 @@ public final class Engine implements Receiver {
         return clocks.status();
     }
 
-    /** Counts the keys that this node itself holds, by cache; completes on any thread. */
+    /** Estimates the number of keys that this node stores for each cache. The future may complete on any thread. */
     public CompletableFuture<Map<String, KeyCount>> keyCounts() {
-        return census.counts();
+        return keyCountEstimator.counts();
     }
 
     /** Returns the shard that a key belongs to. */
@@ -555,7 +570,7 @@ public final class Engine implements Receiver {
         return router.shardOf(key);
     }
 
-    /** Returns all shards, by their number. */
+    /** Returns all shards, ordered by index. */
     public List<EngineShard> shards() {
         return List.copyOf(shards);
     }
@@ -565,19 +580,22 @@ public final class Engine implements Receiver {
         return store;
     }
 
-    /** Lets the control thread cancel the catch-up of one partition. Only {@link #cancel} runs outside the shard's thread. */
+    /**
+     * Lets the control thread cancel the catch-up of one partition. Only {@link #cancel} runs outside the shard's
+     * thread.
+     */
     private static final class ShardBootstrap implements PartitionSyncs.Handle {
 
         private final Loop shard;
         private boolean isCancelled;
-        private @Nullable BootstrapTask begun;
+        private @Nullable BootstrapTask task;
 
         ShardBootstrap(Loop shard) {
             this.shard = shard;
         }
 
-        void begin(BootstrapTask catchUp) {
-            begun = catchUp;
+        void start(BootstrapTask catchUp) {
+            task = catchUp;
             if (isCancelled) {
                 catchUp.cancel();
             }
@@ -587,13 +605,13 @@ public final class Engine implements Receiver {
         public void cancel() {
             shard.execute(() -> {
                 isCancelled = true;
-                if (begun != null) {
-                    begun.cancel();
+                if (task != null) {
+                    task.cancel();
                 }
             });
         }
 
-        /** What a catch-up's end means to membership: null when all is there, else why not. */
+        /** Returns the reason why a bootstrap failed, or null if it succeeded. */
         static @Nullable String failure(BootstrapTask.Outcome outcome) {
             return switch (outcome) {
                 case BootstrapTask.CaughtUp ignored -> null;

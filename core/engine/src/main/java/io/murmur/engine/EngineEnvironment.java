@@ -16,13 +16,13 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * World of an {@link Engine}: all that it needs beside its settings.
+ * The external dependencies of an {@link Engine}: clock, disk, threads and network.
  *
- * @param log one thread: appends to the commit log, and syncs it
- * @param reads several threads: of tables, for which somebody waits
- * @param background several threads: flushes, compactions, and small files
- * @param hints one thread: files of hints
- * @param shards one for each shard
+ * @param log a single thread that appends to the commit log and syncs it
+ * @param reads a thread pool for SSTable reads on the request path
+ * @param background a thread pool for flushes, compactions and small files
+ * @param hints a single thread for hint file I/O
+ * @param shards the dependencies of each shard
  */
 public record EngineEnvironment(
         Clock clock,
@@ -32,25 +32,25 @@ public record EngineEnvironment(
         Executor reads,
         Executor background,
         Executor hints,
-        List<OfShard> shards,
-        OfControl control) {
+        List<ShardEnvironment> shards,
+        ControlEnvironment control) {
 
     /**
-     * World of one shard.
+     * The dependencies of one shard.
      *
-     * @param network what it is handed leaves in order, and {@link Engine#receive} is told of what comes back
-     * @param liveness whom this shard reaches
+     * @param network sends messages in order; replies must be passed to {@link Engine#receive}
+     * @param liveness reports which nodes this shard can reach
      */
-    public record OfShard(Loop loop, Network network, Liveness liveness, RandomGenerator random) {}
+    public record ShardEnvironment(Loop loop, Network network, Liveness liveness, RandomGenerator random) {}
 
     /**
-     * World of what goes on once for the whole node: gossip and the ring.
+     * The dependencies of the control loop, which runs gossip and ring consensus.
      *
-     * @param seeds ids of the other seeds met so far
-     * @param connected whether a connection to a node stands
-     * @param ring the cluster's ring where the nodes do not agree on one by themselves; null where they do
+     * @param seeds returns the ids of the other seeds discovered so far
+     * @param connected tests whether there is a connection to a node
+     * @param ring supplies the ring externally, or null to agree on it through consensus
      */
-    public record OfControl(
+    public record ControlEnvironment(
             Loop loop,
             Network network,
             RandomGenerator random,

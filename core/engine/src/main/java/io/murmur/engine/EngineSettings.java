@@ -11,13 +11,14 @@ import java.util.function.IntFunction;
 /**
  * Settings of an {@link Engine}.
  *
- * @param self this node, as its cluster is to know it
- * @param quorum by shard
- * @param hints by shard
- * @param sync by shard
- * @param keepsHints whether writes are kept for owners that are away
- * @param copiesTimeout how long owners may take to say which version of a key they hold
- * @param keysWorthAReport followers are told of values when there are so many keys for each shard of the cluster: fewer cost less to read
+ * @param self this node's entry in the ring
+ * @param quorum returns the quorum settings for a shard index
+ * @param hints returns the hinted handoff settings for a shard index
+ * @param sync returns the anti-entropy settings for a shard index
+ * @param hintsEnabled whether to store hints for unreachable replicas
+ * @param inspectionTimeout how long {@link ReplicaInspector} waits for replicas to reply
+ * @param minKeysPerReport minimum number of changed keys, per shard in the cluster, for which the change feed takes
+ *     values from change reports; fewer keys are cheaper to read directly
  */
 public record EngineSettings(
         Member self,
@@ -26,6 +27,6 @@ public record EngineSettings(
         IntFunction<QuorumSettings> quorum,
         IntFunction<HintSettings> hints,
         IntFunction<SyncSettings> sync,
-        boolean keepsHints,
-        Duration copiesTimeout,
-        int keysWorthAReport) {}
+        boolean hintsEnabled,
+        Duration inspectionTimeout,
+        int minKeysPerReport) {}

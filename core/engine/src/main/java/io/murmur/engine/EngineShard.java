@@ -1,11 +1,11 @@
 package io.murmur.engine;
 
-import io.murmur.antientropy.OwnReplica;
+import io.murmur.antientropy.RepairStorage;
 import io.murmur.antientropy.SyncEnvironment;
 import io.murmur.antientropy.SyncShard;
 import io.murmur.cache.CacheShard;
-import io.murmur.cache.eviction.BudgetShares;
-import io.murmur.cache.eviction.CacheUse;
+import io.murmur.cache.eviction.CacheUsage;
+import io.murmur.cache.eviction.SizeLimitShares;
 import io.murmur.cluster.ClockStatus;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.Liveness;
@@ -14,9 +14,9 @@ import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.GroupFunction;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.PeerCalls;
-import io.murmur.engine.EngineEnvironment.OfShard;
+import io.murmur.engine.EngineEnvironment.ShardEnvironment;
 import io.murmur.engine.Latencies.Operation;
 import io.murmur.engine.clock.ClockMonitor;
 import io.murmur.handoff.HintEnvironment;
@@ -44,12 +44,14 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Part of a node with a thread of its own: coordinators and replica of the partitions p with p mod shards = its index, and what keeps them equal to
- * other owners' copies. Where nothing else is said, for its thread alone.
+ * The part of a node that one event loop runs: coordinators, replica, hints and anti-entropy for each partition
+ * {@code p} with {@code p % shards == index}.
+ *
+ * <p>Use it only on its event loop, unless a method is documented as thread-safe.
  */
 public final class EngineShard {
 
-    private static final int TIMED_OF = 16;
+    private static final int LATENCY_SAMPLE_INTERVAL = 16;
 
     private final int index;
     private final Loop loop;
@@ -62,57 +64,57 @@ public final class EngineShard {
     private final CacheShard cache;
     private final SyncShard sync;
     private final ShardHints hints;
-    private final KeyReplicas copies;
-    private final boolean hasRounds;
+    private final ReplicaInspector replicaInspector;
+    private final boolean isAntiEntropyEnabled;
     private boolean hasRing;
-    private int coordinated;
-    private long atOnceNanos;
+    private int requestCount;
+    private long synchronousLatencyNanos;
 
     /** Assembles the storage, quorum, cache policies, hints and repair of the shard with this index. */
     EngineShard(
             int index,
             EngineSettings settings,
             EngineEnvironment environment,
-            Interception interception,
+            EngineTestHooks interception,
             RingSource rings,
             ClockMonitor clocks,
-            BudgetShares shares,
+            SizeLimitShares shares,
             ReplicaStore store) {
-        OfShard world = environment.shards().get(index);
+        ShardEnvironment shardEnvironment = environment.shards().get(index);
         NodeId self = settings.self().id();
         this.index = index;
-        this.loop = world.loop();
-        this.liveness = world.liveness();
+        this.loop = shardEnvironment.loop();
+        this.liveness = shardEnvironment.liveness();
         this.clock = interception.clock(clocks.clock());
         Clock retentionClock = interception.clock(clocks.retentionClock());
         this.storage = interception.storage(store.shard(index));
-        this.calls = new PeerCalls(index, rings, world.random());
+        this.calls = new PeerCalls(index, rings, shardEnvironment.random());
         this.hints = new ShardHints(
                 new HintEnvironment(
                         self,
                         retentionClock,
-                        world.loop().timers(),
-                        world.network(),
+                        shardEnvironment.loop().timers(),
+                        shardEnvironment.network(),
                         calls,
-                        world.liveness(),
-                        world.random(),
+                        shardEnvironment.liveness(),
+                        shardEnvironment.random(),
                         rings,
                         environment.disk(),
                         environment.hints(),
-                        world.loop(),
+                        shardEnvironment.loop(),
                         environment.fatal()),
                 settings.hints().apply(index));
         QuorumEnvironment quorumEnvironment = new QuorumEnvironment(
                 self,
                 clock,
-                world.loop().timers(),
-                world.network(),
+                shardEnvironment.loop().timers(),
+                shardEnvironment.network(),
                 calls,
                 storage,
-                world.liveness(),
-                world.random(),
+                shardEnvironment.liveness(),
+                shardEnvironment.random(),
                 interception.rings(rings),
-                interception.hints(settings.keepsHints() ? hints : Hints.NONE));
+                interception.hints(settings.hintsEnabled() ? hints : Hints.NONE));
         QuorumSettings quorumSettings = settings.quorum().apply(index);
         this.quorum =
                 new QuorumShard(quorumEnvironment, quorumSettings, store.greatestTimestamp(), store.greatestPromise());
@@ -127,10 +129,10 @@ public final class EngineShard {
                 new SyncEnvironment(
                         self,
                         retentionClock,
-                        world.loop().timers(),
-                        world.network(),
+                        shardEnvironment.loop().timers(),
+                        shardEnvironment.network(),
                         calls,
-                        new OwnReplica(
+                        new RepairStorage(
                                 storage,
                                 store.purgeBoundaries(index),
                                 store.rebuild(index),
@@ -142,40 +144,45 @@ public final class EngineShard {
                                                 .and(cache.expiries())
                                                 .and(quorum.decisionPause())
                                                 .and(cache.changeReporter()))),
-                        world.liveness(),
-                        world.random(),
+                        shardEnvironment.liveness(),
+                        shardEnvironment.random(),
                         rings),
                 settings.sync().apply(index),
                 hints);
-        this.copies = new KeyReplicas(
-                new KeyReplicas.Environment(
-                        environment.clock(), world.loop().timers(), world.network(), calls, world.liveness(), rings),
-                settings.copiesTimeout());
-        this.hasRounds = interception.hasRounds();
+        this.replicaInspector = new ReplicaInspector(
+                new ReplicaInspector.Environment(
+                        environment.clock(),
+                        shardEnvironment.loop().timers(),
+                        shardEnvironment.network(),
+                        calls,
+                        shardEnvironment.liveness(),
+                        rings),
+                settings.inspectionTimeout());
+        this.isAntiEntropyEnabled = interception.isAntiEntropyEnabled();
     }
 
-    /** Returns this shard's number, from 0. From any thread. */
+    /** Returns this shard's zero-based index. Thread-safe. */
     public int index() {
         return index;
     }
 
     /**
-     * Changes several keys of this shard together; see {@link QuorumShard#changeAll}. From any thread.
+     * Runs a transaction on keys of this shard; see {@link QuorumShard#changeAll}. Thread-safe.
      *
-     * @param home where the outcome is wanted
+     * @param callerLoop the caller's event loop, which runs the callback
      */
     public <R> void changeAll(
             List<Key> keys,
             long sinceNanos,
             long deadlineNanos,
-            GroupFunction<R> change,
-            Executor home,
-            Consumer<CasOutcome<R>> then) {
+            TransactionFunction<R> change,
+            Executor callerLoop,
+            Consumer<CasOutcome<R>> callback) {
         run(
                 Operation.CHANGE_ALL,
                 sinceNanos,
-                home,
-                then,
+                callerLoop,
+                callback,
                 done -> quorum.changeAll(keys, sinceNanos, deadlineNanos, change, done));
     }
 
@@ -185,25 +192,31 @@ public final class EngineShard {
             long sinceNanos,
             long deadlineNanos,
             ChangeFunction<R> change,
-            Executor home,
-            Consumer<CasOutcome<R>> then) {
+            Executor callerLoop,
+            Consumer<CasOutcome<R>> callback) {
         run(
                 Operation.CHANGE,
                 sinceNanos,
-                home,
-                then,
+                callerLoop,
+                callback,
                 done -> quorum.change(key, sinceNanos, deadlineNanos, change, done));
     }
 
     /** Lists keys of this shard; see {@link QuorumShard#keys}. Thread-safe. */
-    void keys(KeysCall call, Executor home, Consumer<KeysOutcome> then) {
-        run(Operation.LIST_KEYS, clock.monotonicNanos(), home, then, done -> quorum.keys(call, done));
+    void keys(KeysCall call, Executor callerLoop, Consumer<KeysOutcome> callback) {
+        run(Operation.LIST_KEYS, clock.monotonicNanos(), callerLoop, callback, done -> quorum.keys(call, done));
     }
 
-    /** Starts a request on this shard's thread, records its latency, and runs {@code callback} on {@code home}. */
+    /**
+     * Starts a request on this shard's thread, records its latency, and runs {@code callback} on {@code callerLoop}.
+     */
     private <T> void run(
-            Operation operation, long sinceNanos, Executor home, Consumer<T> callback, Consumer<Consumer<T>> request) {
-        Executor caller = loop.isCurrent() ? Runnable::run : home;
+            Operation operation,
+            long sinceNanos,
+            Executor callerLoop,
+            Consumer<T> callback,
+            Consumer<Consumer<T>> request) {
+        Executor caller = loop.isCurrent() ? Runnable::run : callerLoop;
         loop.run(() -> request.accept(outcome -> {
             latencies.record(operation, clock.monotonicNanos() - sinceNanos);
             if (outcome instanceof CasOutcome.Failed<?> failed) {
@@ -215,45 +228,47 @@ public final class EngineShard {
         }));
     }
 
-    /** Returns this shard's thread. From any thread. */
+    /** Returns this shard's event loop. Thread-safe. */
     public Loop loop() {
         return loop;
     }
 
-    /** Returns how long this shard's calls took. */
+    /** Returns the latencies of the requests that this shard has coordinated. */
     public Latencies latencies() {
         return latencies;
     }
 
-    /** Returns whether this shard reaches a node. */
+    /** Returns whether a node is reachable from this shard. */
     public boolean isAlive(NodeId node) {
         return liveness.isAlive(node);
     }
 
-    /** Asks this shard on its thread; completes there. From any thread. */
-    public <T> CompletableFuture<T> ask(Function<EngineShard, T> question) {
-        return CompletableFuture.supplyAsync(() -> question.apply(this), loop);
+    /** Runs a query on this shard's event loop, where the future also completes. Thread-safe. */
+    public <T> CompletableFuture<T> query(Function<EngineShard, T> query) {
+        return CompletableFuture.supplyAsync(() -> query.apply(this), loop);
     }
 
-    /** Asks each shard on its own thread; completes on that of the last to answer, in the order of the shards. From any thread. */
-    public static <T> CompletableFuture<List<T>> askEach(List<EngineShard> shards, Function<EngineShard, T> question) {
-        List<CompletableFuture<T>> answers =
-                shards.stream().map(shard -> shard.ask(question)).toList();
-        return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
+    /**
+     * Runs a query on each shard's event loop, and returns the results in shard order. The future completes on the
+     * event loop that finishes last. Thread-safe.
+     */
+    public static <T> CompletableFuture<List<T>> queryAll(List<EngineShard> shards, Function<EngineShard, T> query) {
+        List<CompletableFuture<T>> results =
+                shards.stream().map(shard -> shard.query(query)).toList();
+        return CompletableFuture.allOf(results.toArray(new CompletableFuture<?>[0]))
                 .thenApply(
-                        ignored -> answers.stream().map(CompletableFuture::join).toList());
+                        ignored -> results.stream().map(CompletableFuture::join).toList());
     }
 
-    /** Asks how caches are used, by their names; completes as {@link #askEach} does. From any thread. */
-    public static CompletableFuture<Map<String, CacheUse>> cacheUses(List<EngineShard> shards) {
-        return askEach(shards, shard -> shard.cache().uses()).thenApply(all -> {
-            Map<String, CacheUse> uses = new TreeMap<>();
-            all.forEach(one -> one.forEach((name, use) -> uses.merge(name, use, CacheUse::plus)));
+    /** Returns the usage statistics of each cache, summed over all shards using {@link #queryAll}. Thread-safe. */
+    public static CompletableFuture<Map<String, CacheUsage>> cacheUsage(List<EngineShard> shards) {
+        return queryAll(shards, shard -> shard.cache().uses()).thenApply(all -> {
+            Map<String, CacheUsage> uses = new TreeMap<>();
+            all.forEach(shardUsage -> shardUsage.forEach((name, use) -> uses.merge(name, use, CacheUsage::plus)));
             return uses;
         });
     }
 
-    /** Returns what this shard's replica is stored in. */
     Storage storage() {
         return storage;
     }
@@ -266,27 +281,30 @@ public final class EngineShard {
         return hints;
     }
 
-    public KeyReplicas copies() {
-        return copies;
+    public ReplicaInspector replicaInspector() {
+        return replicaInspector;
     }
 
-    /** Takes the answer to one of this shard's requests. */
+    /** Handles a reply to one of this shard's requests. */
     void receive(NodeId from, Message.Reply reply) {
         calls.receive(from, reply);
     }
 
-    /** Why calls for the partitions of this shard would fail just now; see {@link QuorumShard#lacking}. On the loop. */
-    public Optional<String> lacking(int partitions, int shards) {
+    /**
+     * Returns why requests for one of this shard's partitions would currently fail, or empty if all are available; see
+     * {@link QuorumShard#unavailabilityReason}.
+     */
+    public Optional<String> unavailableReason(int partitions, int shards) {
         for (int partition = index; partition < partitions; partition += shards) {
-            String lacking = quorum.lacking(partition);
-            if (lacking != null) {
-                return Optional.of(lacking);
+            String unavailableReason = quorum.unavailabilityReason(partition);
+            if (unavailableReason != null) {
+                return Optional.of(unavailableReason);
             }
         }
         return Optional.empty();
     }
 
-    /** Goes by a newer ring, or by the first. */
+    /** Switches to the current ring. The first call also starts anti-entropy and hinted handoff. */
     void ringChanged() {
         quorum.ringChanged();
         if (!quorum.clockGate().isStarting()) {
@@ -297,10 +315,10 @@ public final class EngineShard {
             hints.ringChanged();
         } else {
             hasRing = true;
-            if (hasRounds) {
+            if (isAntiEntropyEnabled) {
                 sync.start();
             }
-            hints.open(sync::owed);
+            hints.open(sync::markForRepair);
         }
     }
 
@@ -312,10 +330,13 @@ public final class EngineShard {
         quorum.clockGate().update(status);
     }
 
-    /** Leaves hints for whoever has not acknowledged yet, and keeps no more; calls back once they are durable. On the loop. */
-    void stopHints(Runnable then) {
-        quorum.giveUpLateOwners();
-        hints.stop(then);
+    /**
+     * Stores hints for all unacknowledged writes, then stops hinted handoff. Runs the callback when the hints are
+     * durable.
+     */
+    void stopHints(Runnable callback) {
+        quorum.hintLateReplicas();
+        hints.stop(callback);
     }
 
     public QuorumShard quorum() {
@@ -327,41 +348,43 @@ public final class EngineShard {
     }
 
     /**
-     * Coordinates a call and notes how long it took.
+     * Coordinates a request and records its latency.
      *
-     * @param sinceNanos when it came, on the monotonic clock
+     * @param sinceNanos the arrival time of the request, on the monotonic clock
      */
     public void coordinate(ClientRequest request, long sinceNanos, Consumer<ClientReply> reply) {
-        Timed timed = new Timed(request, sinceNanos, reply);
+        LatencyRecorder timed = new LatencyRecorder(request, sinceNanos, reply);
         quorum.coordinate(request, sinceNanos, timed);
-        timed.isAtOnce = false;
+        timed.isSynchronous = false;
     }
 
     /**
-     * Of the calls that are answered at once, which are reads from memory nearly all, one of {@link #TIMED_OF} is timed, and the others are
-     * taken to be as long: looking at the clock twice for each was a tenth of their cost, and kept the processor from looking ahead.
+     * Records the latency of a request when its reply is ready. Requests that complete synchronously (mostly reads from
+     * memory) are sampled: one in {@link #LATENCY_SAMPLE_INTERVAL} is timed, and the others reuse that measurement.
+     * Reading the clock twice per request accounted for 10% of their cost and stalled the CPU pipeline.
      */
-    private final class Timed implements Consumer<ClientReply> {
+    private final class LatencyRecorder implements Consumer<ClientReply> {
         private final ClientRequest request;
         private final long sinceNanos;
         private final Consumer<ClientReply> reply;
-        private final boolean isSample = ++coordinated % TIMED_OF == 0;
+        private final boolean isSample = ++requestCount % LATENCY_SAMPLE_INTERVAL == 0;
         private final long startNanos = isSample ? clock.monotonicNanos() : 0;
-        private boolean isAtOnce = true;
+        private boolean isSynchronous = true;
 
-        Timed(ClientRequest request, long sinceNanos, Consumer<ClientReply> reply) {
+        LatencyRecorder(ClientRequest request, long sinceNanos, Consumer<ClientReply> reply) {
             this.request = request;
             this.sinceNanos = sinceNanos;
             this.reply = reply;
         }
 
         @Override
-        public void accept(ClientReply answer) {
-            if (isAtOnce && isSample) {
-                atOnceNanos = clock.monotonicNanos() - startNanos;
+        public void accept(ClientReply response) {
+            if (isSynchronous && isSample) {
+                synchronousLatencyNanos = clock.monotonicNanos() - startNanos;
             }
-            latencies.note(request, answer, isAtOnce ? atOnceNanos : clock.monotonicNanos() - sinceNanos);
-            reply.accept(answer);
+            latencies.recordRequest(
+                    request, response, isSynchronous ? synchronousLatencyNanos : clock.monotonicNanos() - sinceNanos);
+            reply.accept(response);
         }
     }
 }

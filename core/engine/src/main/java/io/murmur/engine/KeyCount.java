@@ -1,23 +1,26 @@
 package io.murmur.engine;
 
 /**
- * Number of keys that there are, or about so many.
+ * The exact or estimated number and size of a set of keys.
  *
- * @param bytes of them and their values, as a budget counts
- * @param expiring those that will expire
- * @param lifeMillis how long those have left, together
+ * @param bytes total size of keys and values, as counted against a cache's size limit
+ * @param expiring number of keys with a TTL
+ * @param totalTtlMillis sum of the remaining TTLs
  */
-public record KeyCount(long keys, long bytes, long expiring, double lifeMillis) {
+public record KeyCount(long keys, long bytes, long expiring, double totalTtlMillis) {
 
     public static final KeyCount NONE = new KeyCount(0, 0, 0, 0);
 
-    public KeyCount plus(KeyCount more) {
+    public KeyCount plus(KeyCount other) {
         return new KeyCount(
-                keys + more.keys, bytes + more.bytes, expiring + more.expiring, lifeMillis + more.lifeMillis);
+                keys + other.keys,
+                bytes + other.bytes,
+                expiring + other.expiring,
+                totalTtlMillis + other.totalTtlMillis);
     }
 
-    /** Returns how long those that expire have left, on average; 0 when there are none. */
-    public long meanLifeMillis() {
-        return expiring == 0 ? 0 : Math.round(lifeMillis / expiring);
+    /** Returns the mean remaining TTL of the keys that have one, or 0 if there are none. */
+    public long meanTtlMillis() {
+        return expiring == 0 ? 0 : Math.round(totalTtlMillis / expiring);
     }
 }

@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Times that calls took at their coordinator, and the failures of those that failed; one for each shard, on its loop alone. Others take {@link #snapshot}s,
- * which are made on the loop.
+ * Latency histograms and failure counts of the requests that one shard coordinates. Not thread-safe: other threads must
+ * use a {@link #snapshot} taken on the shard's event loop.
  */
 public final class Latencies {
 
@@ -20,7 +20,7 @@ public final class Latencies {
         5_000_000
     };
 
-    /** What a client may ask. */
+    /** The request types that have a histogram. */
     public enum Operation {
         GET,
         PUT,
@@ -34,7 +34,7 @@ public final class Latencies {
         GET_RING
     }
 
-    /** Counts of one operation; the buckets are not cumulative. */
+    /** The latency histogram of one operation. The buckets are not cumulative. */
     public static final class Histogram {
         private final long[] buckets = new long[BOUNDS_MICROS.length + 1];
         private long count;
@@ -45,7 +45,7 @@ public final class Latencies {
             return buckets.clone();
         }
 
-        /** Returns the total duration of all calls. */
+        /** Returns the total duration of all requests. */
         public long sumNanos() {
             return sumNanos;
         }
@@ -58,7 +58,7 @@ public final class Latencies {
             sumNanos += other.sumNanos;
         }
 
-        /** Adds what has come from the one to the other. */
+        /** Adds the difference {@code to - from} to this histogram. */
         void add(Histogram to, Histogram from) {
             for (int i = 0; i < buckets.length; i++) {
                 buckets[i] += to.buckets[i] - from.buckets[i];
@@ -75,11 +75,11 @@ public final class Latencies {
         for (Operation operation : Operation.values()) {
             histograms.put(operation, new Histogram());
         }
-        // A counter that is not there before the first failure has no rate at it.
+        // Start each counter at 0, so that rate queries also see the first failure.
         Failure.NAMES.forEach(name -> failures.put(name, 0L));
     }
 
-    /** Upper bounds of the buckets, in microseconds; the last bucket has none. */
+    /** Returns the upper bounds of the buckets in microseconds. The last bucket is unbounded. */
     public static long[] boundsMicros() {
         return BOUNDS_MICROS.clone();
     }
@@ -89,12 +89,12 @@ public final class Latencies {
         return Collections.unmodifiableMap(histograms);
     }
 
-    /** Returns an unmodifiable view of the number of failed calls, by {@link Failure#name}. */
+    /** Returns an unmodifiable view of the number of failed requests, by {@link Failure#name}. */
     public Map<String, Long> failures() {
         return Collections.unmodifiableMap(failures);
     }
 
-    /** Records the duration of one call. */
+    /** Records the duration of one request. */
     public void record(Operation operation, long nanos) {
         Histogram histogram = histogram(operation);
         histogram.count++;
@@ -103,7 +103,7 @@ public final class Latencies {
     }
 
     /** Records the duration of a request, and its failure if it failed. */
-    public void note(ClientRequest request, ClientReply reply, long nanos) {
+    public void recordRequest(ClientRequest request, ClientReply reply, long nanos) {
         record(operation(request), nanos);
         if (reply instanceof ClientReply.One one && one.result() instanceof ClientReply.Failed failed) {
             recordFailure(failed.failure());
@@ -135,9 +135,12 @@ public final class Latencies {
             case ClientRequest.PutAll ignored -> Operation.PUT_ALL;
             case ClientRequest.Change ignored -> Operation.CHANGE;
             case ClientRequest.Clear ignored -> Operation.CLEAR;
-            case ClientRequest.ManageCache ignored -> throw new IllegalStateException("no shard's");
-            case ClientRequest.GetKeys ignored -> throw new IllegalStateException("no shard's");
-            case ClientRequest.GetChanges ignored -> throw new IllegalStateException("no shard's");
+            case ClientRequest.ManageCache ignored ->
+                throw new IllegalStateException("request type has no latency histogram");
+            case ClientRequest.GetKeys ignored ->
+                throw new IllegalStateException("request type has no latency histogram");
+            case ClientRequest.GetChanges ignored ->
+                throw new IllegalStateException("request type has no latency histogram");
             case ClientRequest.GetRing ignored -> Operation.GET_RING;
         };
     }
@@ -155,30 +158,31 @@ public final class Latencies {
         other.failures.forEach((name, count) -> failures.merge(name, count, Long::sum));
     }
 
-    /** What has come since an earlier snapshot of the same. Failures are left out. */
+    /** Returns the latencies recorded since an earlier snapshot, without failure counts. */
     public Latencies since(Latencies earlier) {
         Latencies since = new Latencies();
         histograms.forEach((operation, now) -> since.histogram(operation).add(now, earlier.histogram(operation)));
         return since;
     }
 
-    /** Calls for data: keeping the ring up to date is none. */
+    /** Returns the number of requests, excluding ring lookups. */
     public long requests() {
-        return data().count;
+        return dataRequestHistogram().count;
     }
 
     /**
-     * What a share of the calls for data took at most, about: it is taken to grow evenly within a bucket. 0 when there are none.
+     * Estimates a latency quantile by linear interpolation within a bucket, excluding ring lookups. Returns 0 if there
+     * were no requests.
      *
-     * @param share above 0, at most 1
+     * @param quantile the quantile, greater than 0 and at most 1
      */
-    public long quantileMicros(double share) {
-        Histogram all = data();
-        double left = share * all.count;
+    public long quantileMicros(double quantile) {
+        Histogram all = dataRequestHistogram();
+        double left = quantile * all.count;
         for (int i = 0; i < all.buckets.length && all.count > 0; i++) {
             if (left <= all.buckets[i]) {
                 long from = i == 0 ? 0 : BOUNDS_MICROS[i - 1];
-                // What is beyond the last bound is only known to be.
+                // The last bucket has no upper bound, so report its lower bound.
                 long to = i == BOUNDS_MICROS.length ? from : BOUNDS_MICROS[i];
                 return from + Math.round((to - from) * left / all.buckets[i]);
             }
@@ -187,7 +191,7 @@ public final class Latencies {
         return 0;
     }
 
-    private Histogram data() {
+    private Histogram dataRequestHistogram() {
         Histogram all = new Histogram();
         histograms.forEach((operation, histogram) -> {
             if (operation != Operation.GET_RING) {

@@ -18,12 +18,12 @@ import io.murmur.gossip.LivenessState;
 import io.murmur.membership.BootstrapProgress;
 import io.murmur.membership.BootstrapScheduler;
 import io.murmur.membership.ClusterFounding;
-import io.murmur.membership.IdentityJudge;
+import io.murmur.membership.IdentityVerifier;
 import io.murmur.membership.JoinProtocol;
 import io.murmur.membership.MembershipSettings;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.membership.PreviousIdentity;
-import io.murmur.membership.RingChangeAnswer;
+import io.murmur.membership.RingChangeResult;
 import io.murmur.membership.RingConsensus;
 import io.murmur.membership.RingStore;
 import io.murmur.model.Clock;
@@ -53,17 +53,19 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knowledge that a node has of the others, put together: gossip ({@link Gossiper}), the ring ({@link RingConsensus}), how a cluster is founded ({@link
- * ClusterFounding}), how this node gets in ({@link JoinProtocol}) and how it catches up ({@link BootstrapScheduler}). On seams, so that the simulator runs it as
- * it ships; all on the control loop, but for {@link #isConvicted}.
+ * Assembles a node's cluster membership: gossip ({@link Gossiper}), ring consensus ({@link RingConsensus}), cluster
+ * creation ({@link ClusterFounding}), joining ({@link JoinProtocol}) and bootstrapping ({@link BootstrapScheduler}).
+ * All dependencies are injected, so the simulator runs the production code.
+ *
+ * <p>Use it only on the control loop, unless a method is documented as thread-safe.
  */
 public final class Membership {
 
     /**
-     * The world.
+     * The external dependencies of membership.
      *
-     * @param seeds ids of the other seeds met so far
-     * @param connected whether a connection to a node stands
+     * @param seeds returns the ids of the other seeds discovered so far
+     * @param connected tests whether there is a connection to a node
      */
     public record Environment(
             Clock clock,
@@ -76,16 +78,16 @@ public final class Membership {
             Predicate<NodeId> connected) {}
 
     /**
-     * What this node goes by.
+     * The membership settings of this node.
      *
-     * @param generation which life of it this is
-     * @param isSeed whether it may found a cluster
-     * @param otherSeeds how many seeds there are besides it
-     * @param initialNodes how many nodes a new cluster begins with
+     * @param generation a number that increases with each start of the node
+     * @param isSeed whether this node may create a new cluster
+     * @param otherSeeds number of seeds, excluding this node
+     * @param initialNodes number of nodes required to create a new cluster
      * @param fixedSettings this node's values for {@link Ring#fixedSettings}
-     * @param joins whether it joins the cluster that it finds
-     * @param replaces name or id of the dead member whose place it is to take; empty for none
-     * @param caches that there are
+     * @param joins whether to join an existing cluster automatically
+     * @param replaces name or id of the dead member to replace, or empty
+     * @param caches the cache definitions
      */
     public record Settings(
             Member self,
@@ -101,20 +103,23 @@ public final class Membership {
             Caches caches,
             GossipSettings gossip) {
 
-        /** Returns a message for the operator if these settings differ from those fixed in {@code ring}, otherwise null. */
+        /**
+         * Returns a message for the operator if these settings differ from those fixed in {@code ring}, otherwise null.
+         */
         @Nullable
         String conflictWith(Ring ring) {
-            Map<String, String> own = allFixed(partitions, replicas, fixedSettings);
+            Map<String, String> local = allFixed(partitions, replicas, fixedSettings);
             List<String> conflicts = new ArrayList<>();
             allFixed(ring.partitions(), ring.replicas(), ring.fixedSettings()).forEach((key, agreed) -> {
-                if (!agreed.equals(own.get(key))) {
-                    conflicts.add(key + " is " + own.get(key) + " on this node but " + agreed + " in the cluster");
+                if (!agreed.equals(local.get(key))) {
+                    conflicts.add(key + " is " + local.get(key) + " on this node but " + agreed + " in the cluster");
                 }
             });
             return conflicts.isEmpty()
                     ? null
                     : String.join("; ", conflicts)
-                            + ". Start this node with the cluster's values: they were fixed when the cluster was founded";
+                            + ". Start this node with the cluster's values: they were fixed when the cluster was"
+                            + " founded";
         }
 
         private static Map<String, String> allFixed(int partitions, int replicas, Map<String, String> others) {
@@ -127,74 +132,73 @@ public final class Membership {
 
     private static final Duration FOUNDING_INTERVAL = Duration.ofMillis(500);
 
-    /** Partitions caught up with at a time. */
-    private static final int AT_ONCE = 2;
+    private static final int MAX_CONCURRENT_BOOTSTRAPS = 2;
 
     private final Environment environment;
     private final Settings settings;
     private final MembershipListener listener;
-    private final RingConsensus keeper;
+    private final RingConsensus consensus;
     private final ClusterFounding founding;
-    private final BootstrapScheduler catchUp;
-    private final Identities identities;
+    private final BootstrapScheduler bootstrap;
+    private final NodeIdentities identities;
     private @Nullable Gossiper gossiper;
     private long startedNanos;
-    private final Set<NodeId> formerMembers = new LinkedHashSet<>();
-    private @Nullable Ring former;
-    private @Nullable EndedChange ended;
-    private boolean isAdmitted;
+    private final Set<NodeId> previousMembers = new LinkedHashSet<>();
+    private @Nullable Ring previousRing;
+    private @Nullable EndedRingChange ended;
+    private boolean isJoinStarted;
     private boolean wasMember;
     private boolean stopped;
 
-    /** Changed here, and read by the shards. */
+    /** Nodes that the failure detector has declared dead. Written on the control loop and read by the shards. */
     private final Set<NodeId> convicted = ConcurrentHashMap.newKeySet();
 
-    /** @throws IOException when what the disk holds of rings is damaged; the message says what to do */
+    /** @throws IOException if the stored ring state is corrupt */
     public Membership(Environment environment, Settings settings, MembershipListener listener) throws IOException {
         this.environment = environment;
         this.settings = settings;
         this.listener = listener;
         NodeId self = settings.self().id();
-        this.keeper = RingConsensus.open(
+        this.consensus = RingConsensus.open(
                 self,
                 MembershipSettings.DEFAULT,
                 environment.store(),
                 environment.network(),
                 environment.timers(),
                 environment.random());
-        this.identities = new Identities(
+        this.identities = new NodeIdentities(
                 self,
-                new IdentityJudge(environment.network(), environment.clock(), environment.random()),
+                new IdentityVerifier(environment.network(), environment.clock(), environment.random()),
                 environment.clock(),
                 environment.connected(),
-                keeper::ring,
+                consensus::ring,
                 () -> gossiper,
-                this::listening);
+                this::gossipUptime);
         int seeds = settings.otherSeeds() + (settings.isSeed() ? 1 : 0);
         this.founding = new ClusterFounding(
                 self,
-                new ClusterFounding.Terms(
+                new ClusterFounding.InitialSettings(
                         settings.partitions(),
                         settings.replicas(),
                         settings.initialNodes(),
                         seeds,
                         List.copyOf(settings.caches().all()),
                         settings.fixedSettings()),
-                keeper);
-        this.catchUp = new BootstrapScheduler(
+                consensus);
+        this.bootstrap = new BootstrapScheduler(
                 self,
-                keeper,
+                consensus,
                 environment.syncs(),
                 environment.clock(),
                 environment.timers(),
                 environment.random(),
-                AT_ONCE);
+                MAX_CONCURRENT_BOOTSTRAPS);
     }
 
     /**
-     * Begins.
+     * Starts gossip, and creates or joins a cluster if necessary.
      *
-     * @param attributes what is told of this node beside who it is
+     * @param attributes creates the attributes that this node publishes through gossip
      */
     public void start(Function<Member, EndpointAttributes> attributes) throws IOException {
         Member self = settings.self();
@@ -208,32 +212,35 @@ public final class Membership {
                 settings.gossip(),
                 new EndpointState(
                         new EndpointDigest(self.id(), settings.generation(), 0, 0, 0), attributes.apply(self)),
-                new Rumours());
-        // The shards go by a ring before anybody catches up by it.
-        keeper.onAdopted(this::adopted);
-        catchUp.start();
-        Ring kept = keeper.ring();
-        if (kept != null) {
-            adopted(kept);
+                new GossipHandler());
+        // Register first, so that the shards switch to a new ring before bootstrapping starts for it.
+        consensus.onAdopted(this::adopted);
+        bootstrap.start();
+        Ring storedRing = consensus.ring();
+        if (storedRing != null) {
+            adopted(storedRing);
         }
         startedNanos = environment.clock().monotonicNanos();
         gossiper.start();
-        found();
+        pollFounding();
     }
 
-    /** The current ring, null while there is none. From any thread. */
+    /** Returns the current ring, or null if there is none yet. Thread-safe. */
     public @Nullable Ring ring() {
-        return keeper.ring();
+        return consensus.ring();
     }
 
     private Gossiper gossiper() {
         return Objects.requireNonNull(gossiper, "not started");
     }
 
-    /** Whom to speak to unheard: the seeds, and of the ring who is not heard of yet, since all seeds may be gone when this node restarts. */
+    /**
+     * Returns the initial gossip contacts: the seeds, and the ring members that gossip has not discovered. The members
+     * are needed because all seeds may be gone when this node restarts.
+     */
     private List<NodeId> contacts() {
         Set<NodeId> contacts = new LinkedHashSet<>(environment.seeds().get());
-        Ring ring = keeper.ring();
+        Ring ring = consensus.ring();
         if (ring != null) {
             for (Member member : ring.participants()) {
                 if (gossiper().endpoint(member.id()) == null) {
@@ -246,33 +253,32 @@ public final class Membership {
 
     // ---- founding
 
-    private void found() {
-        if (!stopped && keeper.ring() == null) {
-            met();
-            environment.timers().after(FOUNDING_INTERVAL, this::found);
+    private void pollFounding() {
+        if (!stopped && consensus.ring() == null) {
+            tryFoundCluster();
+            environment.timers().after(FOUNDING_INTERVAL, this::pollFounding);
         }
     }
 
-    /** Another node has let this one in: it is who it says it is. */
-    public void welcomed() {
-        identities.welcomed();
-        met();
+    /** Records that another node has accepted this node's identity. */
+    public void onAcceptedByPeer() {
+        identities.onAcceptedByPeer();
+        tryFoundCluster();
     }
 
-    /** Returns what is known of who is who. */
-    public Identities identities() {
+    public NodeIdentities identities() {
         return identities;
     }
 
-    private Duration listening() {
+    private Duration gossipUptime() {
         return gossiper == null
                 ? Duration.ZERO
                 : Duration.ofNanos(environment.clock().monotonicNanos() - startedNanos);
     }
 
-    /** More may be known of the others. */
-    public void met() {
-        if (gossiper == null || stopped || keeper.ring() != null) {
+    /** Checks whether enough nodes have been discovered to create a cluster. Does nothing once there is a ring. */
+    public void tryFoundCluster() {
+        if (gossiper == null || stopped || consensus.ring() != null) {
             return;
         }
         List<Member> ringless = new ArrayList<>();
@@ -280,7 +286,7 @@ public final class Membership {
         for (EndpointView view : gossiper.endpoints()) {
             if (view.state().digest().ringEpoch() > 0) {
                 isRingKnown = true;
-            } else if (view.standing() != LivenessState.DEAD) {
+            } else if (view.liveness() != LivenessState.DEAD) {
                 ringless.add(view.state().attributes().member());
             }
         }
@@ -288,15 +294,16 @@ public final class Membership {
         if (settings.isSeed()) {
             seeds.add(settings.self().id());
         }
-        listener.awaits("no ring yet: " + founding.consider(new ClusterFounding.Met(ringless, seeds, isRingKnown)));
+        listener.onWaiting("no ring yet: "
+                + founding.proposeIfReady(new ClusterFounding.Discovered(ringless, seeds, isRingKnown)));
     }
 
-    /** Gossips with a node now, rather than when its turn comes. */
-    public void speakTo(NodeId node) {
+    /** Gossips with a node immediately, outside the regular rounds. */
+    public void gossipWith(NodeId node) {
         gossiper().contact(node);
     }
 
-    /** A connection to a node has been made, perhaps after a cut. */
+    /** Reports that a connection to a node has been opened, for example after a network partition. */
     public void connected(NodeId node) {
         if (gossiper != null && !stopped) {
             gossiper.connected(node);
@@ -307,15 +314,15 @@ public final class Membership {
 
     private void adopted(Ring ring) {
         NodeId self = settings.self().id();
-        EndedChange over = EndedChange.between(former, ring);
-        ended = over == null ? ended : over;
-        former = ring;
+        EndedRingChange justEnded = EndedRingChange.between(previousRing, ring);
+        ended = justEnded == null ? ended : justEnded;
+        previousRing = ring;
         gossiper().ringEpoch(ring.epoch());
         gossiper().update(attributes -> attributes.withStatus(status(ring)));
         wasMember |= isMember(ring.members(), self);
         listener.adopted(ring);
-        forgetTheDead(ring);
-        admit(ring);
+        forgetRemovedNodes(ring);
+        startJoin(ring);
     }
 
     private static boolean isMember(Collection<Member> members, NodeId node) {
@@ -331,63 +338,73 @@ public final class Membership {
         return transition == null || isMember(transition.members(), self) ? EndpointStatus.UP : EndpointStatus.LEAVING;
     }
 
-    /** Who was removed or replaced is not heard of again; who left may still be spoken to. */
-    private void forgetTheDead(Ring ring) {
+    /**
+     * Removes dead nodes that have just left the ring (removed or replaced) from gossip. Decommissioned nodes that are
+     * still running stay reachable.
+     */
+    private void forgetRemovedNodes(Ring ring) {
         for (EndpointView view : gossiper().endpoints()) {
             NodeId node = view.state().digest().node();
-            if (view.standing() == LivenessState.DEAD && formerMembers.contains(node) && ring.member(node) == null) {
-                gossiper().forget(node);
+            if (view.liveness() == LivenessState.DEAD && previousMembers.contains(node) && ring.member(node) == null) {
+                gossiper().remove(node);
             }
         }
-        formerMembers.clear();
-        ring.participants().forEach(member -> formerMembers.add(member.id()));
+        previousMembers.clear();
+        ring.participants().forEach(member -> previousMembers.add(member.id()));
     }
 
-    /** Sees to it that this node gets in, or, when it is in, that the ring has its address. */
-    private void admit(Ring ring) {
-        if (isAdmitted || stopped) {
+    /** Starts joining the ring or, if this node is already a member, updates its address in the ring. */
+    private void startJoin(Ring ring) {
+        if (isJoinStarted || stopped) {
             return;
         }
         NodeId replaced = null;
         if (ring.member(settings.self().id()) == null) {
             if (!settings.replaces().isEmpty()) {
-                replaced = named(ring, settings.replaces());
+                replaced = findMember(ring, settings.replaces());
                 if (replaced == null) {
-                    listener.refused("there is no member '" + settings.replaces() + "' to replace; correct 'replace'");
-                    isAdmitted = true;
+                    listener.onJoinRejected(
+                            "there is no member '" + settings.replaces() + "' to replace; correct 'replace'");
+                    isJoinStarted = true;
                     return;
                 }
             } else if (!settings.joins()) {
-                listener.awaits("no member of the ring: waits for 'replace', since 'join' is false");
+                listener.onWaiting("not a member of the ring: waiting for 'replace', because 'join' is false");
                 return;
             }
-            listener.awaits(replaced == null ? "asks to join" : "asks to replace '" + settings.replaces() + "'");
+            listener.onWaiting(
+                    replaced == null
+                            ? "requesting to join the cluster"
+                            : "requesting to replace '" + settings.replaces() + "'");
         }
-        isAdmitted = true;
+        isJoinStarted = true;
         try {
             JoinProtocol.start(
                     settings.self(),
                     replaced,
-                    keeper,
+                    consensus,
                     environment.store(),
                     environment.timers(),
                     environment.random(),
-                    this::formerSelf,
-                    listener::refused);
+                    this::checkPreviousIdentity,
+                    listener::onJoinRejected);
         } catch (IOException e) {
-            listener.refused(String.valueOf(e.getMessage()));
+            listener.onJoinRejected(String.valueOf(e.getMessage()));
         }
     }
 
-    /** With a cache of one replica its only copies would be given up: they may be in another folder than this one. */
-    private PreviousIdentity.Verdict formerSelf(NodeId member) {
+    /**
+     * Decides whether this node automatically replaces its previous identity. It never does if a cache has only one
+     * replica: that would abandon the only copy of the data, which may still exist in another directory.
+     */
+    private PreviousIdentity.Verdict checkPreviousIdentity(NodeId member) {
         if (settings.replicas() == 1 || settings.caches().replicas().containsValue(1)) {
-            return PreviousIdentity.Verdict.LEAVE_IT;
+            return PreviousIdentity.Verdict.NEEDS_OPERATOR;
         }
-        return view().isDead(member) ? PreviousIdentity.Verdict.TAKE_ITS_PLACE : PreviousIdentity.Verdict.WAIT;
+        return view().isDead(member) ? PreviousIdentity.Verdict.REPLACE : PreviousIdentity.Verdict.WAIT;
     }
 
-    private static @Nullable NodeId named(Ring ring, String text) {
+    private static @Nullable NodeId findMember(Ring ring, String text) {
         for (Member member : ring.members()) {
             if (member.name().equals(text) || member.id().toString().equals(text)) {
                 return member.id();
@@ -396,7 +413,7 @@ public final class Membership {
         return null;
     }
 
-    // ---- what comes in
+    // ---- incoming messages
 
     public void receive(NodeId from, GossipMessage message) {
         if (gossiper != null && !stopped) {
@@ -409,47 +426,49 @@ public final class Membership {
 
     public void receive(NodeId from, RingMessage message) {
         if (gossiper != null && !stopped) {
-            keeper.receive(from, message);
+            consensus.receive(from, message);
         }
     }
 
-    /** A node has a newer ring. */
+    /** Reports that {@code node} has a newer ring than this node. */
     public void newerAt(NodeId node) {
-        keeper.newerAt(node);
+        consensus.newerAt(node);
     }
 
     /**
-     * Has the ring changed.
+     * Proposes a ring change.
      *
-     * @param then told once: the ring in which the change has begun, or why it has not
+     * @param callback called once, with either the ring in which the change has started or the reason for the failure
      */
-    public void change(RingChange change, BiConsumer<@Nullable Ring, @Nullable String> then) {
-        keeper.change(change, answer -> tell(answer, then));
+    public void change(RingChange change, BiConsumer<@Nullable Ring, @Nullable String> callback) {
+        consensus.change(change, result -> reportResult(result, callback));
     }
 
-    /** Has the caches changed; answers as {@link #change(RingChange, BiConsumer)} does, when all is done. */
-    public void change(CacheChange change, BiConsumer<@Nullable Ring, @Nullable String> then) {
-        keeper.change(change, answer -> tell(answer, then));
+    /**
+     * Proposes a change to the cache definitions, and reports the outcome like {@link #change(RingChange, BiConsumer)}.
+     */
+    public void change(CacheChange change, BiConsumer<@Nullable Ring, @Nullable String> callback) {
+        consensus.change(change, result -> reportResult(result, callback));
     }
 
-    private void tell(RingChangeAnswer answer, BiConsumer<@Nullable Ring, @Nullable String> then) {
-        switch (answer) {
-            case RingChangeAnswer.Begun ignored -> then.accept(keeper.ring(), null);
-            case RingChangeAnswer.Refused refused -> then.accept(null, refused.why());
-            case RingChangeAnswer.Unknown unknown -> then.accept(null, "unknown: " + unknown.why());
+    private void reportResult(RingChangeResult result, BiConsumer<@Nullable Ring, @Nullable String> callback) {
+        switch (result) {
+            case RingChangeResult.Started ignored -> callback.accept(consensus.ring(), null);
+            case RingChangeResult.Refused refused -> callback.accept(null, refused.reason());
+            case RingChangeResult.Unknown unknown -> callback.accept(null, "unknown: " + unknown.reason());
         }
     }
 
     public ClusterView view() {
         return new ClusterView(
-                keeper.ring(),
+                consensus.ring(),
                 gossiper == null ? List.of() : gossiper.endpoints(),
-                listening(),
-                catchUp.progress(),
+                gossipUptime(),
+                bootstrap.progress(),
                 ended);
     }
 
-    /** Where the nodes that rumour has told of are reached. */
+    /** Returns the addresses of all nodes discovered through gossip. */
     public Collection<String> addresses() {
         Set<String> addresses = new LinkedHashSet<>();
         if (gossiper != null) {
@@ -460,23 +479,23 @@ public final class Membership {
         return addresses;
     }
 
-    /** What this node stores and does, so that the others may hear of it. */
+    /** Publishes this node's load statistics through gossip. */
     public void load(EndpointLoad load) {
         if (gossiper != null) {
-            BootstrapProgress progress = catchUp.progress();
+            BootstrapProgress progress = bootstrap.progress();
             gossiper.load(progress == null ? load : load.withPartitionsCaughtUp(progress.partitionsDone()));
         }
     }
 
-    /** Whether the failure detector holds that a node is away. Of who was never heard of it holds nothing. From any thread. */
+    /** Returns whether the failure detector has declared a node dead; false for an undiscovered node. Thread-safe. */
     public boolean isConvicted(NodeId node) {
         return convicted.contains(node);
     }
 
-    /** Tells the others that this node stops. */
-    public void farewell() {
+    /** Notifies the other nodes that this node is shutting down. */
+    public void announceShutdown() {
         if (gossiper != null) {
-            gossiper.farewell();
+            gossiper.announceShutdown();
         }
     }
 
@@ -487,7 +506,7 @@ public final class Membership {
         }
     }
 
-    private final class Rumours implements GossipListener {
+    private final class GossipHandler implements GossipListener {
 
         @Override
         public void learned(NodeId node, EndpointAttributes attributes) {
@@ -497,7 +516,7 @@ public final class Membership {
         @Override
         public void alive(NodeId node) {
             convicted.remove(node);
-            met();
+            tryFoundCluster();
         }
 
         @Override
@@ -510,16 +529,16 @@ public final class Membership {
 
         @Override
         public void newerRing(NodeId holder, long epoch) {
-            keeper.epochSeen(holder, epoch);
+            consensus.epochSeen(holder, epoch);
         }
 
         @Override
         public void generationRaised(long generation) {
-            Ring ring = keeper.ring();
+            Ring ring = consensus.ring();
             Member self = ring == null ? null : ring.member(settings.self().id());
             if (self != null && !self.address().equals(settings.self().address())) {
-                listener.copied("another process lives as '" + self.name() + "' (" + self.id()
-                        + "), and the ring has it at " + self.address());
+                listener.onDuplicateIdentity("another process is running as node '" + self.name() + "' (" + self.id()
+                        + "), whose address in the ring is " + self.address());
             } else {
                 listener.generationRaised(generation);
             }

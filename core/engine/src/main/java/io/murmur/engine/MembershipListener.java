@@ -2,23 +2,23 @@ package io.murmur.engine;
 
 import io.murmur.model.ring.Ring;
 
-/** Listener of what a node learns of its place in the cluster. Told on the control thread. */
+/** Receives events about this node's cluster membership. All methods are called on the control thread. */
 public interface MembershipListener {
-    /** This ring counts from now on, and is on disk. */
+    /** Called when a ring has been stored on disk and takes effect. */
     void adopted(Ring ring);
 
-    /** Nodes are reached elsewhere, or there are others. */
+    /** Called when gossip discovers a new node or a changed address. */
     void addressesChanged();
 
-    /** What this node waits for while it has no place in a ring. */
-    void awaits(String what);
+    /** Reports what this node is waiting for before it can become a ring member. */
+    void onWaiting(String status);
 
-    /** Another process is this node: this one runs on a copy of its data folder, and must end. */
-    void copied(String why);
+    /** Called when this node runs on a copy of another running node's data directory. The process must exit. */
+    void onDuplicateIdentity(String reason);
 
-    /** This node cannot get in, and gives up. */
-    void refused(String why);
+    /** Called when this node cannot join the cluster and has stopped trying. */
+    void onJoinRejected(String reason);
 
-    /** To be kept: the next life's generation must be greater. */
+    /** Called when gossip has raised this node's generation. Persist it: the next start must use a higher one. */
     void generationRaised(long generation);
 }

@@ -9,20 +9,20 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Receiver of what a node's connections have read. From any thread. */
+/** Handles the messages that arrive on a node's connections. Thread-safe. */
 public interface Receiver {
 
-    /** Takes what another node, or this one, has said. */
+    /** Handles a message from a peer or from this node itself. */
     void receive(NodeId from, Message message);
 
     /**
-     * Takes a client's request, and replies exactly once.
+     * Handles a client request, and replies exactly once.
      *
-     * @param sinceNanos when the request came, on the node's monotonic clock
-     * @param home the caller's thread, on which the reply is told
+     * @param sinceNanos the arrival time of the request, on the node's monotonic clock
+     * @param callerLoop the caller's event loop, which runs {@code reply}
      */
-    void call(ClientRequest request, long sinceNanos, Executor home, Consumer<ClientReply> reply);
+    void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply);
 
-    /** Takes note that these keys are about to be read from the caller's thread. */
-    void expect(List<Key> keys);
+    /** Prefetches keys that the calling thread is about to read into the CPU cache. */
+    void prefetch(List<Key> keys);
 }

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A shard's hints, which are read back when there is a ring, and what they and anti-entropy tell each other: partitions that are owed, and
- * that they have been mended. On the shard's thread.
+ * Connects a shard's hinted handoff to anti-entropy. Loads the stored hints once there is a ring, requests a repair of
+ * each partition for which a hint could not be stored, and clears that request after the repair. Use it only on the
+ * shard's thread.
  */
 public final class ShardHints implements Hints, RepairListener {
 
@@ -29,28 +30,29 @@ public final class ShardHints implements Hints, RepairListener {
     private final HintEnvironment environment;
     private final HintSettings settings;
 
-    /** By partition, of the rounds under way. */
-    private final Map<Integer, Begun> begun = new TreeMap<>();
+    /** The repair rounds in progress, by partition. */
+    private final Map<Integer, RoundStart> activeRounds = new TreeMap<>();
 
     /**
-     * The partitions owed for what came while there was nowhere to keep hints, with the number of the last that was missed. One stays until a
-     * round has been completed that began behind that, however many fail before: when it is told of again, the next is due at once.
+     * Partitions that need repair because a hint was dropped while the hint store was not open, with the sequence
+     * number of the last dropped hint. An entry is removed only when a round that started after that hint succeeds.
+     * This prevents repeated repair requests, each of which would start a round immediately.
      */
-    private final Map<Integer, Long> owedUnopened = new TreeMap<>();
+    private final Map<Integer, Long> repairsNeededBeforeOpen = new TreeMap<>();
 
-    private long missed;
+    private long droppedHints;
 
-    private @Nullable IntConsumer mender;
-    private @Nullable HintShard opened;
+    private @Nullable IntConsumer repairRequester;
+    private @Nullable HintShard hintStore;
     private boolean hasStopped;
 
     /**
-     * What is owed by the time a round begins, it mends.
+     * The state at the start of a repair round. The round covers all hints dropped up to this point.
      *
-     * @param missed how many there were that could not be kept
-     * @param mark of the hints; null while there are none
+     * @param droppedHints number of hints dropped while the hint store was not open
+     * @param mark the hint store's repair mark, or null if the store was not open
      */
-    private record Begun(long missed, @Nullable Long mark) {}
+    private record RoundStart(long droppedHints, @Nullable Long mark) {}
 
     public ShardHints(HintEnvironment environment, HintSettings settings) {
         this.environment = environment;
@@ -58,40 +60,42 @@ public final class ShardHints implements Hints, RepairListener {
     }
 
     /**
-     * There is a ring. Until the hints on disk have been read back, none are kept: what is missed meanwhile is owed to anti-entropy.
+     * Loads the stored hints in the background. Requires a ring. Until loading finishes, new hints are dropped and
+     * their partitions are left to anti-entropy.
      *
-     * @param mender is told of each partition that this node owns and that is owed
+     * @param repairRequester called with each locally owned partition that needs repair
      */
-    public void open(IntConsumer mender) {
-        this.mender = mender;
+    public void open(IntConsumer repairRequester) {
+        this.repairRequester = repairRequester;
         environment.blocking().execute(() -> {
-            HintShard read;
+            HintShard loaded;
             try {
-                read = HintShard.open(environment, settings, this::owed);
+                loaded = HintShard.open(environment, settings, this::onRepairNeeded);
             } catch (IOException | RuntimeException e) {
                 LOG.error(
-                        "the hints of shard {} cannot be had, and none are kept until the next start",
+                        "cannot load the hints of shard {}; it stores no hints until the node restarts",
                         settings.shard(),
                         e);
                 return;
             }
-            environment.shard().execute(() -> begin(read));
+            environment.shard().execute(() -> start(loaded));
         });
     }
 
-    private void begin(HintShard read) {
+    private void start(HintShard loaded) {
         if (!hasStopped) {
-            opened = read;
-            read.start();
+            hintStore = loaded;
+            loaded.start();
         }
     }
 
-    private void owed(int partition) {
+    private void onRepairNeeded(int partition) {
         if (isOwned(partition)) {
-            tell(partition);
-        } else if (opened != null) {
-            // Its owners see to it by themselves: when the absent one is back, and in any case in time.
-            opened.settled(partition);
+            requestRepair(partition);
+        } else if (hintStore != null) {
+            // The partition's owners repair it themselves, when the unreachable replica returns or at the next
+            // scheduled round.
+            hintStore.markRepaired(partition);
         }
     }
 
@@ -100,69 +104,71 @@ public final class ShardHints implements Hints, RepairListener {
         return ring.isOwner(environment.self(), partition, ring.replicas());
     }
 
-    private void tell(int partition) {
-        if (mender != null) {
-            mender.accept(partition);
+    private void requestRepair(int partition) {
+        if (repairRequester != null) {
+            repairRequester.accept(partition);
         }
     }
 
     @Override
-    public void keep(NodeId target, Key key, Cell cell, Consumer<Boolean> then) {
-        if (opened == null) {
+    public void store(NodeId target, Key key, Cell cell, Consumer<Boolean> callback) {
+        if (hintStore == null) {
             int partition = environment.ring().current().partitionOf(key.slot());
-            if (isOwned(partition) && owedUnopened.put(partition, ++missed) == null) {
-                tell(partition);
+            if (isOwned(partition) && repairsNeededBeforeOpen.put(partition, ++droppedHints) == null) {
+                requestRepair(partition);
             }
-            then.accept(false);
+            callback.accept(false);
         } else {
-            opened.keep(target, key, cell, then);
+            hintStore.store(target, key, cell, callback);
         }
     }
 
-    /** A partition that this node no longer owns is for others to compare: no round would ever settle it here. */
+    /**
+     * Drops the repair requests for partitions that this node no longer owns, since no local round would clear them.
+     */
     public void ringChanged() {
-        owedUnopened.keySet().removeIf(partition -> !isOwned(partition));
-        if (opened != null) {
-            opened.ringChanged();
-            for (int partition : opened.owedPartitions()) {
+        repairsNeededBeforeOpen.keySet().removeIf(partition -> !isOwned(partition));
+        if (hintStore != null) {
+            hintStore.ringChanged();
+            for (int partition : hintStore.partitionsToRepair()) {
                 if (!isOwned(partition)) {
-                    opened.settled(partition);
+                    hintStore.markRepaired(partition);
                 }
             }
         }
     }
 
     @Override
-    public void began(int partition) {
-        begun.put(partition, new Begun(missed, opened == null ? null : opened.owedMark()));
+    public void onStarted(int partition) {
+        activeRounds.put(partition, new RoundStart(droppedHints, hintStore == null ? null : hintStore.repairMark()));
     }
 
     @Override
-    public void completed(int partition) {
-        Begun round = begun.remove(partition);
-        Long last = owedUnopened.get(partition);
-        if (last != null && (round == null || last > round.missed())) {
-            tell(partition);
+    public void onCompleted(int partition) {
+        RoundStart round = activeRounds.remove(partition);
+        Long last = repairsNeededBeforeOpen.get(partition);
+        if (last != null && (round == null || last > round.droppedHints())) {
+            requestRepair(partition);
         } else {
-            owedUnopened.remove(partition);
+            repairsNeededBeforeOpen.remove(partition);
         }
-        if (opened != null && round != null && round.mark() != null) {
-            opened.settled(partition, round.mark());
+        if (hintStore != null && round != null && round.mark() != null) {
+            hintStore.markRepaired(partition, round.mark());
         }
     }
 
-    /** Those that have been read back; null until then. */
-    public @Nullable HintShard opened() {
-        return opened;
+    /** Returns the hint store, or null if it has not been loaded. */
+    public @Nullable HintShard hintStore() {
+        return hintStore;
     }
 
-    /** Keeps and hands over no more; calls back once nothing is being written. */
-    public void stop(Runnable then) {
+    /** Stops storing and delivering hints. Runs the callback when all pending disk writes have finished. */
+    public void stop(Runnable callback) {
         hasStopped = true;
-        if (opened == null) {
-            then.run();
+        if (hintStore == null) {
+            callback.run();
         } else {
-            opened.stop(then);
+            hintStore.stop(callback);
         }
     }
 }

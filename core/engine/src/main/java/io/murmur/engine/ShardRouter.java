@@ -26,19 +26,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Way of calls to the shards that their keys belong to: at once when the caller is on that shard's thread, else as a task of it. Replies come back on the
- * caller's thread.
+ * Routes requests to the shards that own their keys. A request runs directly if the caller is already on the shard's
+ * event loop, and is queued there otherwise. Replies are delivered on the caller's event loop.
  */
 final class ShardRouter {
 
-    /** Of values in one reply; the rest of a frame is for what comes with them. */
+    /** Maximum total size of the values in one reply. The rest of the frame is reserved for metadata. */
     private static final long MAX_VALUE_BYTES = MessageCodec.MAX_BODY_BYTES / 2;
 
     private final List<EngineShard> shards;
     private final IntUnaryOperator shardOfSlot;
     private final Supplier<@Nullable Ring> ring;
 
-    /** @param ring null while there is none */
+    /** @param ring supplies the current ring, or null if there is none yet */
     ShardRouter(List<EngineShard> shards, IntUnaryOperator shardOfSlot, Supplier<@Nullable Ring> ring) {
         this.shards = shards;
         this.shardOfSlot = shardOfSlot;
@@ -49,116 +49,123 @@ final class ShardRouter {
         return shards.get(shardOfSlot.applyAsInt(key.slot()));
     }
 
-    /** Has a client's request done; see {@link Receiver#call}. */
-    void call(ClientRequest request, long sinceNanos, Executor home, Consumer<ClientReply> reply) {
+    /** Routes a client request; see {@link Receiver#call}. */
+    void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
         switch (request) {
-            case ClientRequest.Get get -> toShard(shardOf(get.key()), get, sinceNanos, home, reply);
-            case ClientRequest.Put put -> toShard(shardOf(put.key()), put, sinceNanos, home, reply);
-            case ClientRequest.Delete delete -> toShard(shardOf(delete.key()), delete, sinceNanos, home, reply);
-            case ClientRequest.Change change -> toShard(shardOf(change.key()), change, sinceNanos, home, reply);
-            case ClientRequest.Clear clear -> clear(clear, sinceNanos, home, reply);
-            case ClientRequest.ManageCache manage -> throw new IllegalStateException("no shard's: " + manage);
-            case ClientRequest.GetKeys keys -> keys(keys, home, reply);
-            case ClientRequest.GetChanges changes -> throw new IllegalStateException("no shard's: " + changes);
-            case ClientRequest.GetRing getRing -> toShard(shards.get(0), getRing, sinceNanos, home, reply);
-            case ClientRequest.GetAll all -> split(all, all.keys(), sinceNanos, home, reply, all::part);
-            case ClientRequest.PutAll all -> split(all, all.keys(), sinceNanos, home, reply, all::part);
+            case ClientRequest.Get get -> toShard(shardOf(get.key()), get, sinceNanos, callerLoop, reply);
+            case ClientRequest.Put put -> toShard(shardOf(put.key()), put, sinceNanos, callerLoop, reply);
+            case ClientRequest.Delete delete -> toShard(shardOf(delete.key()), delete, sinceNanos, callerLoop, reply);
+            case ClientRequest.Change change -> toShard(shardOf(change.key()), change, sinceNanos, callerLoop, reply);
+            case ClientRequest.Clear clear -> clear(clear, sinceNanos, callerLoop, reply);
+            case ClientRequest.ManageCache manage ->
+                throw new IllegalStateException("request cannot be routed to a shard: " + manage);
+            case ClientRequest.GetKeys keys -> keys(keys, callerLoop, reply);
+            case ClientRequest.GetChanges changes ->
+                throw new IllegalStateException("request cannot be routed to a shard: " + changes);
+            case ClientRequest.GetRing getRing -> toShard(shards.get(0), getRing, sinceNanos, callerLoop, reply);
+            case ClientRequest.GetAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);
+            case ClientRequest.PutAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);
         }
     }
 
-    /** Each shard clears its own partitions. */
-    private void clear(ClientRequest.Clear clear, long sinceNanos, Executor home, Consumer<ClientReply> reply) {
-        Ring now = ring.get();
-        // With more shards than partitions the last ones have none.
+    /** Sends a clear request to every shard that has partitions, and combines the results. */
+    private void clear(ClientRequest.Clear clear, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
+        Ring currentRing = ring.get();
+        // If there are more shards than partitions, the last shards have no partitions.
         List<EngineShard> clearing =
-                now == null ? shards : shards.subList(0, Math.min(shards.size(), now.partitions()));
+                currentRing == null ? shards : shards.subList(0, Math.min(shards.size(), currentRing.partitions()));
         long[] epoch = {0};
         ClearResult whole = new ClearResult(
                 clearing.size(), result -> reply.accept(new ClientReply.One(clear.id(), epoch[0], result)));
         for (EngineShard shard : clearing) {
-            toShard(shard, clear, sinceNanos, home, part -> {
+            toShard(shard, clear, sinceNanos, callerLoop, part -> {
                 epoch[0] = Math.max(epoch[0], part.epoch());
                 whole.add(((ClientReply.One) part).result());
             });
         }
     }
 
-    /** Hands each shard those of another node's writes that are its own. */
+    /** Splits a peer's write batch by shard, and passes each part to its shard. */
     void store(NodeId from, StoreWrites request) {
-        BitSet asked = new BitSet();
+        BitSet targetShards = new BitSet();
         request.writes()
-                .forEach(write -> asked.set(shardOfSlot.applyAsInt(write.key().slot())));
-        for (int index = asked.nextSetBit(0); index >= 0; index = asked.nextSetBit(index + 1)) {
+                .forEach(write ->
+                        targetShards.set(shardOfSlot.applyAsInt(write.key().slot())));
+        for (int index = targetShards.nextSetBit(0); index >= 0; index = targetShards.nextSetBit(index + 1)) {
             EngineShard shard = shards.get(index);
-            StoreWrites own = asked.cardinality() == 1 ? request : ofShard(shard, request);
-            shard.loop().run(() -> shard.quorum().receive(from, own));
+            StoreWrites shardWrites = targetShards.cardinality() == 1 ? request : filterByShard(shard, request);
+            shard.loop().run(() -> shard.quorum().receive(from, shardWrites));
         }
     }
 
-    private StoreWrites ofShard(EngineShard shard, StoreWrites all) {
-        List<PeerRequest.Write> own = all.writes().stream()
+    private StoreWrites filterByShard(EngineShard shard, StoreWrites all) {
+        List<PeerRequest.Write> shardWrites = all.writes().stream()
                 .filter(write -> shardOf(write.key()).equals(shard))
                 .toList();
-        return new StoreWrites(all.id(), all.epoch(), all.deadlineNanos(), own);
+        return new StoreWrites(all.id(), all.epoch(), all.deadlineNanos(), shardWrites);
     }
 
-    /** Hands another node's reads to each shard that has some of their keys. */
+    /** Passes a peer's read batch to each shard that owns at least one of its keys. */
     void compare(NodeId from, CompareDigests request) {
-        BitSet asked = new BitSet();
+        BitSet targetShards = new BitSet();
         request.reads()
-                .forEach(read -> asked.set(shardOfSlot.applyAsInt(read.key().slot())));
-        for (int index = asked.nextSetBit(0); index >= 0; index = asked.nextSetBit(index + 1)) {
+                .forEach(read ->
+                        targetShards.set(shardOfSlot.applyAsInt(read.key().slot())));
+        for (int index = targetShards.nextSetBit(0); index >= 0; index = targetShards.nextSetBit(index + 1)) {
             EngineShard shard = shards.get(index);
             shard.loop().run(() -> shard.quorum().receive(from, request));
         }
     }
 
-    /** Brings those of these keys near that belong to the caller's shard: those of others are not this processor's. */
-    void expect(List<Key> keys) {
+    /** Prefetches the keys of the caller's shard into the CPU cache. Skips other keys, which other cores will read. */
+    void prefetch(List<Key> keys) {
         for (EngineShard shard : shards) {
             if (shard.loop().isCurrent()) {
-                shard.quorum().expect(ofShard(shard, keys));
+                shard.quorum().prefetch(filterByShard(shard, keys));
             }
         }
     }
 
-    private List<Key> ofShard(EngineShard shard, List<Key> keys) {
+    private List<Key> filterByShard(EngineShard shard, List<Key> keys) {
         return shards.size() == 1
                 ? keys
                 : keys.stream().filter(key -> shardOf(key).equals(shard)).toList();
     }
 
     /**
-     * Lists keys, by the shard that owns them.
+     * Lists keys on the shard that owns the requested slots.
      *
-     * @param home where the outcome is wanted
+     * @param callerLoop the caller's event loop, which runs the callback
      */
-    void keys(KeysCall call, Executor home, Consumer<KeysOutcome> then) {
-        shards.get(shardOfSlot.applyAsInt(call.firstSlot())).keys(call, home, then);
+    void keys(KeysCall call, Executor callerLoop, Consumer<KeysOutcome> callback) {
+        shards.get(shardOfSlot.applyAsInt(call.firstSlot())).keys(call, callerLoop, callback);
     }
 
-    /** One partition at a time: its owners are asked together. */
-    private void keys(ClientRequest.GetKeys asked, Executor home, Consumer<ClientReply> reply) {
-        Ring now = ring.get();
-        if (now == null || asked.slot() >= Slots.COUNT) {
-            Failure failure = now == null
+    /**
+     * Lists one page of keys for a client. A page covers at most one partition, so all its keys share the same
+     * replicas.
+     */
+    private void keys(ClientRequest.GetKeys request, Executor callerLoop, Consumer<ClientReply> reply) {
+        Ring currentRing = ring.get();
+        if (currentRing == null || request.slot() >= Slots.COUNT) {
+            Failure failure = currentRing == null
                     ? new Failure.Unavailable(0, 1)
-                    : new Failure.BadRequest("a slot is less than " + Slots.COUNT + ", not " + asked.slot());
-            reply.accept(new ClientReply.One(asked.id(), 0, new ClientReply.Failed(failure)));
+                    : new Failure.BadRequest("slot must be less than " + Slots.COUNT + ", but was " + request.slot());
+            reply.accept(new ClientReply.One(request.id(), 0, new ClientReply.Failed(failure)));
             return;
         }
-        int first = now.firstSlot(now.partitionOf(asked.slot()));
-        int next = first + now.slotsPerPartition();
+        int first = currentRing.firstSlot(currentRing.partitionOf(request.slot()));
+        int next = first + currentRing.slotsPerPartition();
         KeysCall call = new KeysCall(
-                asked.cache(),
+                request.cache(),
                 first,
                 next - 1,
-                asked.after(),
-                asked.most(),
-                asked.level(),
-                asked.deadlineNanos(),
-                asked.changedSinceMillis());
-        keys(call, home, outcome -> {
+                request.after(),
+                request.limit(),
+                request.level(),
+                request.deadlineNanos(),
+                request.changedSinceMillis());
+        keys(call, callerLoop, outcome -> {
             ClientReply.Result result = switch (outcome) {
                 case KeysOutcome.Page page ->
                     page.last() != null
@@ -167,89 +174,98 @@ final class ShardRouter {
                                     page.live(), next < Slots.COUNT ? next : ClientReply.Keys.NO_SLOT, null);
                 case KeysOutcome.Failed failed -> new ClientReply.Failed(failed.failure());
             };
-            reply.accept(new ClientReply.One(asked.id(), now.epoch(), result));
+            reply.accept(new ClientReply.One(request.id(), currentRing.epoch(), result));
         });
     }
 
-    /** Asks what each owner of a key holds; told on its shard's thread. */
-    void copies(Key key, int replicas, Consumer<KeyReplicas.Seen> then) {
+    /** Reads a key from each of its replicas. The callback runs on the thread of the key's shard. */
+    void inspectReplicas(Key key, int replicas, Consumer<ReplicaInspector.Result> callback) {
         EngineShard shard = shardOf(key);
-        shard.loop().run(() -> shard.copies().ask(key, replicas, then));
+        shard.loop().run(() -> shard.replicaInspector().inspect(key, replicas, callback));
     }
 
     private static void toShard(
-            EngineShard shard, ClientRequest request, long sinceNanos, Executor home, Consumer<ClientReply> reply) {
+            EngineShard shard,
+            ClientRequest request,
+            long sinceNanos,
+            Executor callerLoop,
+            Consumer<ClientReply> reply) {
         if (shard.loop().isCurrent()) {
             shard.coordinate(request, sinceNanos, reply);
         } else {
             shard.loop()
-                    .execute(() ->
-                            shard.coordinate(request, sinceNanos, answer -> home.execute(() -> reply.accept(answer))));
+                    .execute(() -> shard.coordinate(
+                            request, sinceNanos, response -> callerLoop.execute(() -> reply.accept(response))));
         }
     }
 
-    private interface Part {
-        ClientRequest of(List<Integer> places);
+    private interface SubrequestFactory {
+        ClientRequest of(List<Integer> positions);
     }
 
-    /** Each shard gets the keys that are its own; the results are put together in the order of the keys. */
+    /** Splits a multi-key request by shard, and merges the results in the original key order. */
     private void split(
             ClientRequest whole,
             List<Key> keys,
             long sinceNanos,
-            Executor home,
+            Executor callerLoop,
             Consumer<ClientReply> reply,
-            Part part) {
+            SubrequestFactory part) {
         if (shards.size() == 1) {
-            toShard(shards.get(0), whole, sinceNanos, home, reply);
+            toShard(shards.get(0), whole, sinceNanos, callerLoop, reply);
             return;
         }
         List<List<Integer>> byShard = new ArrayList<>();
         shards.forEach(shard -> byShard.add(new ArrayList<>()));
-        for (int place = 0; place < keys.size(); place++) {
-            byShard.get(shardOf(keys.get(place)).index()).add(place);
+        for (int position = 0; position < keys.size(); position++) {
+            byShard.get(shardOf(keys.get(position)).index()).add(position);
         }
-        Merge merge = new Merge(whole.id(), keys.size(), reply);
+        ReplyMerger merge = new ReplyMerger(whole.id(), keys.size(), reply);
         for (int index = 0; index < byShard.size(); index++) {
-            List<Integer> places = byShard.get(index);
-            if (!places.isEmpty() || (keys.isEmpty() && index == 0)) {
-                merge.missing++;
+            List<Integer> positions = byShard.get(index);
+            if (!positions.isEmpty() || (keys.isEmpty() && index == 0)) {
+                merge.pendingShards++;
             }
         }
         for (int index = 0; index < byShard.size(); index++) {
-            List<Integer> places = byShard.get(index);
-            if (!places.isEmpty() || (keys.isEmpty() && index == 0)) {
-                toShard(shards.get(index), part.of(places), sinceNanos, home, answer -> merge.take(places, answer));
+            List<Integer> positions = byShard.get(index);
+            if (!positions.isEmpty() || (keys.isEmpty() && index == 0)) {
+                toShard(
+                        shards.get(index),
+                        part.of(positions),
+                        sinceNanos,
+                        callerLoop,
+                        response -> merge.add(positions, response));
             }
         }
     }
 
-    /** On the loop of the client's connection. */
-    private static final class Merge {
+    /** Collects the shards' replies to a multi-key request. Runs on the event loop of the client's connection. */
+    private static final class ReplyMerger {
         private final long id;
         private final Result[] results;
         private final Consumer<ClientReply> reply;
         private long bytesLeft = MAX_VALUE_BYTES;
-        private int missing;
+        private int pendingShards;
 
-        Merge(long id, int size, Consumer<ClientReply> reply) {
+        ReplyMerger(long id, int size, Consumer<ClientReply> reply) {
             this.id = id;
             this.results = new Result[size];
             this.reply = reply;
         }
 
-        void take(List<Integer> places, ClientReply answer) {
-            if (answer instanceof ClientReply.Many many) {
-                for (int i = 0; i < places.size(); i++) {
-                    results[places.get(i)] = bounded(many.results().get(i));
+        void add(List<Integer> positions, ClientReply response) {
+            if (response instanceof ClientReply.Many many) {
+                for (int i = 0; i < positions.size(); i++) {
+                    results[positions.get(i)] = bounded(many.results().get(i));
                 }
             }
-            if (--missing == 0) {
-                reply.accept(new ClientReply.Many(id, answer.epoch(), Arrays.asList(results)));
+            if (--pendingShards == 0) {
+                reply.accept(new ClientReply.Many(id, response.epoch(), Arrays.asList(results)));
             }
         }
 
-        /** Each shard keeps within one reply; all of them together must as well. */
+        /** Enforces the reply size limit across all shards. Each shard enforces it only for its own part. */
         private Result bounded(Result result) {
             if (result instanceof ClientReply.Value value && value.cell() != null) {
                 bytesLeft -= value.cell().value().length;

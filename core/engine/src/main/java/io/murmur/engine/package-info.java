@@ -1,6 +1,8 @@
 /**
- * Whole node on ports. {@link io.murmur.engine.Engine} puts the parts together; {@link io.murmur.engine.EngineShard} is what one of its threads owns;
- * {@link io.murmur.engine.ShardRouter} finds the shard of a key; {@link io.murmur.engine.Membership} is what goes on once for the whole node.
+ * A complete node without sockets, threads or files, shared by the server and the simulator.
+ * {@link io.murmur.engine.Engine} assembles the components, {@link io.murmur.engine.EngineShard} holds the state of one
+ * event loop, {@link io.murmur.engine.ShardRouter} routes requests to shards, and {@link io.murmur.engine.Membership}
+ * runs gossip and ring consensus.
  */
 @NullMarked
 package io.murmur.engine;

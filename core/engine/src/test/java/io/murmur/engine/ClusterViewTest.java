@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who has heard of a ring. */
+/** Tests which nodes are reported as not having adopted a ring. */
 class ClusterViewTest {
 
     private static final Member A = member(1);
@@ -29,27 +29,27 @@ class ClusterViewTest {
         return new Member(new NodeId(0, number), "n" + number, "127.0.0.1", 7000 + number, "region", "zone", 1);
     }
 
-    private static EndpointView heard(Member member, long ringEpoch, LivenessState standing) {
+    private static EndpointView endpoint(Member member, long ringEpoch, LivenessState liveness) {
         EndpointAttributes attributes =
                 new EndpointAttributes(member, 8000, 6379, EndpointStatus.UP, EndpointLoad.NONE, "test", 1);
         return new EndpointView(
-                new EndpointState(new EndpointDigest(member.id(), 1, 1, 1, ringEpoch), attributes), standing, 0, 0);
+                new EndpointState(new EndpointDigest(member.id(), 1, 1, 1, ringEpoch), attributes), liveness, 0, 0);
     }
 
-    private static ClusterView view(Duration listening, EndpointView... heard) {
-        return new ClusterView(RING, List.of(heard), listening, null, null);
+    private static ClusterView view(Duration gossipUptime, EndpointView... endpoint) {
+        return new ClusterView(RING, List.of(endpoint), gossipUptime, null, null);
     }
 
     @Test
-    void whoHasNotMetThisNodeYetIsBehindAndWhoIsDeadIsNot() {
-        EndpointView self = heard(A, 7, LivenessState.ALIVE);
+    void nodesBehindIncludesUndiscoveredButNotDeadNodes() {
+        EndpointView self = endpoint(A, 7, LivenessState.ALIVE);
         Duration started = Duration.ofSeconds(1);
 
-        assertThat(view(started, self, heard(C, 6, LivenessState.DEAD)).behind(7))
+        assertThat(view(started, self, endpoint(C, 6, LivenessState.DEAD)).nodesBehind(7))
                 .containsExactly(B.id());
-        assertThat(view(started, self, heard(B, 6, LivenessState.SUSPECT), heard(C, 8, LivenessState.ALIVE))
-                        .behind(7))
+        assertThat(view(started, self, endpoint(B, 6, LivenessState.SUSPECT), endpoint(C, 8, LivenessState.ALIVE))
+                        .nodesBehind(7))
                 .containsExactly(B.id());
-        assertThat(view(ClusterView.TO_BE_HEARD, self).behind(7)).isEmpty();
+        assertThat(view(ClusterView.DISCOVERY_TIMEOUT, self).nodesBehind(7)).isEmpty();
     }
 }

@@ -28,23 +28,23 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What hints leave to anti-entropy, of the partitions that this node owns. */
+/** Tests that dropped hints trigger anti-entropy repair of locally owned partitions. */
 class ShardHintsTest {
 
     private static final long NOW = 1_700_000_000_000L;
     private static final NodeId SELF = new NodeId(0, 1);
-    private static final NodeId AWAY = new NodeId(0, 2);
+    private static final NodeId UNREACHABLE = new NodeId(0, 2);
     private static final Ring RING = RingPlanner.first(
             8, 2, Stream.of(1, 2, 3).map(ShardHintsTest::member).toList());
     private static final Ring WITHOUT_SELF = RingPlanner.first(
             8, 2, Stream.of(2, 3, 4).map(ShardHintsTest::member).toList());
     private static final Key OWNED = keyOf(true);
     private static final int OWNED_PARTITION = RING.partitionOf(OWNED.slot());
-    private static final Key OTHERS = keyOf(false);
+    private static final Key NOT_OWNED = keyOf(false);
 
     private final Deque<Runnable> blocking = new ArrayDeque<>();
-    private final List<Integer> owed = new ArrayList<>();
-    private final List<Boolean> kept = new ArrayList<>();
+    private final List<Integer> repairRequests = new ArrayList<>();
+    private final List<Boolean> stored = new ArrayList<>();
     private Ring ring = RING;
 
     private static Member member(int id) {
@@ -78,8 +78,8 @@ class ShardHintsTest {
             }
 
             @Override
-            public void newerAt(NodeId node) {
-                throw new AssertionError("nobody goes by another ring");
+            public void fetchNewerFrom(NodeId node) {
+                throw new AssertionError("no node should have a newer ring");
             }
         };
         return new ShardHints(
@@ -89,7 +89,7 @@ class ShardHintsTest {
                         (delay, task) -> () -> {},
                         (to, message) -> {},
                         new PeerCalls(0, rings, new Random(1)),
-                        node -> !node.equals(AWAY),
+                        node -> !node.equals(UNREACHABLE),
                         new Random(1),
                         rings,
                         disk,
@@ -103,18 +103,18 @@ class ShardHintsTest {
 
     private ShardHints opening(Disk disk) {
         ShardHints hints = hintsOn(disk);
-        hints.open(owed::add);
+        hints.open(repairRequests::add);
         return hints;
     }
 
-    private void catchUp() {
+    private void runBlockingTasks() {
         while (!blocking.isEmpty()) {
             blocking.remove().run();
         }
     }
 
-    private void keep(ShardHints hints, Key key, long writtenMillis) {
-        hints.keep(AWAY, key, new Cell.Tombstone(new Version(writtenMillis << 16, SELF)), kept::add);
+    private void storeHint(ShardHints hints, Key key, long writtenMillis) {
+        hints.store(UNREACHABLE, key, new Cell.Tombstone(new Version(writtenMillis << 16, SELF)), stored::add);
     }
 
     private static Disk failing(Exception failure) {
@@ -130,126 +130,128 @@ class ShardHintsTest {
         };
     }
 
-    // ---- no hints
+    // ---- hint store unavailable
 
     @Test
-    void untilHintsAreReadBackWhatIsMissedIsOwed() {
+    void requestsRepairWhileHintsAreLoading() {
         ShardHints hints = opening(new SimulatedDisk(new Random(1)));
 
-        keep(hints, OWNED, NOW);
+        storeHint(hints, OWNED, NOW);
 
-        assertThat(kept).containsExactly(false);
-        assertThat(owed).containsExactly(OWNED_PARTITION);
+        assertThat(stored).containsExactly(false);
+        assertThat(repairRequests).containsExactly(OWNED_PARTITION);
 
-        catchUp();
-        keep(hints, OWNED, NOW + 1);
-        catchUp();
+        runBlockingTasks();
+        storeHint(hints, OWNED, NOW + 1);
+        runBlockingTasks();
 
-        assertThat(kept).containsExactly(false, true);
-        assertThat(owed).containsExactly(OWNED_PARTITION);
+        assertThat(stored).containsExactly(false, true);
+        assertThat(repairRequests).containsExactly(OWNED_PARTITION);
     }
 
     @Test
-    void whenTheDiskCannotBeReadWhatIsMissedIsOwed() {
-        assertOwedOnceWhenOpenFailsBy(new IOException("a bad sector"));
+    void requestsRepairWhenLoadingThrowsIoException() {
+        assertOneRepairRequestWhenOpenThrows(new IOException("a bad sector"));
     }
 
     @Test
-    void howeverReadingFailsWhatIsMissedIsOwed() {
-        assertOwedOnceWhenOpenFailsBy(new IllegalStateException("a surprise"));
+    void requestsRepairWhenLoadingThrowsRuntimeException() {
+        assertOneRepairRequestWhenOpenThrows(new IllegalStateException("a surprise"));
     }
 
-    private void assertOwedOnceWhenOpenFailsBy(Exception failure) {
+    private void assertOneRepairRequestWhenOpenThrows(Exception failure) {
         ShardHints hints = opening(failing(failure));
-        catchUp();
+        runBlockingTasks();
 
-        keep(hints, OWNED, NOW);
-        keep(hints, OWNED, NOW + 1);
+        storeHint(hints, OWNED, NOW);
+        storeHint(hints, OWNED, NOW + 1);
 
-        assertThat(hints.opened()).isNull();
-        assertThat(kept).containsExactly(false, false);
-        assertThat(owed).containsExactly(OWNED_PARTITION);
+        assertThat(hints.hintStore()).isNull();
+        assertThat(stored).containsExactly(false, false);
+        assertThat(repairRequests).containsExactly(OWNED_PARTITION);
     }
 
     @Test
-    void whatIsMissedWhileARoundComparesIsOwedToTheNextRound() {
+    void hintDroppedDuringRepairTriggersAnotherRound() {
         ShardHints hints = opening(failing(new IOException("a bad sector")));
-        catchUp();
-        keep(hints, OWNED, NOW);
+        runBlockingTasks();
+        storeHint(hints, OWNED, NOW);
 
-        hints.began(OWNED_PARTITION);
-        keep(hints, OWNED, NOW + 1);
-        owed.clear();
-        hints.completed(OWNED_PARTITION);
-        assertThat(owed).containsExactly(OWNED_PARTITION);
+        hints.onStarted(OWNED_PARTITION);
+        storeHint(hints, OWNED, NOW + 1);
+        repairRequests.clear();
+        hints.onCompleted(OWNED_PARTITION);
+        assertThat(repairRequests).containsExactly(OWNED_PARTITION);
 
-        hints.began(OWNED_PARTITION);
-        owed.clear();
-        hints.completed(OWNED_PARTITION);
-        assertThat(owed).isEmpty();
+        hints.onStarted(OWNED_PARTITION);
+        repairRequests.clear();
+        hints.onCompleted(OWNED_PARTITION);
+        assertThat(repairRequests).isEmpty();
     }
 
-    /** Each time that it is told the next round is due at once, and it would go on failing as fast as it can. */
+    /**
+     * Each repair request starts a round immediately, so repeated requests would retry a failing round in a tight loop.
+     */
     @Test
-    void whileRoundsFailWhatIsOwedIsNotToldAgain() {
+    void doesNotRepeatRepairRequestWhileRoundsFail() {
         ShardHints hints = opening(failing(new IOException("a bad sector")));
-        catchUp();
+        runBlockingTasks();
         for (int round = 0; round < 3; round++) {
-            keep(hints, OWNED, NOW + round);
-            hints.began(OWNED_PARTITION);
-            keep(hints, OWNED, NOW + round);
+            storeHint(hints, OWNED, NOW + round);
+            hints.onStarted(OWNED_PARTITION);
+            storeHint(hints, OWNED, NOW + round);
         }
-        assertThat(owed).containsExactly(OWNED_PARTITION);
+        assertThat(repairRequests).containsExactly(OWNED_PARTITION);
 
-        hints.began(OWNED_PARTITION);
-        hints.completed(OWNED_PARTITION);
-        keep(hints, OWNED, NOW + 3);
+        hints.onStarted(OWNED_PARTITION);
+        hints.onCompleted(OWNED_PARTITION);
+        storeHint(hints, OWNED, NOW + 3);
 
-        assertThat(owed).as("the next is owed anew").containsExactly(OWNED_PARTITION, OWNED_PARTITION);
+        assertThat(repairRequests).as("repair is requested again").containsExactly(OWNED_PARTITION, OWNED_PARTITION);
     }
 
     @Test
-    void whatOthersOwnIsOwedByThem() {
+    void doesNotRequestRepairOfUnownedPartition() {
         ShardHints hints = opening(failing(new IOException("a bad sector")));
-        catchUp();
+        runBlockingTasks();
 
-        keep(hints, OTHERS, NOW);
+        storeHint(hints, NOT_OWNED, NOW);
 
-        assertThat(kept).containsExactly(false);
-        assertThat(owed).isEmpty();
+        assertThat(stored).containsExactly(false);
+        assertThat(repairRequests).isEmpty();
     }
 
-    // ---- another ring
+    // ---- ring changes
 
     @Test
-    void whatThisNodeNoLongerOwnsItNoLongerOwes() {
+    void dropsRepairRequestWhenOwnershipIsLost() {
         ShardHints hints = opening(new SimulatedDisk(new Random(1)));
-        catchUp();
-        HintShard opened = Objects.requireNonNull(hints.opened());
-        keep(hints, OWNED, 0);
-        assertThat(owed).containsExactly(OWNED_PARTITION);
+        runBlockingTasks();
+        HintShard opened = Objects.requireNonNull(hints.hintStore());
+        storeHint(hints, OWNED, 0);
+        assertThat(repairRequests).containsExactly(OWNED_PARTITION);
 
         adopt(hints, RING);
-        assertThat(opened.owedPartitions()).as("the owners are the same").containsExactly(OWNED_PARTITION);
+        assertThat(opened.partitionsToRepair()).as("the owners are the same").containsExactly(OWNED_PARTITION);
         adopt(hints, WITHOUT_SELF);
-        assertThat(opened.owedPartitions()).isEmpty();
+        assertThat(opened.partitionsToRepair()).isEmpty();
         adopt(hints, RING);
-        keep(hints, OWNED, 0);
+        storeHint(hints, OWNED, 0);
 
-        assertThat(owed).as("it is owed anew").containsExactly(OWNED_PARTITION, OWNED_PARTITION);
+        assertThat(repairRequests).as("repair is requested again").containsExactly(OWNED_PARTITION, OWNED_PARTITION);
     }
 
     @Test
-    void withoutHintsNeither() {
+    void dropsRepairRequestWhenOwnershipIsLostWithoutHintStore() {
         ShardHints hints = opening(failing(new IOException("a bad sector")));
-        catchUp();
-        keep(hints, OWNED, NOW);
+        runBlockingTasks();
+        storeHint(hints, OWNED, NOW);
 
         adopt(hints, WITHOUT_SELF);
         adopt(hints, RING);
-        keep(hints, OWNED, NOW + 1);
+        storeHint(hints, OWNED, NOW + 1);
 
-        assertThat(owed).as("it is owed anew").containsExactly(OWNED_PARTITION, OWNED_PARTITION);
+        assertThat(repairRequests).as("repair is requested again").containsExactly(OWNED_PARTITION, OWNED_PARTITION);
     }
 
     private void adopt(ShardHints hints, Ring next) {

@@ -4,17 +4,17 @@ import io.murmur.model.ring.RingChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Progress of this node's catching up.
+ * This node's progress in fetching partitions for a ring change.
  *
- * @param change the change under way
- * @param partitionsDone caught up with, in this life of the process
- * @param partitionsInAll to catch up with; when all are done, the ring has yet to show it
- * @param startedMillis when this life of the process began, in wall milliseconds
- * @param lastFailure why a partition was tried again last, or null
+ * @param change the ring change in progress
+ * @param partitionsDone partitions fetched since the process started
+ * @param totalPartitions total partitions to fetch; once all are done, the ring must still record the completion
+ * @param startedMillis when this process started fetching, in epoch milliseconds
+ * @param lastFailure the reason for the most recent retry, or null
  */
 public record BootstrapProgress(
         RingChange change,
         int partitionsDone,
-        int partitionsInAll,
+        int totalPartitions,
         long startedMillis,
         @Nullable String lastFailure) {}

@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedule by which a node catches up with the partitions it is to own by a change of the ring, a few at a time, each until it succeeds; then has the ring
- * say so. Rings in which the same change goes on do not disturb it; its end, whichever, ends it. After a restart it begins anew: to catch
- * up twice costs time and nothing else.
+ * Fetches the partitions that a ring change assigns to this node, a few at a time and with unlimited retries, and then
+ * records the completion in the ring. Stops when the change completes or is aborted. After a restart it starts over,
+ * which is safe because catch-ups are idempotent.
  *
- * <p>On the control loop's thread.
+ * <p>Use only on the control loop.
  */
 public final class BootstrapScheduler {
 
@@ -31,105 +31,105 @@ public final class BootstrapScheduler {
     private static final long MAX_PAUSE_MILLIS = 10_000;
 
     private final NodeId self;
-    private final RingConsensus keeper;
+    private final RingConsensus consensus;
     private final PartitionSyncs syncs;
     private final Clock clock;
     private final Timers timers;
     private final RandomGenerator random;
-    private final int atOnce;
+    private final int concurrency;
     private @Nullable Round round;
 
-    /** @param atOnce partitions at a time, at least 1 */
+    /** @param concurrency maximum number of partitions fetched concurrently, at least 1 */
     public BootstrapScheduler(
             NodeId self,
-            RingConsensus keeper,
+            RingConsensus consensus,
             PartitionSyncs syncs,
             Clock clock,
             Timers timers,
             RandomGenerator random,
-            int atOnce) {
+            int concurrency) {
         this.self = self;
-        this.keeper = keeper;
+        this.consensus = consensus;
         this.syncs = syncs;
         this.clock = clock;
         this.timers = timers;
         this.random = random;
-        this.atOnce = atOnce;
+        this.concurrency = concurrency;
     }
 
-    /** Follows the rings from now on. */
+    /** Starts reacting to the current ring and all later ones. */
     public void start() {
-        keeper.onAdopted(this::adopted);
-        Ring ring = keeper.ring();
+        consensus.onAdopted(this::onRingAdopted);
+        Ring ring = consensus.ring();
         if (ring != null) {
-            adopted(ring);
+            onRingAdopted(ring);
         }
     }
 
-    /** How far it is, or null when there is nothing to catch up with. */
+    /** Returns the progress, or null if there are no partitions to fetch. */
     public @Nullable BootstrapProgress progress() {
         return round == null ? null : round.progress();
     }
 
-    private void adopted(Ring ring) {
+    private void onRingAdopted(Ring ring) {
         Transition transition = ring.transition();
-        boolean isBehind = transition != null && RingSteps.behind(ring).contains(self);
-        long began = Step.beginningOf(ring);
-        if (round != null && (!isBehind || round.began != began)) {
+        boolean isBehind = transition != null && RingSteps.pendingNodes(ring).contains(self);
+        long startEpoch = RingUpdate.changeStartEpoch(ring);
+        if (round != null && (!isBehind || round.startEpoch != startEpoch)) {
             round.cancel();
             round = null;
         }
         if (transition != null && isBehind && round == null) {
-            round = new Round(began, transition.change(), ring);
+            round = new Round(startEpoch, transition.change(), ring);
             LOG.info(
-                    "{}: catches up with {} partitions: {}",
+                    "{}: catching up on {} partitions: {}",
                     self.abbreviated(),
-                    round.inAll,
+                    round.total,
                     RingSteps.describe(ring, transition.change()));
-            round.fill();
+            round.startPending();
         }
     }
 
-    /** All partitions of one change. */
+    /** The catch-ups for one ring change. */
     private final class Round {
-        final long began;
+        final long startEpoch;
         final RingChange change;
-        final int inAll;
+        final int total;
         private final long startedMillis = clock.wallMillis();
-        private final Deque<Integer> toDo = new ArrayDeque<>();
+        private final Deque<Integer> pending = new ArrayDeque<>();
         private final Map<Integer, Running> running = new LinkedHashMap<>();
         private final ConflictBackoff backoff = new ConflictBackoff(random, MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
         private int done;
         private @Nullable String lastFailure;
-        private boolean isOver;
+        private boolean isCancelled;
 
-        Round(long began, RingChange change, Ring ring) {
-            this.began = began;
+        Round(long startEpoch, RingChange change, Ring ring) {
+            this.startEpoch = startEpoch;
             this.change = change;
-            toDo.addAll(RingSteps.toCatchUp(ring, self));
-            inAll = toDo.size();
+            pending.addAll(RingSteps.partitionsToCatchUp(ring, self));
+            total = pending.size();
         }
 
         BootstrapProgress progress() {
-            return new BootstrapProgress(change, done, inAll, startedMillis, lastFailure);
+            return new BootstrapProgress(change, done, total, startedMillis, lastFailure);
         }
 
-        void fill() {
-            while (!isOver && running.size() < atOnce) {
-                Integer partition = toDo.poll();
+        void startPending() {
+            while (!isCancelled && running.size() < concurrency) {
+                Integer partition = pending.poll();
                 if (partition == null) {
                     return;
                 }
-                Running one = new Running(partition);
-                running.put(partition, one);
-                PartitionSyncs.Handle handle = syncs.catchUp(partition, one::ended);
-                one.handle = handle;
+                Running task = new Running(partition);
+                running.put(partition, task);
+                PartitionSyncs.Handle handle = syncs.catchUp(partition, task::onFinished);
+                task.handle = handle;
             }
         }
 
         void cancel() {
-            isOver = true;
-            running.values().forEach(one -> one.handle.cancel());
+            isCancelled = true;
+            running.values().forEach(task -> task.handle.cancel());
         }
 
         private final class Running {
@@ -141,43 +141,42 @@ public final class BootstrapScheduler {
                 this.partition = partition;
             }
 
-            void ended(@Nullable String failure) {
-                if (isOver || running.get(partition) != this || isWaiting) {
+            void onFinished(@Nullable String failure) {
+                if (isCancelled || running.get(partition) != this || isWaiting) {
                     return;
                 }
                 if (failure == null) {
                     running.remove(partition);
                     done++;
-                    if (10 * done / inAll > 10 * (done - 1) / inAll && done < inAll) {
-                        LOG.info("{}: caught up with {} of {} partitions", self.abbreviated(), done, inAll);
+                    if (10 * done / total > 10 * (done - 1) / total && done < total) {
+                        LOG.info("{}: caught up on {} of {} partitions", self.abbreviated(), done, total);
                     }
                     backoff.reset();
                     next();
                 } else {
-                    // It keeps its place meanwhile: where all fail, trying others sooner would only be more of the
-                    // same.
+                    // Keep the concurrency slot during the backoff: other partitions would probably fail too.
                     lastFailure = failure;
                     isWaiting = true;
-                    timers.after(backoff.next(), this::again);
+                    timers.after(backoff.next(), this::retry);
                 }
             }
 
-            private void again() {
-                if (!isOver) {
+            private void retry() {
+                if (!isCancelled) {
                     running.remove(partition);
-                    toDo.add(partition);
-                    fill();
+                    pending.add(partition);
+                    startPending();
                 }
             }
         }
 
         private void next() {
-            Ring ring = keeper.ring();
-            if (done == inAll && ring != null && Step.beginningOf(ring) == began) {
-                LOG.info("{}: has caught up with {} partitions", self.abbreviated(), inAll);
-                keeper.synced(ring);
+            Ring ring = consensus.ring();
+            if (done == total && ring != null && RingUpdate.changeStartEpoch(ring) == startEpoch) {
+                LOG.info("{}: caught up on all {} partitions", self.abbreviated(), total);
+                consensus.synced(ring);
             }
-            fill();
+            startPending();
         }
     }
 }

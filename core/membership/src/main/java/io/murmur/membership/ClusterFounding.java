@@ -15,40 +15,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Founding of a cluster: how its first ring comes about.
+ * Creates the first ring of a new cluster.
  *
- * <p><b>The problem.</b> The first ring is the one that no ring before it says who may decide on. Two first rings would be two clusters
- * under one name, each of which takes writes.
+ * <p><b>Problem.</b> No earlier ring defines the voters for the first one. Two different first rings would be a split
+ * brain: two clusters with one name, both accepting writes.
  *
- * <p><b>The idea.</b> Every node is told the same seeds, and how many nodes there are to be at least. A seed that knows of that many
- * nodes, none of which has heard of a ring, proposes the first ring of them all, in the same Paxos as every later one, with the seeds as
- * its acceptors. Whatever else a seed knows, the decision is one. Nodes beyond those join later.
+ * <p><b>Approach.</b> All nodes are configured with the same seeds and minimum node count. Once a seed knows that many
+ * nodes, none of which has a ring, it proposes a ring of all of them. The decision uses the same Paxos as later rings,
+ * with the seeds as acceptors, so only one proposal wins. Other nodes join later.
  *
- * <p>Not a majority of the seeds but all of them must accept: the seeds are known by address, and a seed whose disk was lost comes back at
- * the same address as another node, which has promised nothing. Two majorities counted before and after might have only such a seed in
- * common; all seeds before and all seeds after have every other seed in common. So a seed that lost its disk never founds a second
- * cluster as long as one seed remembers: that one answers with the ring it has. The price is that all seeds must be up once, when the
- * cluster begins; they need not be at any later time.
+ * <p>All seeds must accept, not just a majority. Seeds are identified by address, and a seed that lost its disk returns
+ * at the same address without its promises. Two majorities could overlap in only that seed. With unanimity, any seed
+ * that still has the ring replies with it and prevents a second cluster. The cost is that all seeds must be up when the
+ * cluster is first created.
  *
- * <p>What remains: where all seeds lose their disks at the same time, or the only one does, and {@code initialNodes} others without a
- * ring are there (with 1, none is needed), and none of the cluster's nodes can be reached, they found a second cluster. With two seeds or
- * more it takes the loss of all of them.
+ * <p><b>Limitation.</b> A second cluster is created if all seeds lose their disks together, at least
+ * {@code initialNodes} nodes have no ring, and no node of the existing cluster is reachable.
  */
 public final class ClusterFounding {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFounding.class);
 
     /**
-     * What a cluster is made with.
+     * The initial configuration of a cluster.
      *
-     * @param partitions a power of two from 1 to 16384
-     * @param replicas owners of each partition in each region
-     * @param initialNodes how many nodes there must be, at least 1
-     * @param seeds how many seeds all nodes are told of, at least 1
+     * @param partitions the partition count, a power of two from 1 to 16384
+     * @param replicas the number of owners per partition in each region
+     * @param initialNodes the minimum number of nodes, at least 1
+     * @param seeds the number of configured seeds, at least 1
      * @param caches the initial caches
      * @param fixedSettings see {@link Ring#fixedSettings}
      */
-    public record Terms(
+    public record InitialSettings(
             int partitions,
             int replicas,
             int initialNodes,
@@ -57,89 +55,89 @@ public final class ClusterFounding {
             Map<String, String> fixedSettings) {}
 
     /**
-     * What a node knows of the others by now.
+     * The nodes discovered so far.
      *
-     * @param ringless the nodes that have no ring, itself included
-     * @param seeds the seeds that have been met, itself included if it is one
-     * @param isRingKnown whether any node has been heard to have a ring
+     * @param nodesWithoutRing the nodes that have no ring, including this node
+     * @param seeds the discovered seeds, including this node if it is a seed
+     * @param isRingKnown whether any node is known to have a ring
      */
-    public record Met(Collection<Member> ringless, Collection<NodeId> seeds, boolean isRingKnown) {}
+    public record Discovered(Collection<Member> nodesWithoutRing, Collection<NodeId> seeds, boolean isRingKnown) {}
 
-    /** What is to be done. */
+    /** The next action of a node that has no ring. */
     public sealed interface Decision {
 
-        /** Somebody else's turn, or more nodes must be there. Why, for people. */
-        record Wait(String why) implements Decision {}
+        /** This node cannot propose a ring now, for the given human-readable reason. */
+        record Wait(String reason) implements Decision {}
 
-        /** To be proposed to the seeds. */
+        /** This node should propose the given first ring to the seeds. */
         record Propose(Ring first, List<NodeId> seeds) implements Decision {}
     }
 
     private final NodeId self;
-    private final Terms terms;
-    private final RingConsensus keeper;
+    private final InitialSettings settings;
+    private final RingConsensus consensus;
     private boolean isProposing;
 
-    public ClusterFounding(NodeId self, Terms terms, RingConsensus keeper) {
+    public ClusterFounding(NodeId self, InitialSettings settings, RingConsensus consensus) {
         this.self = self;
-        this.terms = terms;
-        this.keeper = keeper;
+        this.settings = settings;
+        this.consensus = consensus;
     }
 
     /**
-     * Proposes the first ring if it is time. To be called whenever more is known, and again and again.
+     * Proposes the first ring if all preconditions are met. Call periodically and whenever a node is discovered.
      *
-     * @return what a node without a ring waits for; empty when it has one
+     * @return the reason why the node is still waiting, or an empty string if it has a ring
      */
-    public String consider(Met met) {
-        if (keeper.ring() != null) {
+    public String proposeIfReady(Discovered discovered) {
+        if (consensus.ring() != null) {
             return "";
         }
-        return switch (decide(self, terms, met)) {
-            case Decision.Wait(String why) -> why;
+        return switch (decide(self, settings, discovered)) {
+            case Decision.Wait(String reason) -> reason;
             case Decision.Propose(Ring first, List<NodeId> seeds) -> {
                 if (!isProposing) {
                     isProposing = true;
-                    LOG.info("{}: proposes the first ring: {}", self.abbreviated(), first);
-                    keeper.found(first, seeds, answer -> isProposing = false);
+                    LOG.info("{}: proposing the first ring: {}", self.abbreviated(), first);
+                    consensus.proposeFirstRing(first, seeds, answer -> isProposing = false);
                 }
-                yield "waits for the seeds to agree on the first ring";
+                yield "waiting for the seeds to agree on the first ring";
             }
         };
     }
 
-    /** Pure. */
-    static Decision decide(NodeId self, Terms terms, Met met) {
-        if (met.isRingKnown()) {
-            return new Decision.Wait("the cluster has a ring; waits to be told it");
+    /** Chooses the next action. Has no side effects. */
+    static Decision decide(NodeId self, InitialSettings settings, Discovered discovered) {
+        if (discovered.isRingKnown()) {
+            return new Decision.Wait("the cluster has a ring; waiting to receive it");
         }
-        Set<NodeId> seeds = new TreeSet<>(met.seeds());
-        if (seeds.size() < terms.seeds()) {
+        Set<NodeId> seeds = new TreeSet<>(discovered.seeds());
+        if (seeds.size() < settings.seeds()) {
             return new Decision.Wait(
-                    "waits to meet " + (terms.seeds() - seeds.size()) + " of " + terms.seeds() + " seeds");
+                    "waiting to reach " + (settings.seeds() - seeds.size()) + " of " + settings.seeds() + " seeds");
         }
-        if (seeds.size() > terms.seeds()) {
-            return new Decision.Wait("has met " + seeds.size() + " nodes at the addresses of " + terms.seeds()
-                    + " seeds: a seed lost its data folder; waits until the former one is forgotten");
+        if (seeds.size() > settings.seeds()) {
+            return new Decision.Wait("found " + seeds.size() + " nodes at the addresses of " + settings.seeds()
+                    + " seeds: a seed lost its data directory; waiting for its previous node id to expire");
         }
         if (!seeds.contains(self)) {
-            return new Decision.Wait("waits for a seed to found the cluster");
+            return new Decision.Wait("waiting for a seed to create the cluster");
         }
         TreeMap<String, Member> byName = new TreeMap<>();
-        for (Member member : met.ringless()) {
+        for (Member member : discovered.nodesWithoutRing()) {
             Member other = byName.put(member.name(), member);
             if (other != null && !other.id().equals(member.id())) {
-                return new Decision.Wait("two nodes call themselves '" + member.name() + "': " + other.address()
-                        + " and " + member.address() + "; give one another name");
+                return new Decision.Wait("two nodes are named '" + member.name() + "': " + other.address() + " and "
+                        + member.address() + "; rename one of them");
             }
         }
-        if (byName.size() < terms.initialNodes()) {
-            return new Decision.Wait("waits for " + (terms.initialNodes() - byName.size()) + " more of "
-                    + terms.initialNodes() + " initial nodes");
+        if (byName.size() < settings.initialNodes()) {
+            return new Decision.Wait("waiting for " + (settings.initialNodes() - byName.size()) + " more of "
+                    + settings.initialNodes() + " initial nodes");
         }
-        Ring first = RingPlanner.first(terms.partitions(), terms.replicas(), byName.values())
-                .with(terms.caches(), List.of())
-                .withFixedSettings(terms.fixedSettings());
+        Ring first = RingPlanner.first(settings.partitions(), settings.replicas(), byName.values())
+                .withCaches(settings.caches(), List.of())
+                .withFixedSettings(settings.fixedSettings());
         return new Decision.Propose(first, List.copyOf(seeds));
     }
 }

@@ -3,34 +3,34 @@ package io.murmur.membership;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** Ever longer pauses of random length, so that nodes that got into each other's way do not meet again. */
+/** Exponential backoff with jitter, which keeps competing nodes from colliding repeatedly. */
 final class ConflictBackoff {
 
     private final RandomGenerator random;
-    private final long leastMillis;
-    private final long mostMillis;
+    private final long initialMillis;
+    private final long maxMillis;
     private long ceilingMillis;
 
     /**
-     * @param leastMillis the first pause at most, at least 2
-     * @param mostMillis any pause at most
+     * @param initialMillis upper bound of the first delay, at least 2
+     * @param maxMillis upper bound of all delays
      */
-    ConflictBackoff(RandomGenerator random, long leastMillis, long mostMillis) {
+    ConflictBackoff(RandomGenerator random, long initialMillis, long maxMillis) {
         this.random = random;
-        this.leastMillis = leastMillis;
-        this.mostMillis = mostMillis;
-        this.ceilingMillis = leastMillis;
+        this.initialMillis = initialMillis;
+        this.maxMillis = maxMillis;
+        this.ceilingMillis = initialMillis;
     }
 
-    /** The next pause: between half and all of what is twice as much each time. */
+    /** Returns a random delay between half and all of the current ceiling, and doubles the ceiling. */
     Duration next() {
         long ceiling = ceilingMillis;
-        ceilingMillis = Math.min(mostMillis, 2 * ceiling);
+        ceilingMillis = Math.min(maxMillis, 2 * ceiling);
         return Duration.ofMillis(random.nextLong(ceiling / 2, ceiling + 1));
     }
 
-    /** All is well: the next pause is the shortest. */
+    /** Restores the initial delay after a success. */
     void reset() {
-        ceilingMillis = leastMillis;
+        ceilingMillis = initialMillis;
     }
 }

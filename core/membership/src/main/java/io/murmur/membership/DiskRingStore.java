@@ -11,8 +11,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link RingStore} of one file for each name, in the folder {@code ring}: a CRC32C of the content, and the content. A file is written
- * under a temporary name, synced and renamed, so that a crash leaves the former one or the new one, whole.
+ * A {@link RingStore} with one file per name in the {@code ring} directory. Each file holds a CRC32C followed by the
+ * content. Files are replaced atomically: written under a temporary name, fsynced and renamed.
  */
 public final class DiskRingStore implements RingStore {
 
@@ -23,13 +23,13 @@ public final class DiskRingStore implements RingStore {
     private final Executor blocking;
     private final Executor control;
     private final Fatal fatal;
-    private final Deque<Keeping> waiting = new ArrayDeque<>();
+    private final Deque<PendingFile> waiting = new ArrayDeque<>();
     private boolean isBusy;
 
-    private record Keeping(String name, byte[] content, Runnable kept) {}
+    private record PendingFile(String name, byte[] content, Runnable onDurable) {}
 
     /**
-     * @param blocking where the disk may be waited for; tasks may overtake one another
+     * @param blocking the executor for disk I/O; it may reorder tasks
      * @param control the control loop
      */
     public DiskRingStore(Disk disk, Executor blocking, Executor control, Fatal fatal) {
@@ -40,33 +40,33 @@ public final class DiskRingStore implements RingStore {
     }
 
     @Override
-    public void keep(String name, byte[] content, Runnable kept) {
-        waiting.add(new Keeping(name, content, kept));
+    public void save(String name, byte[] content, Runnable onDurable) {
+        waiting.add(new PendingFile(name, content, onDurable));
         if (!isBusy) {
             next();
         }
     }
 
     private void next() {
-        Keeping keeping = waiting.poll();
-        isBusy = keeping != null;
-        if (keeping != null) {
-            blocking.execute(() -> write(keeping));
+        PendingFile pending = waiting.poll();
+        isBusy = pending != null;
+        if (pending != null) {
+            blocking.execute(() -> write(pending));
         }
     }
 
-    private void write(Keeping keeping) {
+    private void write(PendingFile pending) {
         try {
-            replace(FOLDER + "/" + keeping.name(), keeping.content());
+            replace(FOLDER + "/" + pending.name(), pending.content());
         } catch (IOException | RuntimeException e) {
             fatal.stop(
-                    "the file " + FOLDER + "/" + keeping.name()
-                            + " could not be written; see to the disk, then start the node again",
+                    "the file " + FOLDER + "/" + pending.name()
+                            + " could not be written; check the disk, then restart the node",
                     e);
             return;
         }
         control.execute(() -> {
-            keeping.kept().run();
+            pending.onDurable().run();
             next();
         });
     }

@@ -13,12 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's way into the ring: as long as it knows a ring and has no part in it, it asks to join, or to replace a dead member; once it is in,
- * it sees to it that the ring has its address. A change that is in the way is waited for. A refusal that will not pass is reported and
- * ends it. So does it when the node is out again after it was in: whoever left, or was removed, or whose joining was given up, does not
- * come back by itself, and a member that left not even after a restart.
+ * Adds this node to the ring, by joining or by replacing a dead member, and keeps its address in the ring up to date.
  *
- * <p>On the control loop's thread.
+ * <p>It waits for conflicting ring changes, and stops after reporting a permanent rejection. A node never rejoins
+ * automatically: after an aborted join it must be restarted, and after leaving or being removed it stays out even
+ * across restarts.
+ *
+ * <p>Use only on the control loop.
  */
 public final class JoinProtocol {
 
@@ -28,174 +29,189 @@ public final class JoinProtocol {
     private static final long MAX_PAUSE_MILLIS = 15_000;
 
     private final Member self;
-    private final RingChange entry;
-    private final RingConsensus keeper;
+    private final RingChange joinChange;
+    private final RingConsensus consensus;
     private final RingStore store;
     private final Timers timers;
     private final ConflictBackoff backoff;
-    private final PreviousIdentity formerSelf;
-    private final Consumer<String> refused;
-    private Timers.Timer again = () -> {};
-    private boolean wasIn;
+    private final PreviousIdentity previousIdentity;
+    private final Consumer<String> onRejected;
+    private Timers.Timer retryTimer = () -> {};
+    private boolean wasInRing;
     private boolean wasMember;
     private boolean hasLeft;
-    private boolean isAsking;
-    private boolean isOver;
+    private boolean isRequestInFlight;
+    private boolean isStopped;
 
     private JoinProtocol(
             Member self,
-            RingChange entry,
-            RingConsensus keeper,
+            RingChange joinChange,
+            RingConsensus consensus,
             RingStore store,
             Timers timers,
             RandomGenerator random,
-            PreviousIdentity formerSelf,
-            Consumer<String> refused,
+            PreviousIdentity previousIdentity,
+            Consumer<String> onRejected,
             boolean hasLeft) {
         this.self = self;
-        this.entry = entry;
-        this.keeper = keeper;
+        this.joinChange = joinChange;
+        this.consensus = consensus;
         this.store = store;
         this.timers = timers;
         this.backoff = new ConflictBackoff(random, MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
-        this.formerSelf = formerSelf;
-        this.refused = refused;
+        this.previousIdentity = previousIdentity;
+        this.onRejected = onRejected;
         this.hasLeft = hasLeft;
     }
 
     /**
-     * Follows the rings from now on. Blocks on the disk.
+     * Starts the protocol. Performs blocking I/O.
      *
-     * @param self as this node is to be in the ring
-     * @param replaces the dead member whose place it takes, or null when it joins in addition
-     * @param formerSelf asked about a member of this node's name and address
-     * @param refused is told at most once, for people, why this node will not be in the ring unless somebody does something
-     * @throws IOException when what a former life of this node kept is damaged
+     * @param self this node as it should appear in the ring
+     * @param replaces the dead member to replace, or null to join as an additional node
+     * @param previousIdentity decides how to treat an existing member with this node's name and address
+     * @param onRejected called at most once with a human-readable reason if joining requires operator action
+     * @throws IOException if the stored membership state is damaged
      */
     public static JoinProtocol start(
             Member self,
             @Nullable NodeId replaces,
-            RingConsensus keeper,
+            RingConsensus consensus,
             RingStore store,
             Timers timers,
             RandomGenerator random,
-            PreviousIdentity formerSelf,
-            Consumer<String> refused)
+            PreviousIdentity previousIdentity,
+            Consumer<String> onRejected)
             throws IOException {
-        RingChange entry = replaces == null ? new RingChange.Join(self) : new RingChange.Replace(replaces, self);
+        RingChange joinChange = replaces == null ? new RingChange.Join(self) : new RingChange.Replace(replaces, self);
         JoinProtocol admission = new JoinProtocol(
-                self, entry, keeper, store, timers, random, formerSelf, refused, RingFiles.loadLeft(store));
-        keeper.onAdopted(admission::consider);
-        Ring ring = keeper.ring();
+                self,
+                joinChange,
+                consensus,
+                store,
+                timers,
+                random,
+                previousIdentity,
+                onRejected,
+                RingFiles.loadLeft(store));
+        consensus.onAdopted(admission::checkRing);
+        Ring ring = consensus.ring();
         if (ring != null) {
-            admission.consider(ring);
+            admission.checkRing(ring);
         }
         return admission;
     }
 
-    private void consider(Ring ring) {
+    private void checkRing(Ring ring) {
         Member known = ring.member(self.id());
         if (known != null) {
             if (hasLeft) {
-                remember(false); // Somebody else had it join again.
+                storeHasLeft(false); // The node was added again from elsewhere.
             }
-            wasIn = true;
+            wasInRing = true;
             wasMember |= ring.members().contains(known);
-            isOver = false;
+            isStopped = false;
             if (!known.address().equals(self.address())) {
-                ask(new RingChange.Relocate(self.id(), self.host(), self.port()));
+                request(new RingChange.Relocate(self.id(), self.host(), self.port()));
             }
         } else if (wasMember || hasLeft) {
             if (!hasLeft) {
-                remember(true);
+                storeHasLeft(true);
             }
-            stop(
-                    "it has left the ring, or was removed; stop it, and to have it join again start it on an empty data folder");
-        } else if (wasIn) {
-            stop("that it joins was given up; to try again, start it again");
+            stop("it has left the ring, or was removed; stop it, or rejoin with an empty data directory");
+        } else if (wasInRing) {
+            stop("its join was aborted; restart the node to try again");
         } else {
-            enter(ring);
+            join(ring);
         }
     }
 
     /**
-     * A member of this node's name at this node's address is what this node was before its data was lost. When that is certain it takes its
-     * own place, so that the ring does not wait for a node that will never be back.
+     * Requests admission to the ring. A member with this node's name and address is normally this node before it lost
+     * its data. Once that is certain, the member is replaced, so that the ring does not wait for it forever.
      */
-    private void enter(Ring ring) {
+    private void join(Ring ring) {
         for (Member member : ring.members()) {
-            boolean isFormer =
+            boolean isPreviousIdentity =
                     member.name().equals(self.name()) && member.address().equals(self.address());
-            if (isFormer && entry instanceof RingChange.Join) {
-                switch (formerSelf.of(member.id())) {
-                    case TAKE_ITS_PLACE -> {
+            if (isPreviousIdentity && joinChange instanceof RingChange.Join) {
+                switch (previousIdentity.of(member.id())) {
+                    case REPLACE -> {
                         LOG.warn(
-                                "{}: the ring has a dead member of this name at this address ({}), whose data is not here:"
-                                        + " this node takes its place and is rebuilt from the other owners",
+                                "{}: dead member {} has this node's name and address, but its data is missing;"
+                                        + " replacing it and rebuilding the data from the other replicas",
                                 self.name(),
                                 member.id());
-                        ask(new RingChange.Replace(member.id(), self));
+                        request(new RingChange.Replace(member.id(), self));
                     }
                     case WAIT -> {
                         LOG.info(
-                                "{}: waits until the member of this name at this address ({}) is known to be dead",
+                                "{}: member {} has the same name and address; waiting until it is confirmed dead",
                                 self.name(),
                                 member.id());
-                        lookAgain();
+                        scheduleCheck();
                     }
-                    case LEAVE_IT -> ask(entry);
+                    case NEEDS_OPERATOR -> request(joinChange);
                 }
                 return;
             }
         }
-        ask(entry);
+        request(joinChange);
     }
 
-    private void remember(boolean left) {
+    private void storeHasLeft(boolean left) {
         hasLeft = left;
-        store.keep(RingFiles.LEFT, RingFiles.left(left), () -> {});
+        store.save(RingFiles.LEFT, RingFiles.left(left), () -> {});
     }
 
-    private void ask(RingChange change) {
-        if (isAsking || isOver) {
+    private void request(RingChange change) {
+        if (isRequestInFlight || isStopped) {
             return;
         }
-        isAsking = true;
-        keeper.change(change, answer -> answered(change, answer));
+        isRequestInFlight = true;
+        consensus.change(change, result -> onResult(change, result));
     }
 
-    private void answered(RingChange change, RingChangeAnswer answer) {
-        isAsking = false;
-        switch (answer) {
-            case RingChangeAnswer.Begun ignored -> backoff.reset();
-            case RingChangeAnswer.Refused(String why, boolean isForNow)
-            when !isForNow -> {
-                stop(why);
+    private void onResult(RingChange change, RingChangeResult result) {
+        isRequestInFlight = false;
+        switch (result) {
+            case RingChangeResult.Started ignored -> backoff.reset();
+            case RingChangeResult.Refused(String reason, boolean isRetryable)
+            when !isRetryable -> {
+                stop(reason);
                 return;
             }
-            case RingChangeAnswer.Refused(String why, boolean isForNow) ->
-                LOG.info("{}: {} waits: {}", self.name(), change.getClass().getSimpleName(), why);
-            case RingChangeAnswer.Unknown(String why) ->
-                LOG.info("{}: {} waits: {}", self.name(), change.getClass().getSimpleName(), why);
+            case RingChangeResult.Refused(String reason, boolean isRetryable) ->
+                LOG.info(
+                        "{}: {} will be retried: {}",
+                        self.name(),
+                        change.getClass().getSimpleName(),
+                        reason);
+            case RingChangeResult.Unknown(String reason) ->
+                LOG.info(
+                        "{}: {} will be retried: {}",
+                        self.name(),
+                        change.getClass().getSimpleName(),
+                        reason);
         }
-        // Whatever came of it, the ring says what is still to be done.
-        lookAgain();
+        // Regardless of the outcome, the current ring determines the next step.
+        scheduleCheck();
     }
 
-    private void lookAgain() {
-        again.cancel();
-        again = timers.after(backoff.next(), () -> {
-            Ring ring = keeper.ring();
+    private void scheduleCheck() {
+        retryTimer.cancel();
+        retryTimer = timers.after(backoff.next(), () -> {
+            Ring ring = consensus.ring();
             if (ring != null) {
-                consider(ring);
+                checkRing(ring);
             }
         });
     }
 
-    private void stop(String why) {
-        if (!isOver) {
-            isOver = true;
-            refused.accept(why);
+    private void stop(String reason) {
+        if (!isStopped) {
+            isStopped = true;
+            onRejected.accept(reason);
         }
     }
 }

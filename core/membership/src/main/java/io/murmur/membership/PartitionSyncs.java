@@ -3,20 +3,20 @@ package io.murmur.membership;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Port by which a node catches up with a partition it is to own: it reads enough of the owners ({@link io.murmur.model.ring.RingSteps}). */
+/** Fetches a newly assigned partition from enough of its current owners ({@link io.murmur.model.ring.RingSteps}). */
 public interface PartitionSyncs {
 
     /**
-     * Begins to catch up with a partition by the ring that is current, in which it moves.
+     * Starts the catch-up of a partition that is moving in the current ring.
      *
-     * @param then is told once, on the control loop's thread: null when this node holds, durably, all that enough of the owners held;
-     *     otherwise why it does not, for people. Not told after {@link Handle#cancel()}.
+     * @param callback called once on the control loop, with null if the data is stored durably, or else with a
+     *     human-readable failure reason; not called after {@link Handle#cancel()}
      */
-    Handle catchUp(int partition, Consumer<@Nullable String> then);
+    Handle catchUp(int partition, Consumer<@Nullable String> callback);
 
-    /** A catch-up that has begun. */
+    /** A running catch-up. */
     interface Handle {
-        /** It is not wanted any more. Without effect on one that has ended. */
+        /** Cancels the catch-up. Does nothing if it has ended. */
         void cancel();
     }
 }

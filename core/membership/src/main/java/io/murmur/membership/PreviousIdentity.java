@@ -2,20 +2,25 @@ package io.murmur.membership;
 
 import io.murmur.model.NodeId;
 
-/** Member that has this node's name and address, and what is known of it: whether it is this node, as it was before its data was lost. */
+/**
+ * Decides whether to replace a ring member that has this node's name and address, and so may be this node before it
+ * lost its data.
+ */
 @FunctionalInterface
 public interface PreviousIdentity {
 
-    /** What to do about it. */
+    /** How to treat the existing member. */
     enum Verdict {
-        /** It is dead: its place may be taken. */
-        TAKE_ITS_PLACE,
-        /** It may be alive: a configuration that was copied to another machine names both. Ask again later. */
+        /** The member is dead and can be replaced. */
+        REPLACE,
+        /**
+         * The member may be alive, for example if its configuration was copied to another machine. Check again later.
+         */
         WAIT,
-        /** Something would be lost for good with its data, so somebody has to decide. */
-        LEAVE_IT
+        /** Replacing the member would lose data permanently, so an operator must decide. */
+        NEEDS_OPERATOR
     }
 
-    /** Asked on the control loop, now and then. */
+    /** Returns how to treat {@code member}. Called periodically on the control loop. */
     Verdict of(NodeId member);
 }

@@ -21,37 +21,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's part in the agreement on rings: it votes, it proposes, and it keeps the newest decided ring.
+ * Runs leaderless consensus on the ring: votes, proposes changes and stores the newest decided ring.
  *
- * <p><b>The problem.</b> All nodes must follow the same rings in the same order, though any of them may stop and any message may be lost,
- * and there is no leader to ask. Two different rings of one epoch would leave a partition with two disjoint quorums (invariant 7).
+ * <p><b>Problem.</b> All nodes must see the same sequence of rings despite crashes and lost messages. Two different
+ * rings with the same epoch would give a partition two disjoint quorums (invariant 7).
  *
- * <p><b>The idea.</b> The ring of epoch e + 1 is one decision of Paxos (Lamport, "Paxos Made Simple", 2001), and its acceptors are the
- * voters named in the ring of epoch e. Whoever wants a change reads the newest ring, applies a step of {@link
- * io.murmur.model.ring.RingSteps} and has the voters accept the result: a register that is changed by compare and swap, as in CASPaxos
- * (Rystsov 2018), which needs neither a log nor a leader. There, changing the acceptors takes care and extra steps; here each epoch has a
- * decision of its own, whose acceptors are fixed by the decision before, so that a change of voters is a change like any other. A voter
- * that does not know the ring before cannot tell whether it may vote: it says that it is {@code Behind}, is told, and votes.
+ * <p><b>Approach.</b> The ring of epoch e + 1 is one Paxos instance (Lamport, "Paxos Made Simple", 2001), whose
+ * acceptors are the voters in the ring of epoch e. A proposer applies a step of {@link io.murmur.model.ring.RingSteps}
+ * to the newest ring and proposes the result. This is a compare-and-swap register without a log or leader, as in
+ * CASPaxos (Rystsov 2018). Unlike there, changing the acceptors needs no special procedure, because each decision fixes
+ * the acceptors of the next. A voter that lacks the previous ring replies {@code Behind}, receives that ring, and then
+ * votes.
  *
- * <p>The decision of epoch e is over, for good, once somebody knows its ring: that ring travels freely ({@code Decided}), and a voter that
- * has adopted it may forget what it promised for it.
+ * <p>A decided ring is final and spreads in {@code Decided} messages. A voter that has adopted it can discard its vote
+ * for that epoch.
  *
- * <p><b>Adopting.</b> A ring is kept on disk first, then seen by {@link #ring()}, then told to listeners: a node that has refused work by
- * a ring, or finished a catch-up by it, never goes back behind that ring, not even by a crash. Rings may be skipped, never unlearned.
+ * <p><b>Adoption.</b> A ring is first persisted, then published through {@link #ring()}, and then passed to listeners.
+ * A node therefore never reverts to an older ring, even after a crash, although it may skip epochs.
  *
- * <p><b>The first ring</b> has no ring before it: its acceptors are the seeds, all of them; see {@link ClusterFounding}.
+ * <p><b>The first ring</b> must be accepted by all seeds; see {@link ClusterFounding}.
  *
- * <p><b>The trade-off.</b> A step costs two round trips and three syncs at a majority, some tens of milliseconds, and steps that collide
- * are tried again after random pauses. Rings change rarely. Where no majority of the voters is up, the ring stays as it is, and data is
- * served by it.
+ * <p><b>Trade-off.</b> A step costs two round trips and three fsyncs on a majority, or tens of milliseconds, and
+ * conflicts are retried with random backoff. This is acceptable because rings rarely change. Without a majority of
+ * voters the ring cannot change, but data is still served.
  *
- * <p>On the control loop's thread, but for {@link #ring()}.
+ * <p>Use only on the control loop, except for {@link #ring()}.
  */
 public final class RingConsensus {
 
     private static final Logger LOG = LoggerFactory.getLogger(RingConsensus.class);
 
-    /** Messages that wait for a ring to be kept, at most; whoever sent others tries again. */
+    /** Maximum number of messages waiting for a ring to be persisted. More are dropped, and their senders retry. */
     private static final int MAX_PARKED = 64;
 
     private final NodeId self;
@@ -60,16 +60,16 @@ public final class RingConsensus {
     private final Network network;
     private final Timers timers;
     private final RandomGenerator random;
-    private final Voter voter;
-    private final Proposer proposer;
-    private final RingAsks asks;
+    private final RingVoter voter;
+    private final RingProposer proposer;
+    private final RingFetcher fetcher;
     private final List<Consumer<Ring>> listeners = new ArrayList<>();
     private final List<Runnable> parked = new ArrayList<>();
     private volatile @Nullable Ring ring;
-    private @Nullable Ring keeping;
+    private @Nullable Ring persisting;
     private @Nullable Ring waiting;
-    private long decidedHere;
-    private long messages;
+    private long locallyDecidedEpoch;
+    private long lastMessageId;
 
     private RingConsensus(
             NodeId self,
@@ -88,12 +88,13 @@ public final class RingConsensus {
         this.timers = timers;
         this.random = random;
         this.ring = ring;
-        this.voter = new Voter(store, network, vote, this::seeToIt);
-        this.proposer = new Proposer(self, settings, store, network, timers, random, new OwnRings(), round);
-        this.asks = new RingAsks(network, timers, Duration.ofMillis(settings.askAgainMillis()), this::newestEpoch);
+        this.voter = new RingVoter(store, network, vote, this::scheduleCompletion);
+        this.proposer = new RingProposer(self, settings, store, network, timers, random, new LocalRings(), round);
+        this.fetcher =
+                new RingFetcher(network, timers, Duration.ofMillis(settings.fetchTimeoutMillis()), this::newestEpoch);
     }
 
-    private final class OwnRings implements Proposer.Rings {
+    private final class LocalRings implements RingProposer.Rings {
         @Override
         public @Nullable Ring ring() {
             return ring;
@@ -101,20 +102,20 @@ public final class RingConsensus {
 
         @Override
         public boolean isAdopting() {
-            return keeping != null;
+            return persisting != null;
         }
 
         @Override
         public void decided(Ring decided) {
-            decidedHere = Math.max(decidedHere, decided.epoch());
-            heard(decided);
+            locallyDecidedEpoch = Math.max(locallyDecidedEpoch, decided.epoch());
+            onDecided(decided);
         }
     }
 
     /**
-     * Takes up what a former life of this node kept. Blocks on the disk.
+     * Restores the consensus state from {@code store}. Performs blocking I/O.
      *
-     * @throws IOException when that is damaged; the message says what to do
+     * @throws IOException if the stored state is damaged; the message includes the remedy
      */
     public static RingConsensus open(
             NodeId self,
@@ -131,16 +132,16 @@ public final class RingConsensus {
             vote = Vote.none(next);
         }
         if (vote.epoch() > next) {
-            throw new IOException("ring/" + RingFiles.DECIDED + " in the data folder is of epoch " + (next - 1)
-                    + ", but this node has voted by a later one: the file is an old copy; copy it from a node of the"
-                    + " cluster that is up");
+            throw new IOException("ring/" + RingFiles.DECIDED + " in the data directory has epoch " + (next - 1)
+                    + ", but this node has voted under a newer ring: the file is an old copy; copy it from a node"
+                    + " that is running in this cluster");
         }
-        RingConsensus keeper = new RingConsensus(
+        RingConsensus consensus = new RingConsensus(
                 self, settings, store, network, timers, random, ring, vote, RingFiles.loadRound(store));
         if (vote.accepted() != null) {
-            keeper.seeToIt();
+            consensus.scheduleCompletion();
         }
-        return keeper;
+        return consensus;
     }
 
     /**
@@ -153,7 +154,7 @@ public final class RingConsensus {
         return RingFiles.loadRing(store);
     }
 
-    /** The newest ring that was adopted, or null before the first. Callable from any thread. */
+    /** Returns the newest adopted ring, or null if there is none yet. Thread-safe. */
     public @Nullable Ring ring() {
         return ring;
     }
@@ -163,114 +164,119 @@ public final class RingConsensus {
         return known == null ? 0 : known.epoch();
     }
 
-    /** Tells this of every ring adopted from now on, in the order of their epochs. */
+    /** Registers a listener for every ring adopted from now on, in epoch order. */
     public void onAdopted(Consumer<Ring> listener) {
         listeners.add(listener);
     }
 
-    // ---- what is wanted of the ring
+    // ---- proposals
 
     /**
-     * Has the ring changed.
+     * Proposes a membership change.
      *
-     * @param then is told once, at once or within about {@link MembershipSettings#changeMillis}
+     * @param callback called once, synchronously or within about {@link MembershipSettings#changeMillis}
      */
-    public void change(RingChange change, Consumer<RingChangeAnswer> then) {
-        change(new Step.Change(change), then);
+    public void change(RingChange change, Consumer<RingChangeResult> callback) {
+        change(new RingUpdate.Change(change), callback);
     }
 
-    /** Has the caches changed; answers as {@link #change(RingChange, Consumer)} does. */
-    public void change(CacheChange change, Consumer<RingChangeAnswer> then) {
-        change(new Step.Caches(change), then);
+    /**
+     * Proposes a change of the cache definitions, and reports the result like {@link #change(RingChange, Consumer)}.
+     */
+    public void change(CacheChange change, Consumer<RingChangeResult> callback) {
+        change(new RingUpdate.Caches(change), callback);
     }
 
-    private void change(Step step, Consumer<RingChangeAnswer> then) {
+    private void change(RingUpdate step, Consumer<RingChangeResult> callback) {
         if (ring == null) {
-            then.accept(new RingChangeAnswer.Refused("this node knows no ring yet; ask a member of the cluster", true));
+            callback.accept(new RingChangeResult.Refused("this node has no ring yet; retry on a cluster member", true));
         } else {
-            proposer.wish(step, then);
+            proposer.propose(step, callback);
         }
     }
 
     /**
      * Proposes a cluster's first ring; see {@link ClusterFounding}.
      *
-     * @param first of epoch 1
-     * @param seeds all of which must agree
-     * @param then is told once; that it has begun may be by another ring than this
+     * @param first a ring with epoch 1
+     * @param seeds the acceptors, all of which must agree
+     * @param callback called once; also reports success if a different first ring was decided
      */
-    void found(Ring first, List<NodeId> seeds, Consumer<RingChangeAnswer> then) {
-        proposer.wish(new Step.Found(first, seeds), then);
+    void proposeFirstRing(Ring first, List<NodeId> seeds, Consumer<RingChangeResult> callback) {
+        proposer.propose(new RingUpdate.CreateCluster(first, seeds), callback);
     }
 
     /**
-     * This node has caught up with all it will own by the change under way in this ring. Goes on until the ring shows it, or that change
-     * is over; not across a restart.
+     * Records in the ring that this node has fetched all its partitions for the change in {@code joint}. Retries until
+     * that is recorded or the change ends, but not across a restart.
      */
     void synced(Ring joint) {
-        proposer.wishForEver(new Step.Synced(self, Step.beginningOf(joint)));
+        proposer.proposeUntilApplied(new RingUpdate.Synced(self, RingUpdate.changeStartEpoch(joint)));
     }
 
-    /** What this node has accepted and hears no more of is decided in the end, so that no change comes as a surprise days later. */
-    private void seeToIt() {
+    /**
+     * Proposes the accepted ring if it is still undecided after a delay, so that an abandoned change cannot take effect
+     * unexpectedly days later.
+     */
+    private void scheduleCompletion() {
         Ring accepted = voter.accepted();
         Duration delay = Duration.ofMillis(settings.finishMillis() + random.nextLong(settings.finishMillis()));
         timers.after(delay, () -> {
             Ring now = voter.accepted();
-            // Of the first ring the seeds are unknown here; whoever proposed it goes on.
+            // Skip the first ring: the seeds are unknown here, and its proposer retries anyway.
             if (now != null && now.equals(accepted) && ring != null) {
-                proposer.wishForEver(new Step.Finish(now));
+                proposer.proposeUntilApplied(new RingUpdate.Finish(now));
             }
         });
     }
 
-    // ---- what others know
+    // ---- messages
 
-    /** A node's message tells of a newer ring than this node's: it is asked for it. */
+    /** Fetches the ring from a node that is known to have a newer one. */
     public void newerAt(NodeId node) {
         epochSeen(node, newestEpoch() + 1);
     }
 
-    /** A node has told its ring's epoch. When that is newer, it is asked for the ring. */
+    /** Fetches the ring from {@code node} if {@code epoch} is newer than the local epoch. */
     public void epochSeen(NodeId node, long epoch) {
         if (!node.equals(self)) {
-            asks.seen(node, epoch);
+            fetcher.onEpochSeen(node, epoch);
         }
     }
 
-    /** Takes in a message. */
+    /** Handles a consensus message. */
     public void receive(NodeId from, RingMessage message) {
         switch (message) {
             case RingMessage.Prepare prepare -> vote(from, prepare, prepare.epoch());
             case RingMessage.Accept accept -> vote(from, accept, accept.ring().epoch());
             case RingMessage.Promise promise -> proposer.receive(from, promise);
             case RingMessage.Accepted accepted -> proposer.receive(from, accepted);
-            case RingMessage.Outbid outbid -> proposer.receive(from, outbid);
+            case RingMessage.Preempted preempted -> proposer.receive(from, preempted);
             case RingMessage.Behind behind -> proposer.receive(from, behind);
-            case RingMessage.AskRing ask -> {
+            case RingMessage.FetchRing request -> {
                 Ring known = ring;
-                if (known != null && known.epoch() > ask.epoch()) {
-                    network.send(from, new RingMessage.Decided(ask.id(), known));
+                if (known != null && known.epoch() > request.epoch()) {
+                    network.send(from, new RingMessage.Decided(request.id(), known));
                 }
             }
             case RingMessage.Decided decided -> {
-                asks.answered(from);
-                heard(decided.ring());
+                fetcher.onReply(from);
+                onDecided(decided.ring());
             }
-            case RingMessage.Change change -> change(change.change(), answer -> answer(from, change.id(), answer));
-            case RingMessage.ChangeAnswered ignored -> {
-                // Nodes ask for changes themselves.
+            case RingMessage.Change change -> change(change.change(), reply -> reply(from, change.id(), reply));
+            case RingMessage.ChangeReply ignored -> {
+                // Not expected: nodes propose their changes directly.
             }
         }
     }
 
-    private void answer(NodeId to, long id, RingChangeAnswer answer) {
-        RingMessage.ChangeAnswered answered = switch (answer) {
-            case RingChangeAnswer.Begun begun -> new RingMessage.ChangeAnswered(id, begun.epoch(), null);
-            case RingChangeAnswer.Refused refused -> new RingMessage.ChangeAnswered(id, 0, refused.why());
-            case RingChangeAnswer.Unknown unknown -> new RingMessage.ChangeAnswered(id, 0, "unknown: " + unknown.why());
+    private void reply(NodeId to, long id, RingChangeResult reply) {
+        RingMessage.ChangeReply response = switch (reply) {
+            case RingChangeResult.Started begun -> new RingMessage.ChangeReply(id, begun.epoch(), null);
+            case RingChangeResult.Refused refused -> new RingMessage.ChangeReply(id, 0, refused.reason());
+            case RingChangeResult.Unknown unknown -> new RingMessage.ChangeReply(id, 0, "unknown: " + unknown.reason());
         };
-        network.send(to, answered);
+        network.send(to, response);
     }
 
     private void vote(NodeId from, RingMessage message, long epoch) {
@@ -278,40 +284,40 @@ public final class RingConsensus {
         if (known != null && epoch <= known.epoch()) {
             network.send(from, new RingMessage.Decided(message.id(), known));
         } else if (epoch > epoch() + 1) {
-            waitForTheRingBefore(from, message, epoch);
+            awaitPreviousRing(from, message, epoch);
         } else if (known == null || known.voters().contains(self)) {
             switch (message) {
                 case RingMessage.Prepare prepare -> voter.prepare(from, prepare);
                 case RingMessage.Accept accept -> voter.accept(from, accept);
-                default -> throw new IllegalStateException("no vote: " + message);
+                default -> throw new IllegalStateException("not a Prepare or Accept: " + message);
             }
         }
     }
 
-    private void waitForTheRingBefore(NodeId from, RingMessage message, long epoch) {
+    private void awaitPreviousRing(NodeId from, RingMessage message, long epoch) {
         if (epoch <= newestEpoch() + 1) {
             if (parked.size() < MAX_PARKED) {
                 parked.add(() -> receive(from, message));
             }
         } else {
             network.send(from, new RingMessage.Behind(message.id(), epoch()));
-            asks.seen(from, epoch - 1);
+            fetcher.onEpochSeen(from, epoch - 1);
         }
     }
 
     // ---- adopting
 
-    /** Of the newest ring heard of, be it kept already or not. */
+    /** Returns the epoch of the newest known ring, even if it is not persisted yet. */
     private long newestEpoch() {
-        Ring newest = waiting != null ? waiting : keeping != null ? keeping : ring;
+        Ring newest = waiting != null ? waiting : persisting != null ? persisting : ring;
         return newest == null ? 0 : newest.epoch();
     }
 
-    private void heard(Ring decided) {
+    private void onDecided(Ring decided) {
         Ring known = ring;
-        if (known != null && !known.isOfCluster(decided.cluster())) {
+        if (known != null && !known.belongsTo(decided.cluster())) {
             LOG.warn(
-                    "{}: refused a ring of cluster {}; this node belongs to {}",
+                    "{}: rejected a ring from cluster {}; this node belongs to {}",
                     self.abbreviated(),
                     decided.cluster(),
                     known.cluster());
@@ -320,49 +326,49 @@ public final class RingConsensus {
         if (decided.epoch() <= newestEpoch()) {
             return;
         }
-        if (keeping == null) {
-            keep(decided);
+        if (persisting == null) {
+            persist(decided);
         } else {
             waiting = decided;
         }
     }
 
-    private void keep(Ring decided) {
-        keeping = decided;
-        store.keep(RingFiles.DECIDED, RingFiles.ring(decided), () -> adopt(decided));
+    private void persist(Ring decided) {
+        persisting = decided;
+        store.save(RingFiles.DECIDED, RingFiles.ring(decided), () -> adopt(decided));
     }
 
     private void adopt(Ring adopted) {
-        Ring former = ring;
+        Ring previous = ring;
         ring = adopted;
-        keeping = null;
-        voter.decideAfter(adopted.epoch());
+        persisting = null;
+        voter.advancePast(adopted.epoch());
         LOG.debug("{}: {}", self.abbreviated(), adopted);
-        if (adopted.epoch() == decidedHere) {
-            tell(adopted, former);
+        if (adopted.epoch() == locallyDecidedEpoch) {
+            broadcast(adopted, previous);
         }
         Ring next = waiting;
         waiting = null;
         if (next != null) {
-            keep(next);
+            persist(next);
         }
-        asks.adopted();
+        fetcher.onRingAdopted();
         proposer.adopted(adopted);
-        List<Runnable> messagesForIt = List.copyOf(parked);
+        List<Runnable> unparked = List.copyOf(parked);
         parked.clear();
-        messagesForIt.forEach(Runnable::run);
-        // One that is added meanwhile has looked at this ring itself.
+        unparked.forEach(Runnable::run);
+        // Iterate over a copy: a listener registered during this loop reads the current ring itself.
         List.copyOf(listeners).forEach(listener -> listener.accept(adopted));
     }
 
-    /** Whoever took part before or takes part now; who does not hear it will ask. */
-    private void tell(Ring decided, @Nullable Ring former) {
+    /** Sends a decided ring to all previous and current participants. Nodes that miss it fetch it later. */
+    private void broadcast(Ring decided, @Nullable Ring previous) {
         Set<NodeId> nodes = new LinkedHashSet<>();
         decided.participants().stream().map(Member::id).forEach(nodes::add);
-        if (former != null) {
-            former.participants().stream().map(Member::id).forEach(nodes::add);
+        if (previous != null) {
+            previous.participants().stream().map(Member::id).forEach(nodes::add);
         }
         nodes.remove(self);
-        nodes.forEach(node -> network.send(node, new RingMessage.Decided(++messages, decided)));
+        nodes.forEach(node -> network.send(node, new RingMessage.Decided(++lastMessageId, decided)));
     }
 }

@@ -11,19 +11,19 @@ import java.io.IOException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Files of a {@link RingStore}: what is kept under which name, in bytes. Each begins with the version of its format. */
+/** Defines the names and binary formats of the files in a {@link RingStore}. Each file starts with a format version. */
 final class RingFiles {
 
-    /** The newest decided ring that was adopted. */
+    /** The file that holds the newest adopted ring. */
     static final String DECIDED = "decided";
 
-    /** The {@link Vote}. */
+    /** The file that holds this node's {@link Vote}. */
     static final String VOTE = "vote";
 
-    /** The greatest round of a ballot this node may have used. */
+    /** The file that holds the highest ballot round that this node may have used. */
     static final String ROUND = "round";
 
-    /** Whether this node was a member and is none any more. */
+    /** The file that records whether this node has left the ring. */
     static final String LEFT = "left";
 
     private static final byte FORMAT = 4;
@@ -31,7 +31,7 @@ final class RingFiles {
     private RingFiles() {}
 
     static byte[] ring(Ring ring) {
-        WireWriter out = begin();
+        WireWriter out = newWriter();
         RingCodec.writeRing(out, ring);
         return out.toByteArray();
     }
@@ -41,7 +41,7 @@ final class RingFiles {
     }
 
     static byte[] vote(Vote vote) {
-        WireWriter out = begin();
+        WireWriter out = newWriter();
         out.writeVarint(vote.epoch());
         RingMessageCodec.writeBallot(out, vote.promised());
         Ballot acceptedIn = vote.acceptedIn();
@@ -68,7 +68,7 @@ final class RingFiles {
     }
 
     static byte[] round(long round) {
-        WireWriter out = begin();
+        WireWriter out = newWriter();
         out.writeVarint(round);
         return out.toByteArray();
     }
@@ -79,7 +79,7 @@ final class RingFiles {
     }
 
     static byte[] left(boolean hasLeft) {
-        WireWriter out = begin();
+        WireWriter out = newWriter();
         out.writeByte(hasLeft ? 1 : 0);
         return out.toByteArray();
     }
@@ -89,7 +89,7 @@ final class RingFiles {
         return hasLeft != null && hasLeft;
     }
 
-    private static WireWriter begin() {
+    private static WireWriter newWriter() {
         WireWriter out = new WireWriter();
         out.writeByte(FORMAT);
         return out;
@@ -105,9 +105,9 @@ final class RingFiles {
             WireReader in = new WireReader(bytes);
             byte format = in.readByte();
             if (format != FORMAT) {
-                throw new IOException("ring/" + name + " in the data folder has format " + format
+                throw new IOException("ring/" + name + " in the data directory has format " + format
                         + ", but this build reads only format " + FORMAT
-                        + "; use the build that wrote it, or start with an empty data folder");
+                        + "; use the build that wrote it, or start with an empty data directory");
             }
             T value = content.apply(in);
             in.expectEnd();
@@ -117,12 +117,15 @@ final class RingFiles {
         }
     }
 
-    /** What to do depends on the file: a ring is known elsewhere as well, a promise is not. */
-    static IOException damaged(String name, String how) {
+    /**
+     * Creates the exception for a damaged file. The remedy differs by file: a ring can be copied from another node, but
+     * a promise cannot.
+     */
+    static IOException damaged(String name, String detail) {
         String remedy = name.equals(DECIDED)
-                ? "copy it from a node of the cluster that is up"
-                : "what this node has promised is known to nobody else: do not delete the file, but start the node on"
-                        + " an empty data folder and let it replace the one it was";
-        return new IOException("ring/" + name + " in the data folder is damaged (" + how + "); " + remedy);
+                ? "copy it from a node that is running in this cluster"
+                : "no other node has this consensus state, so do not delete the file; start the node with"
+                        + " an empty data directory and let it replace its previous identity";
+        return new IOException("ring/" + name + " in the data directory is damaged (" + detail + "); " + remedy);
     }
 }

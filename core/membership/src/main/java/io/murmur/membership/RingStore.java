@@ -4,26 +4,27 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The few small things a node must not forget about rings. Each has a name and is replaced as a whole.
+ * Durable storage for a node's consensus state, as small named values that are replaced atomically.
  *
- * <p>Call only on the control loop's thread.
+ * <p>Use only on the control loop.
  */
 public interface RingStore {
 
     /**
-     * Replaces what is kept under this name. Never blocks.
+     * Replaces the value stored under {@code name}, without blocking.
      *
-     * <p>What is kept becomes durable in the order of the calls, whatever the names. What cannot be kept stops the node ({@link
-     * io.murmur.cluster.Fatal}).
+     * <p>Writes become durable in call order, across all names. A failed write stops the node
+     * ({@link io.murmur.cluster.Fatal}).
      *
-     * @param kept runs on the control loop's thread, after this call has returned, once no crash can take the content back
+     * @param onDurable runs on the control loop once the content is durable, never before this method returns
      */
-    void keep(String name, byte[] content, Runnable kept);
+    void save(String name, byte[] content, Runnable onDurable);
 
     /**
-     * What was kept under this name, or null when nothing was. Blocks: for a node's start only.
+     * Returns the value stored under {@code name}, or null if there is none. Performs blocking I/O, so call it only at
+     * startup.
      *
-     * @throws IOException when it cannot be read or is damaged; the message says what to do
+     * @throws IOException if the value is unreadable or damaged; the message includes the remedy
      */
     byte @Nullable [] load(String name) throws IOException;
 }

@@ -5,12 +5,12 @@ import io.murmur.model.ring.Ring;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Vote of a voter: what it has promised and accepted in one decision, as a value (Lamport, "Paxos Made Simple", section 2.2). Pure.
+ * The immutable acceptor state for one Paxos instance (Lamport, "Paxos Made Simple", section 2.2).
  *
- * @param epoch of the ring that is to be decided on
- * @param promised no smaller ballot is answered any more
- * @param acceptedIn the greatest ballot in which a ring was accepted, or null
- * @param accepted that ring
+ * @param epoch the epoch of the ring being decided
+ * @param promised the highest promised ballot; lower ballots are rejected
+ * @param acceptedIn the highest ballot in which a ring was accepted, or null
+ * @param accepted the ring accepted in that ballot, or null
  */
 record Vote(
         long epoch,
@@ -23,8 +23,8 @@ record Vote(
     }
 
     /**
-     * P1b. Strictly greater only: who has a promise for a ballot and asks again may be another who took the same number, and a proposer
-     * that missed the answer takes a greater one.
+     * Returns whether the ballot can be promised (P1b). It must be strictly higher, because a repeated ballot could
+     * come from another process that reused the number. A proposer that missed the reply retries with a higher ballot.
      */
     boolean canPromise(Ballot ballot) {
         return ballot.compareTo(promised) > 0;
@@ -34,7 +34,7 @@ record Vote(
         return new Vote(epoch, ballot, acceptedIn, accepted);
     }
 
-    /** P1a: unless a greater ballot was promised. */
+    /** Returns true unless a higher ballot was promised (P1a). */
     boolean canAccept(Ballot ballot) {
         return ballot.compareTo(promised) >= 0;
     }

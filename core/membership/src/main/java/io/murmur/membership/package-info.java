@@ -1,27 +1,21 @@
 /**
- * The ring, agreed without a leader, and changed while it is used. What a next ring may be is decided in the model ({@link
- * io.murmur.model.ring.RingSteps}); here is how nodes come to agree on it, and what they do while it changes. All of it is on the control
- * loop's thread.
+ * Leaderless consensus on the ring, and online membership changes. {@link io.murmur.model.ring.RingSteps} defines the
+ * valid changes; this package makes nodes agree on them and carry them out. All code runs on the control loop.
  *
  * <p>In reading order:
- *
  * <ul>
- *   <li>{@link io.murmur.membership.RingConsensus}: the essay; a node's part in the agreement, and the newest ring. Inside it:
- *       <ul>
- *         <li>{@link io.murmur.membership.Voter}, around {@link io.murmur.membership.Vote}: promises and accepts, durably.
- *         <li>{@link io.murmur.membership.Proposer}, around {@link io.murmur.membership.Attempt}, one ballot, and {@link
- *             io.murmur.membership.Step}, what is wanted of the ring: proposes until the ring shows it. {@link
- *             io.murmur.membership.RingChangeAnswer}: what becomes of a change that was asked for.
- *         <li>{@link io.murmur.membership.RingAsks}: asks those who know a newer ring.
- *       </ul>
- *   <li>{@link io.murmur.membership.RingStore}, {@link io.murmur.membership.DiskRingStore}, {@link io.murmur.membership.RingFiles}: what
- *       must not be forgotten.
- *   <li>{@link io.murmur.membership.ClusterFounding}: a cluster's first ring.
- *   <li>{@link io.murmur.membership.JoinProtocol}: a node's way into the ring.
- *   <li>{@link io.murmur.membership.IdentityJudge}: whether a process is the node that it says it is, or runs on a copy of its data folder.
- *   <li>{@link io.murmur.membership.BootstrapScheduler}: partitions that this node is to own, by way of {@link
- *       io.murmur.membership.PartitionSyncs}; {@link io.murmur.membership.BootstrapProgress}: how far it is.
- *   <li>{@link io.murmur.membership.MembershipSettings}, {@link io.murmur.membership.ConflictBackoff}: how long to wait.
+ *   <li>{@link RingConsensus} is the entry point and explains the protocol.
+ *   <li>{@link RingVoter} is the Paxos acceptor, with its durable state in {@link Vote}.
+ *   <li>{@link RingProposer} proposes each {@link Step}, with one {@link Attempt} per ballot, and reports a
+ *       {@link RingChangeResult}.
+ *   <li>{@link RingFetcher} fetches newer rings from other nodes.
+ *   <li>{@link RingStore}, {@link DiskRingStore} and {@link RingFiles} persist the consensus state.
+ *   <li>{@link ClusterFounding} creates a cluster's first ring.
+ *   <li>{@link JoinProtocol} adds this node to the ring.
+ *   <li>{@link IdentityVerifier} detects processes that run on a copy of a node's data directory.
+ *   <li>{@link BootstrapScheduler} fetches newly assigned partitions through {@link PartitionSyncs}, and reports
+ *       {@link BootstrapProgress}.
+ *   <li>{@link MembershipSettings} and {@link ConflictBackoff} define timeouts and retry delays.
  * </ul>
  */
 @NullMarked

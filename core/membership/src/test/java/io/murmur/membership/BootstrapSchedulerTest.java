@@ -22,13 +22,13 @@ class BootstrapSchedulerTest {
 
     private static final NodeId A = Nodes.id(0);
     private static final NodeId B = Nodes.id(1);
-    private static final Ring REST = RingPlanner.first(Nodes.PARTITIONS, 3, Nodes.members(2));
+    private static final Ring STABLE = RingPlanner.first(Nodes.PARTITIONS, 3, Nodes.members(2));
     private static final RingChange JOIN = new RingChange.Join(Nodes.member(2));
-    private static final Ring JOINT = step(REST, JOIN);
+    private static final Ring JOINT = step(STABLE, JOIN);
 
-    private final Desk desk = new Desk(Nodes.id(2));
+    private final ConsensusFixture fixture = new ConsensusFixture(Nodes.id(2));
     private final Map<Integer, Consumer<@Nullable String>> running = new LinkedHashMap<>();
-    private final List<Integer> begun = new ArrayList<>();
+    private final List<Integer> startedPartitions = new ArrayList<>();
     private final List<Integer> cancelled = new ArrayList<>();
     private BootstrapScheduler catchUp = start();
 
@@ -36,23 +36,23 @@ class BootstrapSchedulerTest {
         Clock clock = new Clock() {
             @Override
             public long monotonicNanos() {
-                return 1_000_000 * desk.timers.nowMillis();
+                return 1_000_000 * fixture.timers.nowMillis();
             }
 
             @Override
             public long wallMillis() {
-                return 1_000 + desk.timers.nowMillis();
+                return 1_000 + fixture.timers.nowMillis();
             }
         };
-        BootstrapScheduler started =
-                new BootstrapScheduler(desk.self, desk.keeper, this::sync, clock, desk.timers, desk.random(), 2);
+        BootstrapScheduler started = new BootstrapScheduler(
+                fixture.self, fixture.consensus, this::sync, clock, fixture.timers, fixture.random(), 2);
         started.start();
         return started;
     }
 
-    private PartitionSyncs.Handle sync(int partition, Consumer<@Nullable String> then) {
-        begun.add(partition);
-        running.put(partition, then);
+    private PartitionSyncs.Handle sync(int partition, Consumer<@Nullable String> callback) {
+        startedPartitions.add(partition);
+        running.put(partition, callback);
         return () -> {
             running.remove(partition);
             cancelled.add(partition);
@@ -61,7 +61,7 @@ class BootstrapSchedulerTest {
 
     private void end(int partition, @Nullable String failure) {
         Objects.requireNonNull(running.remove(partition)).accept(failure);
-        desk.settle();
+        fixture.runPending();
     }
 
     private void endAll() {
@@ -71,96 +71,96 @@ class BootstrapSchedulerTest {
     }
 
     @Test
-    void nothingIsDoneAtRest() {
-        desk.receive(A, new RingMessage.Decided(1, REST));
+    void staysIdleWithoutRingChange() {
+        fixture.receive(A, new RingMessage.Decided(1, STABLE));
 
-        assertThat(begun).isEmpty();
+        assertThat(startedPartitions).isEmpty();
         assertThat(catchUp.progress()).isNull();
     }
 
     @Test
-    void allPartitionsAreCaughtUpWithAFewAtATimeThenTheRingIsToSaySo() {
-        desk.receive(A, new RingMessage.Decided(1, JOINT));
-        assertThat(begun).containsExactly(0, 1);
+    void fetchesWithLimitedConcurrencyThenReportsCompletion() {
+        fixture.receive(A, new RingMessage.Decided(1, JOINT));
+        assertThat(startedPartitions).containsExactly(0, 1);
         assertThat(catchUp.progress()).isEqualTo(new BootstrapProgress(JOIN, 0, 8, 1_000, null));
 
         end(1, null);
-        assertThat(begun).containsExactly(0, 1, 2);
+        assertThat(startedPartitions).containsExactly(0, 1, 2);
         assertThat(catchUp.progress()).isEqualTo(new BootstrapProgress(JOIN, 1, 8, 1_000, null));
-        desk.pass(1_000);
-        assertThat(desk.take(RingMessage.Prepare.class)).isEmpty();
+        fixture.advance(1_000);
+        assertThat(fixture.take(RingMessage.Prepare.class)).isEmpty();
         endAll();
 
-        assertThat(begun).containsExactly(0, 1, 2, 3, 4, 5, 6, 7);
+        assertThat(startedPartitions).containsExactly(0, 1, 2, 3, 4, 5, 6, 7);
         assertThat(Objects.requireNonNull(catchUp.progress()).partitionsDone()).isEqualTo(8);
-        assertThat(desk.receivers(RingMessage.Prepare.class)).containsExactly(A);
-        desk.receive(A, new RingMessage.Decided(1, synced(JOINT)));
+        assertThat(fixture.receivers(RingMessage.Prepare.class)).containsExactly(A);
+        fixture.receive(A, new RingMessage.Decided(1, synced(JOINT)));
         assertThat(catchUp.progress()).isNull();
     }
 
     @Test
-    void whatFailsIsTriedAgainAfterAWhile() {
-        desk.receive(A, new RingMessage.Decided(1, JOINT));
+    void retriesFailedPartitionAfterBackoff() {
+        fixture.receive(A, new RingMessage.Decided(1, JOINT));
 
         end(0, "only 1 of 2 sources answered");
-        assertThat(begun).containsExactly(0, 1);
+        assertThat(startedPartitions).containsExactly(0, 1);
         assertThat(Objects.requireNonNull(catchUp.progress()).lastFailure()).contains("only 1 of 2");
         end(1, null);
         endAll();
-        desk.pass(1_000);
+        fixture.advance(1_000);
         endAll();
 
-        assertThat(begun).containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 0);
-        assertThat(desk.receivers(RingMessage.Prepare.class)).contains(A);
+        assertThat(startedPartitions).containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 0);
+        assertThat(fixture.receivers(RingMessage.Prepare.class)).contains(A);
     }
 
     @Test
-    void ringsInWhichTheSameChangeGoesOnDisturbNothing() {
-        desk.receive(A, new RingMessage.Decided(1, JOINT));
+    void keepsProgressAcrossUnrelatedRingChange() {
+        fixture.receive(A, new RingMessage.Decided(1, JOINT));
         end(0, null);
 
-        desk.receive(A, new RingMessage.Decided(1, step(JOINT, new RingChange.Relocate(B, "elsewhere", 1))));
+        fixture.receive(A, new RingMessage.Decided(1, step(JOINT, new RingChange.Relocate(B, "elsewhere", 1))));
 
         assertThat(cancelled).isEmpty();
         assertThat(Objects.requireNonNull(catchUp.progress()).partitionsDone()).isEqualTo(1);
     }
 
     @Test
-    void aChangeGivenUpIsCaughtUpWithNoMoreAndBegunAgainFromTheStart() {
-        desk.receive(A, new RingMessage.Decided(1, JOINT));
+    void abortCancelsCatchUpsAndResetsProgress() {
+        fixture.receive(A, new RingMessage.Decided(1, JOINT));
         end(0, null);
         Ring aborted = step(JOINT, new RingChange.Abort(Nodes.id(2)));
         Consumer<@Nullable String> late = Objects.requireNonNull(running.get(1));
 
-        desk.receive(A, new RingMessage.Decided(1, aborted));
+        fixture.receive(A, new RingMessage.Decided(1, aborted));
         assertThat(cancelled).containsExactly(1, 2);
         assertThat(catchUp.progress()).isNull();
-        begun.clear();
-        desk.receive(A, new RingMessage.Decided(1, step(aborted, JOIN)));
+        startedPartitions.clear();
+        fixture.receive(A, new RingMessage.Decided(1, step(aborted, JOIN)));
         late.accept(null);
 
-        assertThat(begun).containsExactly(0, 1);
+        assertThat(startedPartitions).containsExactly(0, 1);
         assertThat(Objects.requireNonNull(catchUp.progress()).partitionsDone()).isZero();
     }
 
     @Test
-    void aRestartBeginsAnew() {
-        desk.receive(A, new RingMessage.Decided(1, JOINT));
+    void startsOverAfterRestart() {
+        fixture.receive(A, new RingMessage.Decided(1, JOINT));
         endAll();
-        desk.restart();
-        begun.clear();
+        fixture.restart();
+        startedPartitions.clear();
 
         catchUp = start();
         endAll();
-        desk.settle();
+        fixture.runPending();
 
-        assertThat(begun).hasSize(8);
-        assertThat(desk.receivers(RingMessage.Prepare.class)).containsExactly(A);
+        assertThat(startedPartitions).hasSize(8);
+        assertThat(fixture.receivers(RingMessage.Prepare.class)).containsExactly(A);
     }
 
     private static Ring step(Ring ring, RingChange change) {
         try {
-            return RingSteps.begin(ring, change);
+            return RingSteps.start(ring, change);
         } catch (RingSteps.Refused e) {
             throw new IllegalArgumentException(e);
         }

@@ -22,15 +22,15 @@ import org.junit.jupiter.api.Test;
 
 class ClusterFoundingTest {
 
-    private static final ClusterFounding.Terms THREE =
-            new ClusterFounding.Terms(Nodes.PARTITIONS, 3, 3, 2, List.of(), Map.of());
+    private static final ClusterFounding.InitialSettings THREE =
+            new ClusterFounding.InitialSettings(Nodes.PARTITIONS, 3, 3, 2, List.of(), Map.of());
 
-    // ---- the decision
+    // ---- preconditions
 
     @Test
-    void aSeedThatHasMetAllSeedsAndEnoughNodesProposesTheRingOfThemAll() {
+    void seedProposesRingOfAllDiscoveredNodes() {
         ClusterFounding.Decision decision = ClusterFounding.decide(
-                Nodes.id(0), THREE, new ClusterFounding.Met(Nodes.members(4), Nodes.ids(2), false));
+                Nodes.id(0), THREE, new ClusterFounding.Discovered(Nodes.members(4), Nodes.ids(2), false));
 
         assertThat(decision)
                 .isEqualTo(new ClusterFounding.Decision.Propose(
@@ -38,47 +38,53 @@ class ClusterFoundingTest {
     }
 
     @Test
-    void otherwiseItSaysWhatItWaitsFor() {
-        assertWaits(0, new ClusterFounding.Met(Nodes.members(4), Nodes.ids(2), true), "the cluster has a ring");
-        assertWaits(0, new ClusterFounding.Met(Nodes.members(4), Nodes.ids(1), false), "waits to meet 1 of 2 seeds");
-        assertWaits(0, new ClusterFounding.Met(Nodes.members(4), Nodes.ids(3), false), "a seed lost its data folder");
+    void reportsReasonForWaiting() {
+        assertWaits(0, new ClusterFounding.Discovered(Nodes.members(4), Nodes.ids(2), true), "the cluster has a ring");
         assertWaits(
                 0,
-                new ClusterFounding.Met(Nodes.members(1), Nodes.ids(2), false),
-                "waits for 2 more of 3 initial nodes");
-        assertWaits(3, new ClusterFounding.Met(Nodes.members(4), Nodes.ids(2), false), "waits for a seed");
+                new ClusterFounding.Discovered(Nodes.members(4), Nodes.ids(1), false),
+                "waiting to reach 1 of 2 seeds");
+        assertWaits(
+                0,
+                new ClusterFounding.Discovered(Nodes.members(4), Nodes.ids(3), false),
+                "a seed lost its data directory");
+        assertWaits(
+                0,
+                new ClusterFounding.Discovered(Nodes.members(1), Nodes.ids(2), false),
+                "waiting for 2 more of 3 initial nodes");
+        assertWaits(3, new ClusterFounding.Discovered(Nodes.members(4), Nodes.ids(2), false), "waiting for a seed");
     }
 
     @Test
-    void twoNodesOfOneNameDoNotFoundACluster() {
+    void duplicateNodeNameBlocksClusterCreation() {
         List<Member> members = new ArrayList<>(Nodes.members(3));
         members.add(new Member(Nodes.id(9), "b", "elsewhere", 1, "region", "zone-0", 1));
 
-        assertWaits(0, new ClusterFounding.Met(members, Nodes.ids(2), false), "two nodes call themselves 'b'");
+        assertWaits(0, new ClusterFounding.Discovered(members, Nodes.ids(2), false), "two nodes are named 'b'");
     }
 
-    private static void assertWaits(int self, ClusterFounding.Met met, String why) {
-        assertThat(ClusterFounding.decide(Nodes.id(self), THREE, met))
+    private static void assertWaits(int self, ClusterFounding.Discovered discovered, String reason) {
+        assertThat(ClusterFounding.decide(Nodes.id(self), THREE, discovered))
                 .isInstanceOfSatisfying(
                         ClusterFounding.Decision.Wait.class,
-                        wait -> assertThat(wait.why()).contains(why));
+                        wait -> assertThat(wait.reason()).contains(reason));
     }
 
-    // ---- how it goes
+    // ---- simulated clusters
 
     private final Map<NodeId, MembershipProcess> processes = new LinkedHashMap<>();
-    private final Map<NodeId, ClusterFounding.Met> met = new LinkedHashMap<>();
-    private ClusterFounding.Terms terms = THREE;
+    private final Map<NodeId, ClusterFounding.Discovered> discovered = new LinkedHashMap<>();
+    private ClusterFounding.InitialSettings terms = THREE;
     private final World world = new World(1, WorldSettings.DEFAULT, this::start, Transcript.NONE);
 
     private MembershipProcess start(NodeEnvironment environment) throws Exception {
-        MembershipProcess process = new MembershipProcess(environment, PlantedBug.NONE, ring -> {});
+        MembershipProcess process = new MembershipProcess(environment, ConsensusMutant.NONE, ring -> {});
         processes.put(environment.id(), process);
-        return process.founding(terms, () -> Objects.requireNonNull(met.get(environment.id())));
+        return process.founding(terms, () -> Objects.requireNonNull(discovered.get(environment.id())));
     }
 
-    private void add(int number, ClusterFounding.Met knows) {
-        met.put(Nodes.id(number), knows);
+    private void add(int number, ClusterFounding.Discovered view) {
+        discovered.put(Nodes.id(number), view);
         world.addNode(Nodes.id(number), Nodes.name(number));
     }
 
@@ -93,10 +99,10 @@ class ClusterFoundingTest {
     }
 
     @Test
-    void seedsThatKnowDifferentNodesFoundOneCluster() {
-        add(0, new ClusterFounding.Met(Nodes.members(3), Nodes.ids(2), false));
-        add(1, new ClusterFounding.Met(Nodes.members(4), Nodes.ids(2), false));
-        add(2, new ClusterFounding.Met(Nodes.members(4), Nodes.ids(2), false));
+    void seedsWithDifferentViewsCreateOneCluster() {
+        add(0, new ClusterFounding.Discovered(Nodes.members(3), Nodes.ids(2), false));
+        add(1, new ClusterFounding.Discovered(Nodes.members(4), Nodes.ids(2), false));
+        add(2, new ClusterFounding.Discovered(Nodes.members(4), Nodes.ids(2), false));
         world.startAll();
 
         world.run(Duration.ofSeconds(5));
@@ -105,23 +111,22 @@ class ClusterFoundingTest {
     }
 
     @Test
-    void seedsThatLostTheirDisksFoundNoSecondClusterAsLongAsOneRemembers() {
-        terms = new ClusterFounding.Terms(Nodes.PARTITIONS, 3, 3, 3, List.of(), Map.of());
+    void oneIntactSeedPreventsSecondCluster() {
+        terms = new ClusterFounding.InitialSettings(Nodes.PARTITIONS, 3, 3, 3, List.of(), Map.of());
         for (int node = 0; node < 3; node++) {
-            add(node, new ClusterFounding.Met(Nodes.members(3), Nodes.ids(3), false));
+            add(node, new ClusterFounding.Discovered(Nodes.members(3), Nodes.ids(3), false));
         }
         world.startAll();
         world.run(Duration.ofSeconds(5));
         assertThat(rings()).hasSize(3);
         Ring ring = rings().getFirst();
-        // Two seeds are other nodes now, with others enough to found a cluster and no news of any; the third seed is
-        // away.
+        // Two seeds return with new identities and see enough nodes to create a cluster. The third seed is down.
         for (int node = 0; node < 3; node++) {
             world.kill(Nodes.id(node));
         }
         List<NodeId> seeds = List.of(Nodes.id(5), Nodes.id(6), Nodes.id(2));
-        ClusterFounding.Met others =
-                new ClusterFounding.Met(List.of(Nodes.member(5), Nodes.member(6), Nodes.member(7)), seeds, false);
+        ClusterFounding.Discovered others = new ClusterFounding.Discovered(
+                List.of(Nodes.member(5), Nodes.member(6), Nodes.member(7)), seeds, false);
         add(5, others);
         add(6, others);
         world.start(Nodes.id(5));
@@ -136,19 +141,19 @@ class ClusterFoundingTest {
     }
 
     @Test
-    void noClusterIsFoundedWhileASeedIsAway() {
-        ClusterFounding.Met all = new ClusterFounding.Met(Nodes.members(3), Nodes.ids(2), false);
+    void unreachableSeedBlocksClusterCreation() {
+        ClusterFounding.Discovered all = new ClusterFounding.Discovered(Nodes.members(3), Nodes.ids(2), false);
         add(0, all);
         add(1, all);
         add(2, all);
         world.startAll();
         Set<NodeId> others = new LinkedHashSet<>(Nodes.ids(3));
         others.remove(Nodes.id(1));
-        Runnable mend = world.cut(others, Set.of(Nodes.id(1)));
+        Runnable heal = world.cut(others, Set.of(Nodes.id(1)));
 
         world.run(Duration.ofSeconds(20));
         assertThat(rings()).isEmpty();
-        mend.run();
+        heal.run();
         world.run(Duration.ofSeconds(10));
 
         assertThat(rings()).isNotEmpty();

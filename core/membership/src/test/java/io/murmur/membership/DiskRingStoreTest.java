@@ -20,7 +20,7 @@ class DiskRingStoreTest {
     private final Deque<Runnable> blocking = new ArrayDeque<>();
     private final Deque<Runnable> control = new ArrayDeque<>();
     private final List<String> fatal = new ArrayList<>();
-    private final List<String> kept = new ArrayList<>();
+    private final List<String> saved = new ArrayList<>();
     private DiskRingStore store = open();
 
     private DiskRingStore open() {
@@ -28,11 +28,11 @@ class DiskRingStoreTest {
     }
 
     @Test
-    void whatWasKeptIsThereAfterAPowerCutAndTheRestIsAsItWas() throws IOException {
-        keep("vote", "one");
+    void onlyCompletedWritesSurvivePowerLoss() throws IOException {
+        save("vote", "one");
         run();
-        keep("vote", "two");
-        assertThat(kept).containsExactly("one");
+        save("vote", "two");
+        assertThat(saved).containsExactly("one");
 
         disk.crash();
 
@@ -41,63 +41,63 @@ class DiskRingStoreTest {
     }
 
     @Test
-    void anyCrashWhileItIsReplacedLeavesTheOldOrTheNewWhole() throws IOException {
-        keep("vote", "one");
+    void replacementIsAtomicAtEveryCrashPoint() throws IOException {
+        save("vote", "one");
         run();
         for (int call = 1; call <= 6; call++) {
-            String former = text("vote");
-            keep("vote", "call " + call);
+            String previous = text("vote");
+            save("vote", "call " + call);
             disk.crashInside(call);
             try {
                 run();
             } catch (SimulatedCrash e) {
-                assertThat(kept).doesNotContain("call " + call);
+                assertThat(saved).doesNotContain("call " + call);
             }
             blocking.clear();
             disk.crash();
             store = open();
-            assertThat(text("vote")).isIn(former, "call " + call);
+            assertThat(text("vote")).isIn(previous, "call " + call);
         }
     }
 
     @Test
-    void thingsBecomeDurableOneAfterTheOtherWhateverTheirNames() {
-        keep("vote", "one");
-        keep("decided", "two");
-        keep("vote", "three");
+    void writesCompleteInCallOrder() {
+        save("vote", "one");
+        save("decided", "two");
+        save("vote", "three");
         assertThat(blocking).hasSize(1);
 
         run();
 
-        assertThat(kept).containsExactly("one", "two", "three");
+        assertThat(saved).containsExactly("one", "two", "three");
     }
 
     @Test
-    void nothingIsKeptFromWithinTheCall() {
-        keep("vote", "one");
+    void callbackRunsOnControlLoop() {
+        save("vote", "one");
         blocking.remove().run();
 
-        assertThat(kept).isEmpty();
+        assertThat(saved).isEmpty();
         control.remove().run();
-        assertThat(kept).containsExactly("one");
+        assertThat(saved).containsExactly("one");
     }
 
     @Test
-    void aFailedWriteStopsTheNodeAndNothingIsSaidToBeKeptEverAfter() {
+    void failedWriteStopsNodeAndAcknowledgesNothing() {
         disk.failNextSync();
-        keep("vote", "one");
+        save("vote", "one");
         run();
-        keep("vote", "two");
+        save("vote", "two");
         run();
 
         assertThat(fatal).singleElement().asString().contains("ring/vote", "could not be written");
-        assertThat(kept).isEmpty();
+        assertThat(saved).isEmpty();
     }
 
     @Test
-    void damageIsNoticedWithTheRemedy() throws IOException {
-        keep("vote", "one");
-        keep("decided", "two");
+    void reportsDamagedFileWithRemedy() throws IOException {
+        save("vote", "one");
+        save("decided", "two");
         run();
         disk.flipBit("ring/vote", 5, 3);
         disk.flipBit("ring/decided", 0, 0);
@@ -110,8 +110,8 @@ class DiskRingStoreTest {
                 .hasMessageContainingAll("ring/decided", "damaged", "copy it from a node");
     }
 
-    private void keep(String name, String content) {
-        store.keep(name, content.getBytes(StandardCharsets.UTF_8), () -> kept.add(content));
+    private void save(String name, String content) {
+        store.save(name, content.getBytes(StandardCharsets.UTF_8), () -> saved.add(content));
     }
 
     private void run() {

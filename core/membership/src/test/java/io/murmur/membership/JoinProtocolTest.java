@@ -16,216 +16,224 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Of a node c; the ring's only voter is a. */
+/** Tests how node c joins a ring whose only voter is node a. */
 class JoinProtocolTest {
 
     private static final NodeId A = Nodes.id(0);
     private static final NodeId B = Nodes.id(1);
     private static final Member SELF = Nodes.member(2);
-    private static final Ring REST = RingPlanner.first(Nodes.PARTITIONS, 3, Nodes.members(2));
+    private static final Ring STABLE = RingPlanner.first(Nodes.PARTITIONS, 3, Nodes.members(2));
 
-    private final Desk desk = new Desk(SELF.id());
-    private final List<String> refused = new ArrayList<>();
-    private PreviousIdentity.Verdict verdict = PreviousIdentity.Verdict.TAKE_ITS_PLACE;
+    private final ConsensusFixture fixture = new ConsensusFixture(SELF.id());
+    private final List<String> rejections = new ArrayList<>();
+    private PreviousIdentity.Verdict verdict = PreviousIdentity.Verdict.REPLACE;
 
     private void start(Member self, @Nullable NodeId replaces) throws IOException {
         JoinProtocol.start(
-                self, replaces, desk.keeper, desk.store, desk.timers, desk.random(), former -> verdict, refused::add);
-        desk.settle();
+                self,
+                replaces,
+                fixture.consensus,
+                fixture.store,
+                fixture.timers,
+                fixture.random(),
+                previous -> verdict,
+                rejections::add);
+        fixture.runPending();
     }
 
     @Test
-    void aNodeThatKnowsARingAsksToJoinUntilItIsIn() throws IOException {
+    void retriesJoinUntilAccepted() throws IOException {
         start(SELF, null);
-        desk.pass(60_000);
-        assertThat(desk.sent).isEmpty();
+        fixture.advance(60_000);
+        assertThat(fixture.sent).isEmpty();
 
-        desk.receive(A, new RingMessage.Decided(1, REST));
-        desk.pass(60_000);
-        assertThat(desk.take(RingMessage.Prepare.class)).hasSizeGreaterThan(5);
-        desk.pass(60_000);
-        Ring proposed = answer();
+        fixture.receive(A, new RingMessage.Decided(1, STABLE));
+        fixture.advance(60_000);
+        assertThat(fixture.take(RingMessage.Prepare.class)).hasSizeGreaterThan(5);
+        fixture.advance(60_000);
+        Ring proposed = acceptNextProposal();
 
-        assertThat(proposed).isEqualTo(step(REST, new RingChange.Join(SELF)));
-        assertThat(desk.keeper.ring()).isEqualTo(proposed);
-        desk.sent.clear();
-        desk.pass(60_000);
-        assertThat(desk.sent).isEmpty();
-        assertThat(refused).isEmpty();
+        assertThat(proposed).isEqualTo(step(STABLE, new RingChange.Join(SELF)));
+        assertThat(fixture.consensus.ring()).isEqualTo(proposed);
+        fixture.sent.clear();
+        fixture.advance(60_000);
+        assertThat(fixture.sent).isEmpty();
+        assertThat(rejections).isEmpty();
     }
 
-    /** The voter answers from now on, until a ring is decided: that one. */
-    private Ring answer() {
+    /** Replies as the voter until a ring is decided, and returns that ring. */
+    private Ring acceptNextProposal() {
         for (int tries = 0; tries < 1_000; tries++) {
-            for (RingMessage.Prepare prepare : desk.take(RingMessage.Prepare.class)) {
-                desk.receive(A, new RingMessage.Promise(1, prepare.epoch(), prepare.ballot(), null, null));
-                for (RingMessage.Accept accept : desk.take(RingMessage.Accept.class)) {
-                    desk.receive(A, new RingMessage.Accepted(1, accept.ring().epoch(), accept.ballot()));
+            for (RingMessage.Prepare prepare : fixture.take(RingMessage.Prepare.class)) {
+                fixture.receive(A, new RingMessage.Promise(1, prepare.epoch(), prepare.ballot(), null, null));
+                for (RingMessage.Accept accept : fixture.take(RingMessage.Accept.class)) {
+                    fixture.receive(A, new RingMessage.Accepted(1, accept.ring().epoch(), accept.ballot()));
                     return accept.ring();
                 }
             }
-            desk.pass(100);
+            fixture.advance(100);
         }
         throw new AssertionError("nothing is proposed");
     }
 
-    /** As the member b, of which nothing is on this disk. */
+    /** Returns member b with a new node id, as after the loss of its disk. */
     private static Member wiped() {
-        Member former = Objects.requireNonNull(REST.member(B));
+        Member previous = Objects.requireNonNull(STABLE.member(B));
         return new Member(
                 SELF.id(),
-                former.name(),
-                former.host(),
-                former.port(),
-                former.region(),
-                former.zone(),
-                former.weight());
+                previous.name(),
+                previous.host(),
+                previous.port(),
+                previous.region(),
+                previous.zone(),
+                previous.weight());
     }
 
     @Test
-    void whoWasAMemberUntilItsDataWasLostTakesItsOwnPlaceOnceItIsKnownToBeDead() throws IOException {
+    void wipedNodeReplacesItsDeadPreviousIdentity() throws IOException {
         verdict = PreviousIdentity.Verdict.WAIT;
-        desk.receive(A, new RingMessage.Decided(1, REST));
+        fixture.receive(A, new RingMessage.Decided(1, STABLE));
         start(wiped(), null);
-        desk.pass(60_000);
-        assertThat(desk.sent).isEmpty();
-        assertThat(refused).isEmpty();
+        fixture.advance(60_000);
+        assertThat(fixture.sent).isEmpty();
+        assertThat(rejections).isEmpty();
 
-        verdict = PreviousIdentity.Verdict.TAKE_ITS_PLACE;
+        verdict = PreviousIdentity.Verdict.REPLACE;
 
-        assertThat(answer()).isEqualTo(step(REST, new RingChange.Replace(B, wiped())));
+        assertThat(acceptNextProposal()).isEqualTo(step(STABLE, new RingChange.Replace(B, wiped())));
     }
 
     @Test
-    void whatWouldBeLostWithItsDataIsSomebodysToDecide() throws IOException {
-        verdict = PreviousIdentity.Verdict.LEAVE_IT;
-        desk.receive(A, new RingMessage.Decided(1, REST));
+    void requiresOperatorWhenReplacementWouldLoseData() throws IOException {
+        verdict = PreviousIdentity.Verdict.NEEDS_OPERATOR;
+        fixture.receive(A, new RingMessage.Decided(1, STABLE));
         start(wiped(), null);
-        desk.pass(60_000);
+        fixture.advance(60_000);
 
-        assertThat(desk.sent).isEmpty();
-        assertThat(refused).singleElement().asString().contains("'replace'");
+        assertThat(fixture.sent).isEmpty();
+        assertThat(rejections).singleElement().asString().contains("'replace'");
     }
 
     @Test
-    void aMembersNameElsewhereIsNotTakenForItsOwn() throws IOException {
-        Member former = Objects.requireNonNull(REST.member(B));
+    void doesNotReplaceSameNameAtDifferentAddress() throws IOException {
+        Member previous = Objects.requireNonNull(STABLE.member(B));
         Member other = new Member(
                 SELF.id(),
-                former.name(),
-                former.host(),
-                former.port() + 1,
-                former.region(),
-                former.zone(),
-                former.weight());
-        desk.receive(A, new RingMessage.Decided(1, REST));
+                previous.name(),
+                previous.host(),
+                previous.port() + 1,
+                previous.region(),
+                previous.zone(),
+                previous.weight());
+        fixture.receive(A, new RingMessage.Decided(1, STABLE));
         start(other, null);
-        desk.pass(60_000);
+        fixture.advance(60_000);
 
-        assertThat(desk.sent).isEmpty();
-        assertThat(refused).singleElement().asString().contains("'replace'");
+        assertThat(fixture.sent).isEmpty();
+        assertThat(rejections).singleElement().asString().contains("'replace'");
     }
 
     @Test
-    void itTakesTheDeadOnesPlaceWhenTold() throws IOException {
-        desk.receive(A, new RingMessage.Decided(1, REST));
+    void replacesConfiguredDeadMember() throws IOException {
+        fixture.receive(A, new RingMessage.Decided(1, STABLE));
         start(SELF, B);
 
-        assertThat(answer()).isEqualTo(step(REST, new RingChange.Replace(B, SELF)));
+        assertThat(acceptNextProposal()).isEqualTo(step(STABLE, new RingChange.Replace(B, SELF)));
     }
 
     @Test
-    void aChangeInTheWayIsWaitedFor() throws IOException {
-        Ring busy = step(REST, new RingChange.Join(Nodes.member(3)));
-        desk.receive(A, new RingMessage.Decided(1, busy));
+    void waitsForConflictingChange() throws IOException {
+        Ring busy = step(STABLE, new RingChange.Join(Nodes.member(3)));
+        fixture.receive(A, new RingMessage.Decided(1, busy));
         start(SELF, null);
-        desk.pass(30_000);
-        assertThat(desk.sent).isEmpty();
+        fixture.advance(30_000);
+        assertThat(fixture.sent).isEmpty();
 
         Ring free = step(busy, new RingChange.Abort(Nodes.id(3)));
-        desk.receive(A, new RingMessage.Decided(1, free));
+        fixture.receive(A, new RingMessage.Decided(1, free));
 
-        assertThat(answer()).isEqualTo(step(free, new RingChange.Join(SELF)));
-        assertThat(refused).isEmpty();
+        assertThat(acceptNextProposal()).isEqualTo(step(free, new RingChange.Join(SELF)));
+        assertThat(rejections).isEmpty();
     }
 
     @Test
-    void aRefusalThatWillNotPassIsReportedOnceAndEndsIt() throws IOException {
+    void reportsPermanentRejectionOnceAndStops() throws IOException {
         Member namesake = new Member(SELF.id(), "a", "c", 7000, "region", "zone-2", 1);
-        desk.receive(A, new RingMessage.Decided(1, REST));
+        fixture.receive(A, new RingMessage.Decided(1, STABLE));
         start(namesake, null);
-        desk.receive(A, new RingMessage.Decided(1, step(REST, new RingChange.Relocate(B, "elsewhere", 1))));
-        desk.pass(60_000);
+        fixture.receive(A, new RingMessage.Decided(1, step(STABLE, new RingChange.Relocate(B, "elsewhere", 1))));
+        fixture.advance(60_000);
 
-        assertThat(refused).singleElement().asString().contains("choose another name");
-        assertThat(desk.sent).isEmpty();
+        assertThat(rejections).singleElement().asString().contains("choose another name");
+        assertThat(fixture.sent).isEmpty();
     }
 
     @Test
-    void aMemberAtAnotherAddressHasTheRingSaySo() throws IOException {
-        Ring joint = step(REST, new RingChange.Join(SELF));
+    void updatesChangedAddressInRing() throws IOException {
+        Ring joint = step(STABLE, new RingChange.Join(SELF));
         Member moved = new Member(SELF.id(), SELF.name(), "elsewhere", 7001, "region", "zone-2", 1);
-        desk.receive(A, new RingMessage.Decided(1, joint));
+        fixture.receive(A, new RingMessage.Decided(1, joint));
         start(moved, null);
 
-        Ring relocated = answer();
+        Ring relocated = acceptNextProposal();
 
         assertThat(Objects.requireNonNull(relocated.member(SELF.id())).address())
                 .isEqualTo("elsewhere:7001");
-        assertThat(RingSteps.behind(relocated)).contains(SELF.id());
+        assertThat(RingSteps.pendingNodes(relocated)).contains(SELF.id());
     }
 
     @Test
-    void whoLeftDoesNotComeBackByItself() throws IOException, RingSteps.Refused {
-        Ring in = done(step(REST, new RingChange.Join(SELF)));
-        desk.receive(A, new RingMessage.Decided(1, in));
+    void doesNotRejoinAfterLeaving() throws IOException, RingSteps.Refused {
+        Ring in = done(step(STABLE, new RingChange.Join(SELF)));
+        fixture.receive(A, new RingMessage.Decided(1, in));
         start(SELF, null);
         Ring out = done(step(in, new RingChange.Leave(SELF.id())));
-        desk.receive(A, new RingMessage.Decided(1, out));
-        desk.pass(60_000);
-        assertThat(refused).singleElement().asString().contains("has left the ring, or was removed");
-        assertThat(desk.take(RingMessage.Prepare.class)).isEmpty();
+        fixture.receive(A, new RingMessage.Decided(1, out));
+        fixture.advance(60_000);
+        assertThat(rejections).singleElement().asString().contains("has left the ring, or was removed");
+        assertThat(fixture.take(RingMessage.Prepare.class)).isEmpty();
 
-        desk.restart();
+        fixture.restart();
         start(SELF, null);
-        desk.pass(60_000);
+        fixture.advance(60_000);
 
-        assertThat(desk.sent).isEmpty();
-        assertThat(refused).hasSize(2);
-        // Unless somebody else lets it join.
-        desk.receive(A, new RingMessage.Decided(1, step(out, new RingChange.Join(SELF))));
-        desk.restart();
-        assertThat(RingFiles.loadLeft(desk.store)).isFalse();
+        assertThat(fixture.sent).isEmpty();
+        assertThat(rejections).hasSize(2);
+        // A join proposed by another node clears the flag.
+        fixture.receive(A, new RingMessage.Decided(1, step(out, new RingChange.Join(SELF))));
+        fixture.restart();
+        assertThat(RingFiles.loadLeft(fixture.store)).isFalse();
     }
 
     @Test
-    void whoseJoiningWasGivenUpTriesAgainAfterARestartOnly() throws IOException {
-        Ring joint = step(REST, new RingChange.Join(SELF));
-        desk.receive(A, new RingMessage.Decided(1, joint));
+    void retriesAbortedJoinOnlyAfterRestart() throws IOException {
+        Ring joint = step(STABLE, new RingChange.Join(SELF));
+        fixture.receive(A, new RingMessage.Decided(1, joint));
         start(SELF, null);
         Ring aborted = step(joint, new RingChange.Abort(SELF.id()));
-        desk.receive(A, new RingMessage.Decided(1, aborted));
-        desk.pass(60_000);
-        assertThat(refused).singleElement().asString().contains("given up");
-        assertThat(desk.sent).isEmpty();
+        fixture.receive(A, new RingMessage.Decided(1, aborted));
+        fixture.advance(60_000);
+        assertThat(rejections).singleElement().asString().contains("join was aborted");
+        assertThat(fixture.sent).isEmpty();
 
-        desk.restart();
+        fixture.restart();
         start(SELF, null);
 
-        assertThat(answer()).isEqualTo(step(aborted, new RingChange.Join(SELF)));
+        assertThat(acceptNextProposal()).isEqualTo(step(aborted, new RingChange.Join(SELF)));
     }
 
     private static Ring done(Ring joint) throws RingSteps.Refused {
         Ring ring = joint;
         while (ring.transition() != null) {
-            ring = RingSteps.synced(ring, RingSteps.behind(ring).iterator().next());
+            ring = RingSteps.synced(
+                    ring, RingSteps.pendingNodes(ring).iterator().next());
         }
         return ring;
     }
 
     private static Ring step(Ring ring, RingChange change) {
         try {
-            return RingSteps.begin(ring, change);
+            return RingSteps.start(ring, change);
         } catch (RingSteps.Refused e) {
             throw new IllegalArgumentException(e);
         }

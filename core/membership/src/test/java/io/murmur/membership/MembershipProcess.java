@@ -14,30 +14,33 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One life of a node of which there is nothing but its membership. Partitions are caught up with after a while, or not at first. */
+/**
+ * A simulated process that runs only the membership protocols. Its fake catch-ups take a random time and sometimes
+ * fail.
+ */
 final class MembershipProcess implements SimulatedProcess {
 
     static final MembershipSettings SETTINGS = new MembershipSettings(300, 20, 1_000, 3_000, 1_000, 300);
 
     private final NodeEnvironment environment;
-    private final PlantedBug bug;
-    private final RingConsensus keeper;
+    private final ConsensusMutant mutant;
+    private final RingConsensus consensus;
     private final BootstrapScheduler catchUp;
 
-    MembershipProcess(NodeEnvironment environment, PlantedBug bug, Consumer<Ring> adopted) throws IOException {
+    MembershipProcess(NodeEnvironment environment, ConsensusMutant mutant, Consumer<Ring> adopted) throws IOException {
         this.environment = environment;
-        this.bug = bug;
+        this.mutant = mutant;
         RingStore store = store();
-        this.keeper = RingConsensus.open(
+        this.consensus = RingConsensus.open(
                 environment.id(), SETTINGS, store, environment.network(), environment.timers(), environment.random());
-        Ring ring = keeper.ring();
+        Ring ring = consensus.ring();
         if (ring != null) {
             adopted.accept(ring);
         }
-        keeper.onAdopted(adopted);
+        consensus.onAdopted(adopted);
         this.catchUp = new BootstrapScheduler(
                 environment.id(),
-                keeper,
+                consensus,
                 this::catchUp,
                 environment.clock(),
                 environment.timers(),
@@ -46,63 +49,63 @@ final class MembershipProcess implements SimulatedProcess {
     }
 
     private RingStore store() {
-        return bug.inStore(
+        return mutant.wrapStore(
                 new DiskRingStore(
                         environment.disk(), environment.background(), environment.shard(), environment.fatal()),
                 environment);
     }
 
-    private PartitionSyncs.Handle catchUp(int partition, Consumer<@Nullable String> then) {
+    private PartitionSyncs.Handle catchUp(int partition, Consumer<@Nullable String> callback) {
         Duration time = Duration.ofMillis(1 + environment.random().nextInt(200));
         String failure = environment.random().nextInt(4) == 0 ? "not enough sources" : null;
-        return environment.timers().after(time, () -> then.accept(failure))::cancel;
+        return environment.timers().after(time, () -> callback.accept(failure))::cancel;
     }
 
-    /** Takes part in changes: catches up, and asks to be let in. */
+    /** Starts the bootstrap scheduler and the join protocol. */
     MembershipProcess joining(Member self) throws IOException {
         catchUp.start();
         JoinProtocol.start(
                 self,
                 null,
-                keeper,
+                consensus,
                 store(),
                 environment.timers(),
                 environment.random(),
-                former -> PreviousIdentity.Verdict.LEAVE_IT,
-                why -> {});
+                previous -> PreviousIdentity.Verdict.NEEDS_OPERATOR,
+                reason -> {});
         return this;
     }
 
-    /** Founds the cluster, unless it is there. */
-    MembershipProcess founding(ClusterFounding.Terms terms, Supplier<ClusterFounding.Met> met) {
-        again(new ClusterFounding(environment.id(), terms, keeper), met);
+    /** Keeps trying to create the cluster until this node has a ring. */
+    MembershipProcess founding(ClusterFounding.InitialSettings terms, Supplier<ClusterFounding.Discovered> discovered) {
+        retryFounding(new ClusterFounding(environment.id(), terms, consensus), discovered);
         return this;
     }
 
-    private void again(ClusterFounding founding, Supplier<ClusterFounding.Met> met) {
-        if (keeper.ring() == null) {
-            founding.consider(met.get());
-            environment.timers().after(Duration.ofMillis(100), () -> again(founding, met));
+    private void retryFounding(ClusterFounding founding, Supplier<ClusterFounding.Discovered> discovered) {
+        if (consensus.ring() == null) {
+            founding.proposeIfReady(discovered.get());
+            environment.timers().after(Duration.ofMillis(100), () -> retryFounding(founding, discovered));
         }
     }
 
-    /** Asks a node for its ring now and then, as gossip would have it do. */
+    /** Periodically fetches the ring from a random node, to simulate gossip. */
     MembershipProcess gossiping(List<NodeId> nodes) {
         environment.timers().after(Duration.ofMillis(200 + environment.random().nextInt(200)), () -> {
-            keeper.newerAt(nodes.get(environment.random().nextInt(nodes.size())));
+            consensus.newerAt(nodes.get(environment.random().nextInt(nodes.size())));
             gossiping(nodes);
         });
         return this;
     }
 
-    /** Does this on the control loop. */
+    /** Runs {@code task} on the control loop. */
     void run(Consumer<RingConsensus> task) {
-        environment.shard().execute(() -> task.accept(keeper));
+        environment.shard().execute(() -> task.accept(consensus));
     }
 
     @Override
     public @Nullable Ring ring() {
-        return keeper.ring();
+        return consensus.ring();
     }
 
     @Nullable
@@ -112,8 +115,8 @@ final class MembershipProcess implements SimulatedProcess {
 
     @Override
     public void receive(NodeId from, Message message) {
-        if (message instanceof RingMessage about) {
-            bug.receive(keeper, from, about);
+        if (message instanceof RingMessage ringMessage) {
+            mutant.receive(consensus, from, ringMessage);
         }
     }
 }

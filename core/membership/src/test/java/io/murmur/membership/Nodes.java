@@ -5,7 +5,7 @@ import io.murmur.model.ring.Member;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Nodes called a, b, c and so on, one in each of three zones in turn. */
+/** Creates test nodes named a, b, c and so on, assigned round-robin to three zones. */
 final class Nodes {
 
     static final int PARTITIONS = 8;

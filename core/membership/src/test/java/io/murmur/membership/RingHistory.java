@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** All rings that were adopted by anybody, and what must be true of them. */
+/** Records the rings that all nodes adopt, and checks the consensus invariants on them. */
 final class RingHistory {
 
     private final Consumer<Violation> violations;
@@ -30,11 +30,11 @@ final class RingHistory {
         this.violations = violations;
     }
 
-    /** A node follows this ring, be it newly adopted or found on its disk. */
+    /** Records that a node adopted a ring or loaded it from disk. */
     void adopted(NodeId node, Ring ring) {
-        Long former = newest.put(node, ring.epoch());
-        if (former != null && ring.epoch() < former) {
-            violated("no ring is unlearned", node + " had the ring of epoch " + former + " and has " + ring);
+        Long previous = newest.put(node, ring.epoch());
+        if (previous != null && ring.epoch() < previous) {
+            violated("epochs never regress", node + " had the ring of epoch " + previous + " and has " + ring);
         }
         Ring known = byEpoch.putIfAbsent(ring.epoch(), ring);
         if (known != null && !known.equals(ring)) {
@@ -42,19 +42,19 @@ final class RingHistory {
         }
     }
 
-    /** A node that has no ring. */
-    void none(NodeId node) {
+    /** Records that a node started without a ring. */
+    void startedWithoutRing(NodeId node) {
         if (newest.containsKey(node)) {
-            violated("no ring is unlearned", node + " had the ring of epoch " + newest.get(node) + " and has none");
+            violated("epochs never regress", node + " had the ring of epoch " + newest.get(node) + " and has none");
         }
     }
 
-    /** Every ring is one step from the one before. */
+    /** Checks that each ring follows from its predecessor by one valid step. */
     void check() {
         Ring before = null;
         for (Ring ring : byEpoch.values()) {
             if (before == null ? ring.epoch() != 1 : ring.epoch() != before.epoch() + 1 || !isStep(before, ring)) {
-                violated("rings follow one another by steps", before + " and " + ring);
+                violated("consecutive rings differ by one step", before + " and " + ring);
             }
             before = ring;
         }
@@ -64,14 +64,14 @@ final class RingHistory {
         return byEpoch.size();
     }
 
-    /** Whether any ring showed this step under way or done. */
-    boolean showed(Step step) {
+    /** Returns whether the step was in progress or complete in any ring. */
+    boolean contains(RingUpdate step) {
         return byEpoch.values().stream().anyMatch(ring -> shows(ring, step));
     }
 
-    private static boolean shows(Ring ring, Step step) {
+    private static boolean shows(Ring ring, RingUpdate step) {
         Transition transition = ring.transition();
-        return (transition != null && step.equals(new Step.Change(transition.change()))) || step.isTaken(ring);
+        return (transition != null && step.equals(new RingUpdate.Change(transition.change()))) || step.isApplied(ring);
     }
 
     private static boolean isStep(Ring before, Ring ring) {
@@ -90,42 +90,42 @@ final class RingHistory {
         for (Member member : before.members()) {
             possible.add(new RingChange.Leave(member.id()));
             for (Member by : ring.members()) {
-                possible.add(new RingChange.Replace(member.id(), by)); // Begun and done at once where nothing moves.
+                possible.add(new RingChange.Replace(member.id(), by)); // One step if no data moves.
             }
         }
         Set<String> names = new TreeSet<>(before.caches().keySet());
         names.addAll(ring.caches().keySet());
         return names.stream().anyMatch(name -> isStep(before, ring, name))
-                || possible.stream().anyMatch(change -> leadsTo(ring, () -> RingSteps.begin(before, change)))
-                || RingSteps.behind(before).stream()
+                || possible.stream().anyMatch(change -> leadsTo(ring, () -> RingSteps.start(before, change)))
+                || RingSteps.pendingNodes(before).stream()
                         .anyMatch(node -> leadsTo(ring, () -> RingSteps.synced(before, node)));
     }
 
-    /** Of a cache's. */
+    /** Returns whether one change to {@code cache} turns {@code before} into {@code ring}. */
     private static boolean isStep(Ring before, Ring ring, String cache) {
         List<CacheChange> possible =
                 new ArrayList<>(List.of(new CacheChange.Close(cache), new CacheChange.Drop(cache)));
-        CacheSettings former = before.caches().get(cache);
+        CacheSettings previous = before.caches().get(cache);
         CacheSettings now = ring.caches().get(cache);
         if (now != null) {
-            possible.add(former == null ? new CacheChange.Create(now) : new CacheChange.Alter(former, now));
+            possible.add(previous == null ? new CacheChange.Create(now) : new CacheChange.Alter(previous, now));
         }
         return possible.stream().anyMatch(change -> leadsTo(ring, () -> CacheSteps.change(before, change)));
     }
 
-    private interface Taken {
+    private interface RingSupplier {
         Ring step() throws RingSteps.Refused;
     }
 
-    private static boolean leadsTo(Ring ring, Taken taken) {
+    private static boolean leadsTo(Ring ring, RingSupplier supplier) {
         try {
-            return taken.step().equals(ring);
+            return supplier.step().equals(ring);
         } catch (RingSteps.Refused e) {
             return false;
         }
     }
 
-    private void violated(String promise, String detail) {
-        violations.accept(new Violation(promise, detail));
+    private void violated(String invariant, String detail) {
+        violations.accept(new Violation(invariant, detail));
     }
 }

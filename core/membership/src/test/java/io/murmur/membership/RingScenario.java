@@ -1,7 +1,7 @@
 package io.murmur.membership;
 
-import io.murmur.model.CacheBudget;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Durability;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
@@ -29,47 +29,47 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run: nodes found a cluster while machines crash and the network loses, repeats and reorders; operators ask for changes wherever they
- * like; then faults end, and the ring must come to rest, be the same everywhere, and change again when asked.
+ * One simulation run. Nodes create a cluster and receive random change requests during crashes and network faults.
+ * After the faults stop, all nodes must converge on one stable ring and still accept changes.
  */
 final class RingScenario {
 
-    private static final Duration LONGEST_RETURN = Duration.ofMinutes(2);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
 
     private final World world;
     private final RandomGenerator random;
-    private final PlantedBug bug;
+    private final ConsensusMutant mutant;
     private final List<NodeId> nodes;
     private final int seeds;
-    private final ClusterFounding.Terms terms;
+    private final ClusterFounding.InitialSettings terms;
     private final RingHistory history;
     private final Map<NodeId, MembershipProcess> processes = new LinkedHashMap<>();
-    private final List<Asked> asked = new ArrayList<>();
+    private final List<Submission> submissions = new ArrayList<>();
     private final long gapMillis;
     private int weights = 1;
-    private boolean isCalm;
+    private boolean areFaultsStopped;
 
-    /** What an operator asked, and was told. */
-    private static final class Asked {
-        final Step step;
-        final MembershipProcess life;
+    /** An operator's request and its result. */
+    private static final class Submission {
+        final RingUpdate step;
+        final MembershipProcess process;
 
         @Nullable
-        RingChangeAnswer answer;
+        RingChangeResult result;
 
-        Asked(Step step, MembershipProcess life) {
+        Submission(RingUpdate step, MembershipProcess process) {
             this.step = step;
-            this.life = life;
+            this.process = process;
         }
     }
 
-    private RingScenario(long seed, PlantedBug bug, Transcript transcript) {
+    private RingScenario(long seed, ConsensusMutant mutant, Transcript transcript) {
         this.world = new World(seed, WorldSettings.DEFAULT, this::start, transcript);
-        this.random = world.stream();
-        this.bug = bug;
+        this.random = world.newRandom();
+        this.mutant = mutant;
         this.nodes = Nodes.ids(random.nextInt(3, 8));
         this.seeds = random.nextInt(1, 4);
-        this.terms = new ClusterFounding.Terms(
+        this.terms = new ClusterFounding.InitialSettings(
                 Nodes.PARTITIONS,
                 random.nextInt(1, 4),
                 random.nextInt(1, nodes.size() + 1),
@@ -83,24 +83,24 @@ final class RingScenario {
         }
     }
 
-    static List<Violation> run(long seed, PlantedBug bug) {
-        return new RingScenario(seed, bug, Transcript.NONE).run();
+    static List<Violation> run(long seed, ConsensusMutant mutant) {
+        return new RingScenario(seed, mutant, Transcript.NONE).run();
     }
 
-    /** What happened, as a number. */
+    /** Runs a seed and returns a hash of its events. */
     static long digest(long seed) {
-        RingScenario scenario = new RingScenario(seed, PlantedBug.NONE, Transcript.NONE);
+        RingScenario scenario = new RingScenario(seed, ConsensusMutant.NONE, Transcript.NONE);
         scenario.run();
         return scenario.world.digest();
     }
 
-    static List<Violation> replay(long seed, PlantedBug bug) {
-        return new RingScenario(seed, bug, Transcript.to(System.out::println)).run();
+    static List<Violation> replay(long seed, ConsensusMutant mutant) {
+        return new RingScenario(seed, mutant, Transcript.to(System.out::println)).run();
     }
 
-    /** How many rings a run saw. */
+    /** Runs a seed and returns the number of rings adopted. */
     static long epochs(long seed) {
-        RingScenario scenario = new RingScenario(seed, PlantedBug.NONE, Transcript.NONE);
+        RingScenario scenario = new RingScenario(seed, ConsensusMutant.NONE, Transcript.NONE);
         scenario.run();
         return scenario.history.epochs();
     }
@@ -108,22 +108,22 @@ final class RingScenario {
     private MembershipProcess start(NodeEnvironment environment) throws Exception {
         NodeId self = environment.id();
         int number = nodes.indexOf(self);
-        MembershipProcess process = new MembershipProcess(environment, bug, ring -> history.adopted(self, ring));
+        MembershipProcess process = new MembershipProcess(environment, mutant, ring -> history.adopted(self, ring));
         if (process.ring() == null) {
-            history.none(self);
+            history.startedWithoutRing(self);
         }
         processes.put(self, process);
-        // Now and then a node comes back at another port.
+        // Occasionally restart the node on a different port.
         Member member = Nodes.member(number);
         int port = random.nextInt(8) == 0 ? random.nextInt(7000, 8000) : member.port();
-        return process.founding(terms, this::met)
+        return process.founding(terms, this::discovered)
                 .joining(new Member(
                         self, member.name(), member.host(), port, member.region(), member.zone(), member.weight()))
                 .gossiping(nodes);
     }
 
-    /** As if gossip had not heard of any ring: only the agreement itself keeps a second first ring away. */
-    private ClusterFounding.Met met() {
+    /** Returns a discovery view that never reports a ring, so that only consensus prevents a second first ring. */
+    private ClusterFounding.Discovered discovered() {
         List<Member> ringless = new ArrayList<>();
         for (int node = 0; node < nodes.size(); node++) {
             MembershipProcess process = processes.get(nodes.get(node));
@@ -131,38 +131,38 @@ final class RingScenario {
                 ringless.add(Nodes.member(node));
             }
         }
-        return new ClusterFounding.Met(ringless, nodes.subList(0, seeds), false);
+        return new ClusterFounding.Discovered(ringless, nodes.subList(0, seeds), false);
     }
 
     private List<Violation> run() {
-        fault();
+        scheduleFaults();
         world.startAll();
-        operate();
+        scheduleChanges();
         world.run(Duration.ofSeconds(random.nextInt(5, 25)));
-        isCalm = true;
+        areFaultsStopped = true;
         world.heal();
-        mustCome("every change is answered", this::areAnswered);
-        // What some voter has accepted and nobody follows up is finished by then.
+        expectEventually("every change gets a result", this::allHaveResults);
+        // Give voters time to complete abandoned proposals.
         world.run(Duration.ofMillis(3 * MembershipProcess.SETTINGS.finishMillis()));
-        mustCome("the ring comes to rest and is the same everywhere", this::isAtRest);
-        Asked one = Objects.requireNonNull(ask(nodes.get(random.nextInt(nodes.size())), moveOfAMember()));
-        Asked other = Objects.requireNonNull(ask(nodes.get(random.nextInt(nodes.size())), moveOfAMember()));
-        mustCome("two operators at once are both answered", this::areAnswered);
-        if (!(one.answer instanceof RingChangeAnswer.Begun) && !(other.answer instanceof RingChangeAnswer.Begun)) {
-            world.violation(new Violation("of two changes one begins", one.answer + " and " + other.answer));
+        expectEventually("all nodes converge on a stable ring", this::isStable);
+        Submission one = Objects.requireNonNull(submit(nodes.get(random.nextInt(nodes.size())), moveOfAMember()));
+        Submission other = Objects.requireNonNull(submit(nodes.get(random.nextInt(nodes.size())), moveOfAMember()));
+        expectEventually("two concurrent changes both get a result", this::allHaveResults);
+        if (!(one.result instanceof RingChangeResult.Started) && !(other.result instanceof RingChangeResult.Started)) {
+            world.violation(new Violation("one of two changes starts", one.result + " and " + other.result));
         }
-        mustCome("the ring comes to rest again", this::isAtRest);
+        expectEventually("the ring stabilizes again", this::isStable);
         history.check();
-        asked.forEach(this::checkTruth);
+        submissions.forEach(this::checkResult);
         return world.violations();
     }
 
-    private void mustCome(String what, BooleanSupplier condition) {
-        // Looked at now and then: each look costs more than an event.
-        long end = world.nowNanos() + LONGEST_RETURN.toNanos();
+    private void expectEventually(String description, BooleanSupplier condition) {
+        // Poll at intervals, because a check costs more than a simulated event.
+        long end = world.nowNanos() + RECOVERY_TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (world.nowNanos() > end) {
-                world.violation(new Violation(what, "not within " + LONGEST_RETURN + ": " + state()));
+                world.violation(new Violation(description, "not within " + RECOVERY_TIMEOUT + ": " + state()));
                 return;
             }
             world.run(Duration.ofMillis(100));
@@ -181,78 +181,77 @@ final class RingScenario {
         return state.toString();
     }
 
-    private boolean isAtRest() {
+    private boolean isStable() {
         Ring ring = null;
         for (NodeId node : nodes) {
             MembershipProcess process = processes.get(node);
             if (!world.isUp(node) || process == null || process.ring() == null) {
                 return false;
             }
-            Ring own = process.ring();
-            if (own.transition() != null || (ring != null && own.epoch() != ring.epoch())) {
+            Ring local = process.ring();
+            if (local.transition() != null || (ring != null && local.epoch() != ring.epoch())) {
                 return false;
             }
-            ring = own;
+            ring = local;
         }
         return true;
     }
 
-    private boolean areAnswered() {
-        return asked.stream()
-                .allMatch(one -> one.answer != null
-                        || processes.values().stream().noneMatch(process -> process.equals(one.life)));
+    private boolean allHaveResults() {
+        return submissions.stream()
+                .allMatch(one -> one.result != null
+                        || processes.values().stream().noneMatch(process -> process.equals(one.process)));
     }
 
-    private void checkTruth(Asked one) {
-        // Moves and relocations are each asked for once in a run, so whoever shows them was told of them by this very
-        // request.
+    private void checkResult(Submission one) {
+        // These changes are unique within a run, so a ring that contains one must result from this request.
         boolean isUnique = switch (one.step) {
-            case Step.Change change ->
+            case RingUpdate.Change change ->
                 change.change() instanceof RingChange.Move || change.change() instanceof RingChange.Relocate;
-            case Step.Caches caches ->
+            case RingUpdate.Caches caches ->
                 caches.change() instanceof CacheChange.Create || caches.change() instanceof CacheChange.Alter;
             default -> false;
         };
-        if (one.answer instanceof RingChangeAnswer.Begun && isUnique && !history.showed(one.step)) {
-            world.violation(new Violation("what has begun is seen", one.step + " was never seen"));
+        if (one.result instanceof RingChangeResult.Started && isUnique && !history.contains(one.step)) {
+            world.violation(new Violation("a started change appears in a ring", one.step + " was never seen"));
         }
-        if (one.answer instanceof RingChangeAnswer.Refused refused && isUnique && history.showed(one.step)) {
-            world.violation(new Violation("what is refused is not done", one.step + ": " + refused.why()));
+        if (one.result instanceof RingChangeResult.Refused refused && isUnique && history.contains(one.step)) {
+            world.violation(new Violation("a rejected change has no effect", one.step + ": " + refused.reason()));
         }
     }
 
     // ---- operators
 
-    private void operate() {
+    private void scheduleChanges() {
         world.after(Duration.ofMillis(random.nextLong(1_500)), () -> {
-            if (!isCalm) {
+            if (!areFaultsStopped) {
                 int times = random.nextInt(1, 4);
                 for (int i = 0; i < times; i++) {
                     NodeId node = nodes.get(random.nextInt(nodes.size()));
                     if (random.nextInt(4) == 0) {
-                        askForCache(node);
+                        submitCacheChange(node);
                     } else {
-                        ask(node, someChange());
+                        submit(node, randomChange());
                     }
                 }
-                operate();
+                scheduleChanges();
             }
         });
     }
 
-    private @Nullable Asked ask(NodeId node, RingChange change) {
-        return ask(node, new Step.Change(change), (keeper, then) -> keeper.change(change, then));
+    private @Nullable Submission submit(NodeId node, RingChange change) {
+        return submit(node, new RingUpdate.Change(change), (consensus, callback) -> consensus.change(change, callback));
     }
 
-    /** With a bound that no other change has. */
-    private void askForCache(NodeId node) {
+    /** Requests a random cache change, using a unique size limit to identify it. */
+    private void submitCacheChange(NodeId node) {
         String name = "cache-" + random.nextInt(3);
         MembershipProcess process = processes.get(node);
         Ring ring = process == null ? null : process.ring();
         CacheSettings there = ring == null ? null : ring.caches().get(name);
-        CacheBudget budget = new CacheBudget(Long.MAX_VALUE, weights++, CacheBudget.Eviction.LRU);
+        CacheSizeLimit budget = new CacheSizeLimit(Long.MAX_VALUE, weights++, CacheSizeLimit.Eviction.LRU);
         CacheSettings wanted =
-                new CacheSettings(name, 1, Level.QUORUM, Level.QUORUM, Durability.FSYNC, null).within(budget);
+                new CacheSettings(name, 1, Level.QUORUM, Level.QUORUM, Durability.FSYNC, null).withSizeLimit(budget);
         CacheChange change = there == null
                 ? new CacheChange.Create(wanted)
                 : switch (random.nextInt(4)) {
@@ -261,31 +260,31 @@ final class RingScenario {
                     case 2 -> new CacheChange.Create(wanted);
                     default -> new CacheChange.Alter(there, wanted);
                 };
-        ask(node, new Step.Caches(change), (keeper, then) -> keeper.change(change, then));
+        submit(node, new RingUpdate.Caches(change), (consensus, callback) -> consensus.change(change, callback));
     }
 
-    /** Asks what a step stands for. */
+    /** Submits the change that corresponds to a step. */
     private interface Request {
-        void send(RingConsensus keeper, Consumer<RingChangeAnswer> then);
+        void send(RingConsensus consensus, Consumer<RingChangeResult> callback);
     }
 
-    private @Nullable Asked ask(NodeId node, Step step, Request request) {
+    private @Nullable Submission submit(NodeId node, RingUpdate step, Request request) {
         MembershipProcess process = processes.get(node);
         if (process == null || !world.isUp(node)) {
             return null;
         }
-        Asked one = new Asked(step, process);
-        asked.add(one);
-        process.run(keeper -> request.send(keeper, answer -> {
-            if (one.answer != null) {
-                world.violation(new Violation("a change is answered once", one.answer + ", then " + answer));
+        Submission one = new Submission(step, process);
+        submissions.add(one);
+        process.run(consensus -> request.send(consensus, result -> {
+            if (one.result != null) {
+                world.violation(new Violation("a change has one result", one.result + ", then " + result));
             }
-            one.answer = answer;
+            one.result = result;
         }));
         return one;
     }
 
-    private RingChange someChange() {
+    private RingChange randomChange() {
         int number = random.nextInt(nodes.size());
         NodeId node = nodes.get(number);
         return switch (random.nextInt(13)) {
@@ -295,11 +294,11 @@ final class RingScenario {
             case 4, 5 -> new RingChange.Abort(node);
             case 8 -> new RingChange.Replace(node, Nodes.member(random.nextInt(nodes.size())));
             case 6, 7 -> new RingChange.Relocate(node, "host-" + weights++, 7000);
-            default -> someMove();
+            default -> randomMove();
         };
     }
 
-    private RingChange someMove() {
+    private RingChange randomMove() {
         return moveOf(nodes.get(random.nextInt(nodes.size())));
     }
 
@@ -315,25 +314,25 @@ final class RingScenario {
 
     // ---- faults
 
-    private void fault() {
+    private void scheduleFaults() {
         world.after(Duration.ofMillis(random.nextLong(2 * gapMillis)), () -> {
-            if (!isCalm) {
-                strike();
-                fault();
+            if (!areFaultsStopped) {
+                injectFault();
+                scheduleFaults();
             }
         });
     }
 
-    private void strike() {
+    private void injectFault() {
         NodeId node = nodes.get(random.nextInt(nodes.size()));
         switch (random.nextInt(9)) {
             case 0 -> {
                 world.kill(node);
-                later(() -> world.start(node));
+                scheduleRecovery(() -> world.start(node));
             }
             case 1 -> {
                 world.crash(node);
-                later(() -> world.start(node));
+                scheduleRecovery(() -> world.start(node));
             }
             case 2, 3 -> world.disk(node).crashInside(random.nextInt(1, 12));
             case 4 -> {
@@ -342,7 +341,7 @@ final class RingScenario {
                 nodes.forEach(each -> (random.nextBoolean() ? one : other).add(each));
                 Runnable there = world.cut(one, other);
                 Runnable back = world.cut(other, one);
-                later(() -> {
+                scheduleRecovery(() -> {
                     there.run();
                     back.run();
                 });
@@ -350,26 +349,27 @@ final class RingScenario {
             case 5 -> {
                 Set<NodeId> others = new LinkedHashSet<>(nodes);
                 others.remove(node);
-                later(random.nextBoolean() ? world.cut(Set.of(node), others) : world.cut(others, Set.of(node)));
+                scheduleRecovery(
+                        random.nextBoolean() ? world.cut(Set.of(node), others) : world.cut(others, Set.of(node)));
             }
             case 6 -> {
-                world.conditions(NetworkConditions.CALM
+                world.conditions(NetworkConditions.HEALTHY
                         .withLoss(random.nextDouble(0.3))
                         .withDuplication(random.nextDouble(0.4))
                         .withDelays(random.nextLong(100, 50_000), random.nextDouble(0.2), 2_000_000));
-                later(() -> world.conditions(NetworkConditions.CALM));
+                scheduleRecovery(() -> world.conditions(NetworkConditions.HEALTHY));
             }
             case 7 -> {
                 world.slowDisk(node, random.nextInt(2, 200));
-                later(() -> world.slowDisk(node, 1));
+                scheduleRecovery(() -> world.slowDisk(node, 1));
             }
             default -> world.stall(node, Duration.ofMillis(random.nextLong(10, 1_500)));
         }
     }
 
-    private void later(Runnable end) {
+    private void scheduleRecovery(Runnable end) {
         world.after(Duration.ofMillis(random.nextLong(20, 2_000)), () -> {
-            if (!isCalm) {
+            if (!areFaultsStopped) {
                 end.run();
             }
         });

@@ -12,17 +12,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Simulates the agreement on rings under many seeds, and checks that each mutant is detected. */
 class RingSimulationTest {
 
-    private static final int SEEDS_FOR_A_BUG = 200;
+    private static final int SEEDS_PER_MUTANT = 200;
 
     /** The seed to try first for each mutant. The others are searched only if it no longer detects the mutant. */
-    private static final Map<PlantedBug, Integer> DETECTING_SEEDS = Map.of(
-            PlantedBug.FORGET_THE_VOTE_AT_RESTART, 119,
-            PlantedBug.ANSWER_BEFORE_IT_IS_DURABLE, 32,
-            PlantedBug.IGNORE_THE_ACCEPTED_RING, 6,
-            PlantedBug.DECIDE_WITH_ONE_SHORT, 12);
+    private static final Map<ConsensusMutant, Integer> DETECTING_SEEDS = Map.of(
+            ConsensusMutant.FORGET_THE_VOTE_AT_RESTART, 119,
+            ConsensusMutant.ANSWER_BEFORE_IT_IS_DURABLE, 32,
+            ConsensusMutant.IGNORE_THE_ACCEPTED_RING, 6,
+            ConsensusMutant.DECIDE_WITH_ONE_SHORT, 12);
 
     @Test
-    void everyEpochHasOneRingOneStepFromTheLastAndChangesEnd() {
+    void consensusIsSafeAndLiveUnderFaults() {
         assertNoViolations(1, 10);
         long epochs = 0;
         for (long seed = 1; seed <= 10; seed++) {
@@ -39,7 +39,7 @@ class RingSimulationTest {
 
     private static void assertNoViolations(long firstSeed, long lastSeed) {
         for (long seed = firstSeed; seed <= lastSeed; seed++) {
-            assertThat(RingScenario.run(seed, PlantedBug.NONE))
+            assertThat(RingScenario.run(seed, ConsensusMutant.NONE))
                     .as("seed %d", seed)
                     .isEmpty();
         }
@@ -54,12 +54,12 @@ class RingSimulationTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void aPlantedBugIsCaught(PlantedBug bug) {
+    void detectsMutant(ConsensusMutant mutant) {
         IntStream seeds = IntStream.concat(
-                IntStream.of(DETECTING_SEEDS.getOrDefault(bug, 1)), IntStream.rangeClosed(1, SEEDS_FOR_A_BUG));
+                IntStream.of(DETECTING_SEEDS.getOrDefault(mutant, 1)), IntStream.rangeClosed(1, SEEDS_PER_MUTANT));
 
-        assertThat(seeds.anyMatch(seed -> !RingScenario.run(seed, bug).isEmpty()))
-                .as("detected within %d seeds", SEEDS_FOR_A_BUG)
+        assertThat(seeds.anyMatch(seed -> !RingScenario.run(seed, mutant).isEmpty()))
+                .as("detected within %d seeds", SEEDS_PER_MUTANT)
                 .isTrue();
     }
 }

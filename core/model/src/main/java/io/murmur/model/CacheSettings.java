@@ -5,16 +5,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named cache (Cassandra would say keyspace) and what its calls get unless they ask for something else.
+ * The definition of a named cache (a keyspace in Cassandra), with the defaults for its requests.
  *
- * @param name 1 to 64 of {@code a-z A-Z 0-9 . _ -}
- * @param replicas owners of each key in each region, 1 to the ring's replicas
- * @param readLevel default level of reads
- * @param writeLevel default level of writes
- * @param durability when a replica acknowledges
- * @param timeToLive default time to live, or null for no expiry
- * @param budget how much of it each node may hold
- * @param events of its keys that Redis clients are told of
+ * @param name 1 to 64 characters from {@code a-z A-Z 0-9 . _ -}
+ * @param replicas the replication factor per region, from 1 to that of the ring
+ * @param readLevel the default consistency level for reads
+ * @param writeLevel the default consistency level for writes
+ * @param durability determines when a replica acknowledges a write
+ * @param timeToLive the default TTL, or null for no expiry
+ * @param sizeLimit the size limit per node
+ * @param events the enabled Redis keyspace notifications
  */
 public record CacheSettings(
         String name,
@@ -23,15 +23,18 @@ public record CacheSettings(
         Level writeLevel,
         Durability durability,
         @Nullable Duration timeToLive,
-        CacheBudget budget,
+        CacheSizeLimit sizeLimit,
         Set<KeyEvent> events) {
 
     public static final int MAX_NAME_LENGTH = 64;
 
-    /** The longest time to live that a cache can be given: a hundred years. A ring on disk may hold a longer one, so the constructor takes it. */
+    /**
+     * The maximum default TTL, 100 years. The constructor does not enforce it, because a stored ring may contain a
+     * longer one.
+     */
     public static final Duration MAX_TIME_TO_LIVE = Duration.ofDays(36_525);
 
-    /** Without a bound, and without events. */
+    /** Creates settings without a size limit or keyspace notifications. */
     public CacheSettings(
             String name,
             int replicas,
@@ -39,13 +42,14 @@ public record CacheSettings(
             Level writeLevel,
             Durability durability,
             @Nullable Duration timeToLive) {
-        this(name, replicas, readLevel, writeLevel, durability, timeToLive, CacheBudget.NONE, Set.of());
+        this(name, replicas, readLevel, writeLevel, durability, timeToLive, CacheSizeLimit.NONE, Set.of());
     }
 
     public CacheSettings {
         events = Set.copyOf(events);
         if (!isValidName(name)) {
-            throw new IllegalArgumentException("a cache's name is 1 to 64 of a-z A-Z 0-9 . _ - but was '" + name + "'");
+            throw new IllegalArgumentException(
+                    "cache name must be 1 to 64 characters from a-z A-Z 0-9 . _ - but was '" + name + "'");
         }
         if (replicas < 1) {
             throw new IllegalArgumentException("replicas of cache '" + name + "' must be at least 1: " + replicas);
@@ -59,18 +63,18 @@ public record CacheSettings(
         }
     }
 
-    /** The architecture's defaults: three replicas, LOCAL_QUORUM both ways, fsync, no expiry. */
+    /** Returns the default settings: three replicas, LOCAL_QUORUM for reads and writes, fsync, and no expiry. */
     public static CacheSettings named(String name) {
         return new CacheSettings(name, 3, Level.LOCAL_QUORUM, Level.LOCAL_QUORUM, Durability.FSYNC, null);
     }
 
-    /** Returns the same settings for a cache of another name. */
+    /** Returns a copy with a different name. */
     public CacheSettings withName(String other) {
-        return new CacheSettings(other, replicas, readLevel, writeLevel, durability, timeToLive, budget, events);
+        return new CacheSettings(other, replicas, readLevel, writeLevel, durability, timeToLive, sizeLimit, events);
     }
 
-    /** Returns the same with another budget. */
-    public CacheSettings within(CacheBudget other) {
+    /** Returns a copy with a different size limit. */
+    public CacheSettings withSizeLimit(CacheSizeLimit other) {
         return new CacheSettings(name, replicas, readLevel, writeLevel, durability, timeToLive, other, events);
     }
 

@@ -4,11 +4,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Value or tombstone that a replica holds for a key. Every change to a replica is {@link #merge}, which is commutative, associative and idempotent, so that
- * messages may be lost, doubled, delayed and reordered and the replicas still end up equal.
+ * The versioned value or tombstone that a replica stores for a key. Replicas apply every change with {@link #merge},
+ * which is commutative, associative and idempotent. They therefore converge even if messages are retried, duplicated or
+ * reordered.
  *
- * <p>The merge keeps the greater version. Two different cells of one version exist only where a node's clock went back across a restart;
- * then a tombstone wins over a value, and the greater bytes over the smaller, so that the merge stays a maximum over a total order.
+ * <p>The higher version wins. Different cells share a version only if a node's clock went backwards across a restart.
+ * To keep the order total, a tombstone then wins over a value, and values are compared as unsigned bytes.
  */
 public sealed interface Cell {
 
@@ -24,22 +25,22 @@ public sealed interface Cell {
     Version lastChange();
 
     /**
-     * Returns whether the cluster stored this cell without changing the key: to complete a Paxos round, to lock or unlock
-     * the key, or to protect it from eviction.
+     * Returns whether the cluster stored this cell without changing the key: to complete a Paxos round, to lock or
+     * unlock the key, or to protect it from eviction.
      */
     default boolean isRewrite() {
         return !lastChange().equals(version());
     }
 
-    /** The bytes this cell occupies in memory, about. */
+    /** Returns the approximate size of this cell in memory, in bytes. */
     int weightBytes();
 
     /**
-     * A value.
+     * A cell that contains a value.
      *
-     * @param expiresAtMillis wall-clock milliseconds since the Unix epoch from which on the value is as good as deleted, chosen once by
-     *     the coordinator; {@link #NEVER} for no expiry
-     * @param value not to be changed
+     * @param expiresAtMillis the expiry time in milliseconds since the Unix epoch, fixed by the coordinator, or
+     *     {@link #NEVER}
+     * @param value the bytes, which must not be modified
      */
     record Live(Version version, long expiresAtMillis, byte[] value, Version lastChange) implements Cell {
 
@@ -74,7 +75,7 @@ public sealed interface Cell {
         }
     }
 
-    /** A deletion, kept so that older values that still travel cannot return. */
+    /** A deletion marker, stored so that a delayed older write cannot resurrect the key. */
     record Tombstone(Version version, Version lastChange) implements Cell {
 
         /** Creates a deletion that changes its key. */
@@ -88,7 +89,7 @@ public sealed interface Cell {
         }
     }
 
-    /** The greater of two cells; either may be absent. */
+    /** Returns the newer of two cells, either of which may be null. */
     static @Nullable Cell merge(@Nullable Cell a, @Nullable Cell b) {
         if (a == null) {
             return b;
@@ -96,12 +97,12 @@ public sealed interface Cell {
         return b == null ? a : mergePresent(a, b);
     }
 
-    /** The greater of two cells. */
+    /** Returns the newer of two non-null cells. */
     static Cell mergePresent(Cell a, Cell b) {
         return compare(a, b) >= 0 ? a : b;
     }
 
-    /** The total order whose maximum is the merge. */
+    /** Compares cells in the total order that {@link #merge} uses. */
     static int compare(Cell a, Cell b) {
         int byVersion = a.version().compareTo(b.version());
         if (byVersion != 0) {
@@ -114,7 +115,7 @@ public sealed interface Cell {
         return Boolean.compare(a instanceof Tombstone, b instanceof Tombstone);
     }
 
-    /** The value a reader may see at this moment, or null when there is none: no cell, a tombstone, or expired. */
+    /** Returns the value that is readable at the given time, or null if the cell is null, a tombstone or expired. */
     static @Nullable Live visible(@Nullable Cell cell, long wallMillis) {
         return cell instanceof Live live && wallMillis < live.expiresAtMillis ? live : null;
     }
@@ -126,8 +127,9 @@ public sealed interface Cell {
     }
 
     /**
-     * Returns the expiry time of a ghost: of the empty value that stands for one which was evicted by itself. It is the time at which that was written, negated. So to readers a
-     * ghost has expired long ago, and followers can tell when its key last changed.
+     * Returns the expiry time for a ghost entry, the empty value that replaces an individually evicted value. The
+     * result is the negated write time of the evicted value, so readers see the entry as expired and change feeds can
+     * still determine when the key last changed.
      */
     static long ghostExpiry(Version evicted) {
         return -evicted.wallMillis();

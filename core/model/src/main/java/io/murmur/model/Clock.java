@@ -1,9 +1,9 @@
 package io.murmur.model;
 
 /**
- * The time, as one node sees it. The two readings are unrelated: one measures, the other names moments.
+ * A node's source of monotonic time, for measuring durations, and of wall-clock time, for timestamps.
  *
- * <p>Callable from any thread; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public interface Clock {
 
@@ -14,9 +14,9 @@ public interface Clock {
     long wallMillis();
 
     /**
-     * Returns how many milliseconds {@link #wallMillis} is deliberately ahead of the real time. This is 0, except for the
-     * cluster time after the clocks of a whole cluster were set back. Absolute times from and to applications must be
-     * converted by it.
+     * Returns how many milliseconds {@link #wallMillis} is deliberately ahead of the real time. This is 0, except for
+     * the cluster time after the clocks of a whole cluster were set back. Absolute times from and to applications must
+     * be converted by it.
      */
     default long leadMillis() {
         return 0;

@@ -3,10 +3,11 @@ package io.murmur.model;
 import java.util.zip.CRC32C;
 
 /**
- * A cell's fingerprint: two replicas that answer with equal digests hold equal cells. The version alone tells all cells apart but those
- * of a node whose clock went back across a restart; only among these could two checksums be equal by chance, one time in 2^32.
+ * A cell's fingerprint, used to compare replicas without transferring values. The version alone identifies a cell
+ * unless a node's clock went backwards across a restart. Only then can digests collide, with a probability of 1 in
+ * 2^32.
  *
- * @param checksum over what the version does not say: kind, expiry, and the value's CRC32C
+ * @param checksum covers the cell type, the expiry time and the value's CRC32C
  */
 public record Digest(Version version, int checksum) {
 
@@ -17,7 +18,7 @@ public record Digest(Version version, int checksum) {
         if (cell instanceof Cell.Live live) {
             CRC32C crc = new CRC32C();
             crc.update(live.value(), 0, live.value().length);
-            // Not 0, which is a tombstone's, for an empty value that does not expire.
+            // An empty value without expiry must not get checksum 0, which denotes a tombstone.
             int checksum = (int) crc.getValue() + 31 * Long.hashCode(live.expiresAtMillis()) + 1;
             return new Digest(live.version(), checksum);
         }

@@ -1,12 +1,12 @@
 package io.murmur.model;
 
-/** Moment from which a replica may acknowledge a write; a setting of each cache. */
+/** A per-cache setting that determines when a replica acknowledges a write. */
 public enum Durability {
-    /** After the commit log's fsync that covers it: an acknowledged write survives kill -9 and power loss. */
+    /** Acknowledges after the commit log's fsync. Acknowledged writes survive kill -9 and power loss. */
     FSYNC,
     /**
-     * After the operating system has taken it; the commit log is synced every so many milliseconds. An acknowledged write survives
-     * kill -9, and may be lost, up to the interval, by power loss.
+     * Acknowledges once the write reaches the operating system, and syncs the commit log periodically. Acknowledged
+     * writes survive kill -9, but a power loss can lose those of the last interval.
      */
     INTERVAL
 }

@@ -3,12 +3,13 @@ package io.murmur.model;
 import java.time.Duration;
 
 /**
- * Clock that versions come from: a hybrid logical clock (Kulkarni 2014, algorithm 1, with the counter folded into the low bits of one long).
+ * Generates versions with a hybrid logical clock (Kulkarni 2014, algorithm 1). The counter occupies the low bits of the
+ * timestamp.
  *
- * <p>A stamp is greater than every stamp before it and than every version observed, whatever the wall clock does. A version more than
- * the drift bound ahead of the own wall clock is not observed: one bad clock must not drag the others along.
+ * <p>Each version is higher than all versions generated or observed before, even if the wall clock goes backwards.
+ * Callers must not observe versions beyond the maximum drift, so that one wrong clock cannot advance the others.
  *
- * <p>Each shard has its own; used on the shard's thread alone.
+ * <p>Not thread-safe. Each shard has its own instance.
  */
 public final class HybridClock {
 
@@ -23,13 +24,16 @@ public final class HybridClock {
         this.maxDriftMillis = maxDrift.toMillis();
     }
 
-    /** A version greater than all this clock has given or observed. */
+    /** Returns a new version that is higher than all versions generated or observed so far. */
     public Version stamp() {
         last = Math.max(last + 1, clock.wallMillis() << Version.COUNTER_BITS);
         return new Version(last, self);
     }
 
-    /** Later stamps will be greater than this version. Only for versions that are not {@link #millisTooFarAhead too far ahead}. */
+    /**
+     * Ensures that future versions are higher than {@code version}, which must not be
+     * {@linkplain #millisTooFarAhead too far ahead}.
+     */
     public void observe(Version version) {
         last = Math.max(last, version.timestamp());
     }
@@ -39,12 +43,12 @@ public final class HybridClock {
         return last >>> Version.COUNTER_BITS;
     }
 
-    /** By how many milliseconds two clocks may differ that others accept the versions of. */
-    public long mostApartMillis() {
+    /** Returns the maximum difference in milliseconds between two clocks whose versions are both accepted. */
+    public long maxSkewMillis() {
         return 2 * maxDriftMillis;
     }
 
-    /** By how many milliseconds a version lies beyond the drift bound; 0 or less when it is acceptable. */
+    /** Returns by how many milliseconds a version exceeds the maximum drift, or at most 0 if it is acceptable. */
     public long millisTooFarAhead(Version version) {
         return version.wallMillis() - clock.wallMillis() - maxDriftMillis;
     }

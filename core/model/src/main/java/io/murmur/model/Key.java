@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The name of a cell: a cache and up to 64 KiB of bytes. Ordered by (slot, cache, bytes unsigned), so that a partition is one
- * contiguous range. Immutable: the array handed in is not copied and must not be changed.
+ * Identifies a cell by a cache name and up to 64 KiB of bytes. Keys are ordered by slot, cache and unsigned bytes, so
+ * each partition is a contiguous range. Immutable, but the array is not copied and must not be modified.
  */
 public final class Key implements Comparable<Key> {
 
@@ -16,7 +16,7 @@ public final class Key implements Comparable<Key> {
 
     public Key(String cache, byte[] bytes) {
         if (!isValidCache(cache)) {
-            throw new IllegalArgumentException("not a cache's name: '" + cache + "'");
+            throw new IllegalArgumentException("invalid cache name: '" + cache + "'");
         }
         if (bytes.length > Limits.KEY_CEILING_BYTES) {
             throw new IllegalArgumentException(
@@ -28,7 +28,7 @@ public final class Key implements Comparable<Key> {
         this.hash = hash(cache, Arrays.hashCode(bytes));
     }
 
-    /** Returns whether a key may have a cache of this name: one of clients, or one for {@link ClearMark}s. */
+    /** Returns whether the name is a valid cache name, with or without the {@link ClearMark} suffix. */
     public static boolean isValidCache(String name) {
         return CacheSettings.isValidName(name)
                 || (name.length() > 1 && CacheSettings.isValidName(ClearMark.cacheOf(name)));
@@ -42,7 +42,7 @@ public final class Key implements Comparable<Key> {
         return cache;
     }
 
-    /** The {@link #hashCode} of a key whose bytes are a part of an array. */
+    /** Computes the {@link #hashCode} of a key from a range of an array. */
     public static int hash(String cache, byte[] in, int from, int to) {
         int hash = 1;
         for (int i = from; i < to; i++) {
@@ -55,12 +55,12 @@ public final class Key implements Comparable<Key> {
         return 31 * cache.hashCode() + hashOfBytes;
     }
 
-    /** The key's bytes; not to be changed. */
+    /** Returns the key's bytes, which must not be modified. */
     public byte[] bytes() {
         return bytes;
     }
 
-    /** The slot, 0 to 16383, as Redis Cluster computes it. */
+    /** Returns the key's Redis Cluster hash slot, 0 to 16383. */
     public int slot() {
         return slot;
     }
@@ -70,7 +70,7 @@ public final class Key implements Comparable<Key> {
         if (slot != other.slot) {
             return Integer.compare(slot, other.slot);
         }
-        // Equal names are one string nearly always, which equals sees at once and compareTo does not.
+        // Equal cache names are usually the same instance, for which equals has a fast path and compareTo does not.
         return cache.equals(other.cache) ? Arrays.compareUnsigned(bytes, other.bytes) : cache.compareTo(other.cache);
     }
 

@@ -4,50 +4,53 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Kinds of what happens to keys, of which Redis clients may be told, and the two kinds of channels on which they are. Each has the letter that Redis' setting notify-keyspace-events has for it. */
+/**
+ * The event classes and channel types of keyspace notifications, each with its letter in Redis'
+ * {@code notify-keyspace-events} setting.
+ */
 public enum KeyEvent {
-    /** What any type of value has: DEL, EXPIRE, RENAME. */
+    /** Type-independent commands such as DEL, EXPIRE and RENAME. */
     GENERIC('g'),
     STRING('$'),
     LIST('l'),
     SET('s'),
     HASH('h'),
     SORTED_SET('z'),
-    /** A value's time to live has ended. */
+    /** A key has expired. */
     EXPIRED('x'),
-    /** Never told here: many values are evicted together, without a look at each. */
+    /** Never published, because values are evicted in bulk. */
     EVICTED('e'),
-    /** Never told here: there are no streams. */
+    /** Never published, because streams are not supported. */
     STREAM('t'),
-    /** Never told here: there are no modules. */
+    /** Never published, because modules are not supported. */
     MODULE('d'),
-    /** A key that was not there is. */
+    /** A key was created. */
     NEW('n'),
-    /** On the channels __keyspace@0__:KEY. */
+    /** Publishes on {@code __keyspace@0__:KEY}. */
     BY_KEY('K'),
-    /** On the channels __keyevent@0__:EVENT. */
+    /** Publishes on {@code __keyevent@0__:EVENT}. */
     BY_EVENT('E'),
-    /** Somebody has read a key that was not there. */
+    /** A client read an absent key. */
     MISS('m'),
     /** A key's whole value has been replaced. */
     OVERWRITTEN('o'),
-    /** A key holds another type of value than before. */
+    /** The type of a key's value changed. */
     TYPE_CHANGED('c'),
-    /** On the channels __subkeyspace@0__:KEY, with the names of fields. */
+    /** Publishes field names on {@code __subkeyspace@0__:KEY}. */
     PARTS_BY_KEY('S'),
-    /** On the channels __subkeyevent@0__:EVENT, with the key and the names of fields. */
+    /** Publishes the key and field names on {@code __subkeyevent@0__:EVENT}. */
     PARTS_BY_EVENT('T'),
-    /** On the channels __subkeyspaceitem@0__:KEY, a line feed, and FIELD. */
+    /** Publishes on {@code __subkeyspaceitem@0__:KEY\nFIELD}. */
     BY_PART('I'),
-    /** On the channels __subkeyspaceevent@0__:EVENT|KEY, with the names of fields. */
+    /** Publishes field names on {@code __subkeyspaceevent@0__:EVENT|KEY}. */
     PARTS_BY_EVENT_AND_KEY('V');
 
-    /** What A stands for. */
+    /** The events that the letter A enables. */
     private static final Set<KeyEvent> ALL =
             Set.of(GENERIC, STRING, LIST, SET, HASH, SORTED_SET, EXPIRED, EVICTED, STREAM, MODULE);
 
-    /** Those that a write alone does not know of. */
-    private static final Set<KeyEvent> OF_WHAT_WAS_THERE = Set.of(NEW, OVERWRITTEN, TYPE_CHANGED);
+    /** The events that can only be detected by reading the key's previous value. */
+    private static final Set<KeyEvent> NEED_PREVIOUS_VALUE = Set.of(NEW, OVERWRITTEN, TYPE_CHANGED);
 
     private final char letter;
 
@@ -56,17 +59,17 @@ public enum KeyEvent {
     }
 
     /**
-     * Returns what letters stand for.
+     * Parses a {@code notify-keyspace-events} string.
      *
-     * @throws IllegalArgumentException when one of them stands for nothing
+     * @throws IllegalArgumentException if it contains an unknown letter
      */
     public static Set<KeyEvent> parse(String letters) {
         Set<KeyEvent> events = EnumSet.noneOf(KeyEvent.class);
-        for (int place = 0; place < letters.length(); place++) {
-            if (letters.charAt(place) == 'A') {
+        for (int index = 0; index < letters.length(); index++) {
+            if (letters.charAt(index) == 'A') {
                 events.addAll(ALL);
             } else {
-                events.add(of(letters.charAt(place)));
+                events.add(of(letters.charAt(index)));
             }
         }
         return Collections.unmodifiableSet(events);
@@ -81,17 +84,17 @@ public enum KeyEvent {
         throw new IllegalArgumentException("Invalid event class character. Use 'Ag$lshzxeKEtmdnocSTIV'.");
     }
 
-    /** Returns whether some of these are about what a key held before it was written. */
-    public static boolean needFormer(Set<KeyEvent> events) {
-        return !events.isEmpty() && OF_WHAT_WAS_THERE.stream().anyMatch(events::contains);
+    /** Returns whether any of the events depends on a key's previous value. */
+    public static boolean needPreviousValue(Set<KeyEvent> events) {
+        return !events.isEmpty() && NEED_PREVIOUS_VALUE.stream().anyMatch(events::contains);
     }
 
-    /** Returns the letters of events, as Redis orders them. */
+    /** Formats events as a {@code notify-keyspace-events} string, in Redis' order. */
     public static String letters(Set<KeyEvent> events) {
-        boolean areAll = events.containsAll(ALL);
-        StringBuilder letters = new StringBuilder(areAll ? "A" : "");
+        boolean hasAll = events.containsAll(ALL);
+        StringBuilder letters = new StringBuilder(hasAll ? "A" : "");
         for (KeyEvent event : values()) {
-            if (events.contains(event) && !(areAll && ALL.contains(event))) {
+            if (events.contains(event) && !(hasAll && ALL.contains(event))) {
                 letters.append(event.letter);
             }
         }

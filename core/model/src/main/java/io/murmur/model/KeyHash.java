@@ -5,10 +5,11 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * 64-bit hash of a key, the same on all machines. The mixing is that of MurmurHash3 (its x64 half, and its finalizer): every bit of the input turns half of the result's. It is no
- * proof against one who chooses keys so that they collide.
+ * Computes a platform-independent 64-bit hash of a key, using the x64 mixing step and the finalizer of MurmurHash3. It
+ * does not resist deliberate collisions.
  *
- * <p>Nodes compare what they computed, and tables keep it in their Bloom filters: a change of these functions is a change of the protocol and of the files.
+ * <p>Nodes compare these hashes and SSTable Bloom filters depend on them, so any change breaks both the protocol and
+ * the file format.
  */
 public final class KeyHash {
 
@@ -18,7 +19,7 @@ public final class KeyHash {
 
     /** Returns the hash of a key's cache and bytes. */
     public static long of(Key key) {
-        // The hash of a string is the same on all machines, and kept in it.
+        // String.hashCode is platform-independent and cached.
         long hash = mix(key.bytes().length, key.cache().hashCode());
         byte[] bytes = key.bytes();
         int at = 0;
@@ -32,13 +33,13 @@ public final class KeyHash {
         return finish(mix(hash, rest));
     }
 
-    /** Returns a hash that has taken in one more word. The last one is to be {@linkplain #finish finished}. */
+    /** Mixes one word into a hash. Call {@link #finish} after the last word. */
     public static long mix(long hash, long word) {
         long mixed = Long.rotateLeft(word * 0x87C37B91114253D5L, 31) * 0x4CF5AD432745937FL;
         return Long.rotateLeft(hash ^ mixed, 27) * 5 + 0x52DCE729;
     }
 
-    /** Returns a hash in which each bit depends on all of this one. */
+    /** Finalizes a hash so that every output bit depends on every input bit. */
     public static long finish(long hash) {
         long h = (hash ^ (hash >>> 33)) * 0xFF51AFD7ED558CCDL;
         h = (h ^ (h >>> 33)) * 0xC4CEB9FE1A85EC53L;

@@ -3,9 +3,10 @@ package io.murmur.model;
 import java.util.Locale;
 
 /**
- * Consistency level: how many owners must answer before a call is done. Cassandra's consistency levels, or a plain number.
+ * A consistency level: the number of replicas that must respond before a request succeeds. It is one of Cassandra's
+ * named levels, or a number.
  *
- * <p>With R + W greater than the number of owners, a read sees every write acknowledged before it began.
+ * <p>If R + W exceeds the number of replicas, a read sees every write that was acknowledged before the read started.
  */
 public sealed interface Level {
 
@@ -20,31 +21,31 @@ public sealed interface Level {
     Level EACH_QUORUM = Named.EACH_QUORUM;
     Level SERIAL = Named.SERIAL;
 
-    /** The levels with a name. */
+    /** The named consistency levels. */
     enum Named implements Level {
-        /** Writes only: one durable copy anywhere, be it a hint. */
+        /** One durable copy on any node, which may be a hint. Valid for writes only. */
         ANY,
         ONE,
         TWO,
         THREE,
-        /** A majority of all owners in all regions. */
+        /** A majority of the replicas across all regions. */
         QUORUM,
         ALL,
-        /** One owner in the coordinator's region. */
+        /** One replica in the coordinator's region. */
         LOCAL_ONE,
-        /** A majority of the owners in the coordinator's region. */
+        /** A majority of the replicas in the coordinator's region. */
         LOCAL_QUORUM,
-        /** A majority of the owners in every region. */
+        /** A majority of the replicas in every region. */
         EACH_QUORUM,
-        /** A majority of all owners, in one order with all atomic operations on the key. */
+        /** A majority of all replicas, linearizable with the key's atomic operations. */
         SERIAL
     }
 
-    /** Exactly so many owners, wherever they are; at least 1. */
+    /** A fixed number of replicas in any region, 1 to 255. */
     record Count(int replicas) implements Level {
         public Count {
             if (replicas < 1 || replicas > 255) {
-                throw new IllegalArgumentException("a numeric level is 1 to 255: " + replicas);
+                throw new IllegalArgumentException("a numeric consistency level must be 1 to 255: " + replicas);
             }
         }
 
@@ -54,7 +55,7 @@ public sealed interface Level {
         }
     }
 
-    /** Reads a level as people write it: {@code quorum}, {@code LOCAL_QUORUM}, {@code local-quorum}, {@code 2}. */
+    /** Parses a level such as {@code quorum}, {@code LOCAL_QUORUM}, {@code local-quorum} or {@code 2}. */
     static Level parse(String text) {
         String name = text.strip().toUpperCase(Locale.ROOT).replace('-', '_');
         if (!name.isEmpty() && name.chars().allMatch(c -> c >= '0' && c <= '9')) {

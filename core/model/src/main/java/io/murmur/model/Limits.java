@@ -1,18 +1,18 @@
 package io.murmur.model;
 
 /**
- * Bounds on what a caller may store.
+ * Size limits for keys and values.
  *
- * @param maxKeyBytes a longer key is refused
- * @param warnValueBytes a longer value is stored and logged
- * @param maxValueBytes a longer value is refused
+ * @param maxKeyBytes larger keys are rejected
+ * @param warnValueBytes larger values are stored, but logged
+ * @param maxValueBytes larger values are rejected
  */
 public record Limits(int maxKeyBytes, int warnValueBytes, int maxValueBytes) {
 
-    /** No setting may raise a key above this. */
+    /** The highest configurable key size limit. */
     public static final int KEY_CEILING_BYTES = 64 << 10;
 
-    /** No setting may raise a value above this. */
+    /** The highest configurable value size limit. */
     public static final int VALUE_CEILING_BYTES = 8 << 20;
 
     public static final Limits DEFAULT = new Limits(KEY_CEILING_BYTES, 1 << 20, VALUE_CEILING_BYTES);

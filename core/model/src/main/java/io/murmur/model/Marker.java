@@ -5,74 +5,74 @@ import java.util.Arrays;
 import java.util.UUID;
 
 /**
- * Entry of the Java client that is no value: it says that there is none, that somebody loads it, or that it is still to be deleted from a database. Readers take all of these for nothing. Pure
- * functions on the bytes: eight that no text or JSON begins with, one for the kind, and a name that tells it from others.
+ * Encodes the placeholders that the Java client stores instead of a value: a cached miss, a load lease, or a deletion
+ * that awaits write-behind. Readers treat all of them as absent.
+ *
+ * <p>A marker consists of an 8-byte prefix that no text or JSON starts with, a type byte and, for leases and deletions,
+ * a unique id.
  */
 public final class Marker {
 
-    private static final byte[] BEGINNING = {0, 'M', 'u', 'r', 'm', 'u', 'r', 0};
-    private static final byte[] BESIDE = {0, 'l', 'e', 'a', 's', 'e'};
+    private static final byte[] PREFIX = {0, 'M', 'u', 'r', 'm', 'u', 'r', 0};
+    private static final byte[] REFRESH_LEASE_SUFFIX = {0, 'l', 'e', 'a', 's', 'e'};
     private static final byte NO_VALUE = 1;
     private static final byte LOADING = 2;
     private static final byte DELETED = 3;
 
     private Marker() {}
 
-    /** Returns the marker that says: there is no value, as its loader has found. */
-    public static byte[] absence() {
+    /** Returns the marker for a cached miss: the loader found no value. */
+    public static byte[] cachedMiss() {
         return of(NO_VALUE, 0).array();
     }
 
-    /** Returns a lease: somebody loads the value. */
-    public static byte[] lease(UUID name) {
-        return named(LOADING, name);
+    /** Returns the marker for a load lease: a client is loading the value. */
+    public static byte[] lease(UUID id) {
+        return withId(LOADING, id);
     }
 
-    /** Returns a deletion that is still to be written behind. */
-    public static byte[] deletion(UUID name) {
-        return named(DELETED, name);
+    /** Returns the marker for a deletion that write-behind has not yet applied. */
+    public static byte[] deletion(UUID id) {
+        return withId(DELETED, id);
     }
 
-    private static byte[] named(byte kind, UUID name) {
+    private static byte[] withId(byte kind, UUID id) {
         return of(kind, 2 * Long.BYTES)
-                .putLong(name.getMostSignificantBits())
-                .putLong(name.getLeastSignificantBits())
+                .putLong(id.getMostSignificantBits())
+                .putLong(id.getLeastSignificantBits())
                 .array();
     }
 
-    private static ByteBuffer of(byte kind, int nameBytes) {
-        return ByteBuffer.allocate(BEGINNING.length + 1 + nameBytes)
-                .put(BEGINNING)
-                .put(kind);
+    private static ByteBuffer of(byte kind, int idBytes) {
+        return ByteBuffer.allocate(PREFIX.length + 1 + idBytes).put(PREFIX).put(kind);
     }
 
     /** Returns whether an entry is a marker of any kind. */
-    public static boolean is(byte[] entry) {
-        return entry.length > BEGINNING.length
-                && Arrays.equals(entry, 0, BEGINNING.length, BEGINNING, 0, BEGINNING.length);
+    public static boolean isMarker(byte[] entry) {
+        return entry.length > PREFIX.length && Arrays.equals(entry, 0, PREFIX.length, PREFIX, 0, PREFIX.length);
     }
 
     /** Returns whether an entry is a {@link #lease}. */
     public static boolean isLease(byte[] entry) {
-        return is(entry) && entry[BEGINNING.length] == LOADING;
+        return isMarker(entry) && entry[PREFIX.length] == LOADING;
     }
 
     /** Returns whether an entry is a {@link #deletion}. */
     public static boolean isDeletion(byte[] entry) {
-        return is(entry) && entry[BEGINNING.length] == DELETED;
+        return isMarker(entry) && entry[PREFIX.length] == DELETED;
     }
 
-    /** Returns the key of the lease beside a value that is still there while it is loaded anew. */
-    public static byte[] beside(byte[] key) {
-        return ByteBuffer.allocate(key.length + BESIDE.length)
+    /** Returns the separate key that stores the lease while an existing value is refreshed. */
+    public static byte[] refreshLeaseKey(byte[] key) {
+        return ByteBuffer.allocate(key.length + REFRESH_LEASE_SUFFIX.length)
                 .put(key)
-                .put(BESIDE)
+                .put(REFRESH_LEASE_SUFFIX)
                 .array();
     }
 
-    /** Returns whether a key is that of a lease {@link #beside} a value. */
-    public static boolean isBeside(byte[] key) {
-        int from = key.length - BESIDE.length;
-        return from >= 0 && Arrays.equals(key, from, key.length, BESIDE, 0, BESIDE.length);
+    /** Returns whether a key was created by {@link #refreshLeaseKey}. */
+    public static boolean isRefreshLeaseKey(byte[] key) {
+        int from = key.length - REFRESH_LEASE_SUFFIX.length;
+        return from >= 0 && Arrays.equals(key, from, key.length, REFRESH_LEASE_SUFFIX, 0, REFRESH_LEASE_SUFFIX.length);
     }
 }

@@ -3,10 +3,13 @@ package io.murmur.model;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Id of a node (or a client): a UUID kept on its disk. Ordered as unsigned 128-bit numbers, so the order is that of the text form. */
+/**
+ * The UUID of a node or client. A node stores its id on disk. Ids are ordered as unsigned 128-bit numbers, which
+ * matches the order of their text form.
+ */
 public record NodeId(long high, long low) implements Comparable<NodeId> {
 
-    /** No id is greater. Nobody's. */
+    /** The highest possible id, which no node has. */
     public static final NodeId GREATEST = new NodeId(-1, -1);
 
     public static NodeId of(UUID uuid) {
@@ -18,7 +21,7 @@ public record NodeId(long high, long low) implements Comparable<NodeId> {
         return of(UUID.fromString(text));
     }
 
-    /** The first eight hexadecimal digits, for people. */
+    /** Returns the first eight hexadecimal digits, for display. */
     public String abbreviated() {
         return toString().substring(0, 8);
     }
@@ -29,7 +32,10 @@ public record NodeId(long high, long low) implements Comparable<NodeId> {
         return byHigh != 0 ? byHigh : Long.compareUnsigned(low, other.low);
     }
 
-    /** Written out, as is the hash: what records get by themselves is slow until it is compiled, and each call compares ids. */
+    /**
+     * Compares ids. This method and hashCode are hand-written because every request uses them, and the generated record
+     * methods are slow until JIT-compiled.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof NodeId that && high == that.high && low == that.low;

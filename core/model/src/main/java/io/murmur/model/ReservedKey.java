@@ -2,14 +2,17 @@ package io.murmur.model;
 
 import java.nio.charset.StandardCharsets;
 
-/** Key of a cache under which the cluster keeps something for itself. It is a key like any other, but that no list of keys has it. */
+/**
+ * Creates and recognizes the keys under which the cluster stores internal data in a cache. They are ordinary keys, but
+ * key listings omit them.
+ */
 public final class ReservedKey {
 
     private static final int TAG_BYTES = 4;
 
     private ReservedKey() {}
 
-    /** Returns the key of this slot for something of this name, in letters of ASCII. */
+    /** Returns a reserved key with the given ASCII name that hashes to {@code slot}. */
     public static Key of(String cache, int slot, String name) {
         byte[] text = name.getBytes(StandardCharsets.US_ASCII);
         byte[] bytes = new byte[TAG_BYTES + 1 + text.length];
@@ -22,13 +25,13 @@ public final class ReservedKey {
         return new Key(cache, bytes);
     }
 
-    /** Returns whether a key is one of these. */
-    public static boolean is(Key key) {
+    /** Returns whether a key is reserved. */
+    public static boolean isReserved(Key key) {
         byte[] bytes = key.bytes();
         return bytes.length > TAG_BYTES + 1 && bytes[0] == '{' && bytes[3] == '}' && bytes[TAG_BYTES] == 0;
     }
 
-    /** Returns the name in a key of which {@link #is} holds. */
+    /** Returns the name part of a reserved key. */
     public static String name(Key key) {
         byte[] bytes = key.bytes();
         return new String(bytes, TAG_BYTES + 1, bytes.length - TAG_BYTES - 1, StandardCharsets.US_ASCII);

@@ -5,48 +5,48 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * A key's slot: CRC16 (XMODEM: polynomial 0x1021, initial value 0) of its hash tag, modulo 16384, exactly as the Redis Cluster
- * specification has it, so that partition-aware Redis clients find a replica by themselves.
+ * Maps keys to hash slots exactly as Redis Cluster does, so that cluster-aware Redis clients can route to a replica.
+ * The slot is the CRC16 (XMODEM: polynomial 0x1021, initial value 0) of the hash tag, modulo 16384.
  *
- * <p>The hash tag is what stands between the first <code>{</code> and the first <code>}</code> after it, when that is not empty;
- * otherwise the whole key.
+ * <p>The hash tag is the text between the first opening brace and the next closing brace. If it is missing or empty,
+ * the whole key is hashed.
  */
 public final class Slots {
 
-    /** How many slots there are. */
+    /** The number of hash slots. */
     public static final int COUNT = 16384;
 
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
-    /** The sum of each byte; from 256, 512 and 768 on with one, two and three zeros behind it. */
+    /** Four lookup tables of 256 entries: the CRC of each byte followed by zero, one, two and three zero bytes. */
     private static final char[] CRC16 = crc16Table();
 
-    /** By slot, two bytes that have it as theirs. */
+    /** For each slot, a two-byte hash tag that maps to it. */
     private static final char[] TAGS = tags();
 
     private Slots() {}
 
     public static int of(byte[] key) {
-        // Most have no tag: looking for one and summing up is one pass.
+        // Most keys have no hash tag, so search for one and compute the CRC in a single pass.
         int crc = 0;
         int at = 0;
         for (; at + Integer.BYTES <= key.length; at += Integer.BYTES) {
-            int four = (int) INTS.get(key, at);
-            if (hasBrace(four)) {
+            int word = (int) INTS.get(key, at);
+            if (hasBrace(word)) {
                 break;
             }
-            crc = withFour(crc, four);
+            crc = updateWithInt(crc, word);
         }
         for (; at < key.length; at++) {
             if (key[at] == '{') {
                 return ofTagged(key, at);
             }
-            crc = with(crc, key[at]);
+            crc = update(crc, key[at]);
         }
         return crc % COUNT;
     }
 
-    /** Returns two bytes that a key of this slot may have as its hash tag, the first one in the upper half. */
+    /** Returns a two-byte hash tag that maps to the slot, in big-endian order. */
     public static char tag(int slot) {
         return TAGS[slot];
     }
@@ -56,7 +56,7 @@ public final class Slots {
         for (int tag = 1; tag <= Character.MAX_VALUE; tag++) {
             byte high = (byte) (tag >>> 8);
             byte low = (byte) tag;
-            // Neither must end the tag, nor begin one.
+            // A hash tag must not contain braces.
             if (high != '}' && low != '}' && high != '{' && low != '{') {
                 tags[of(new byte[] {high, low})] = (char) tag;
             }
@@ -73,27 +73,27 @@ public final class Slots {
     static int crc16(byte[] bytes, int from, int to) {
         int crc = 0;
         for (int i = from; i < to; i++) {
-            crc = with(crc, bytes[i]);
+            crc = update(crc, bytes[i]);
         }
         return crc;
     }
 
-    private static int with(int crc, byte next) {
+    private static int update(int crc, byte next) {
         return ((crc << 8) & 0xFFFF) ^ CRC16[((crc >>> 8) ^ next) & 0xFF];
     }
 
-    /** Takes in four bytes by look-ups that need not wait for each other (Kounavis and Berry 2005, slicing by four). */
-    private static int withFour(int crc, int four) {
-        int mixed = four ^ (crc << 16);
+    /** Updates the CRC with four bytes using independent lookups (slicing-by-4: Kounavis and Berry, 2005). */
+    private static int updateWithInt(int crc, int word) {
+        int mixed = word ^ (crc << 16);
         return CRC16[768 + (mixed >>> 24)]
                 ^ CRC16[512 + ((mixed >>> 16) & 0xFF)]
                 ^ CRC16[256 + ((mixed >>> 8) & 0xFF)]
                 ^ CRC16[mixed & 0xFF];
     }
 
-    /** Returns whether one of four bytes begins a hash tag. */
-    private static boolean hasBrace(int four) {
-        int zeroForBrace = four ^ ('{' * 0x01010101);
+    /** Returns whether any of the four bytes is an opening brace. */
+    private static boolean hasBrace(int word) {
+        int zeroForBrace = word ^ ('{' * 0x01010101);
         return ((zeroForBrace - 0x01010101) & ~zeroForBrace & 0x80808080) != 0;
     }
 
@@ -115,9 +115,9 @@ public final class Slots {
             }
             table[high] = (char) (crc & 0xFFFF);
         }
-        for (int place = 256; place < table.length; place++) {
-            int shorter = table[place - 256];
-            table[place] = (char) ((shorter << 8) ^ table[shorter >>> 8]);
+        for (int index = 256; index < table.length; index++) {
+            int shorter = table[index - 256];
+            table[index] = (char) ((shorter << 8) ^ table[shorter >>> 8]);
         }
         return table;
     }

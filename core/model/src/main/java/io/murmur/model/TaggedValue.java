@@ -6,22 +6,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Value that is no plain string of a client: it begins with eight bytes that clients cannot write, and one that says what it is. So replicas, tables
- * and messages know nothing of it, and whoever answers a client does.
+ * Marks values that are not plain strings, such as Redis collections and transaction locks. They start with an 8-byte
+ * prefix that clients cannot write, followed by a type byte. Storage and replication treat them as opaque bytes.
  */
 public final class TaggedValue {
 
-    /** What a value is; in the order of the numbers that are written. */
+    /** The type of a tagged value, with its stored code. */
     public enum Kind {
-        /** A key that a change of several keys has taken. */
+        /** A transaction's lock on a key. */
         LOCK(0),
-        /** What has become of a change of several keys. */
+        /** A transaction's commit or abort decision. */
         DECISION(1),
         HASH(2),
         SET(3),
         SORTED_SET(4),
         LIST(5),
-        /** A set of which members expire. */
+        /** A set whose members can expire. */
         EXPIRING_SET(6);
 
         private static final Map<Byte, Kind> BY_CODE =
@@ -34,41 +34,41 @@ public final class TaggedValue {
         }
     }
 
-    /** No text in UTF-8 and no format of serialized objects begins so. */
-    private static final byte[] MARK = {(byte) 0xC1, 'm', 'u', 'r', (byte) 0xFE, 0x1D, (byte) 0xA7, 0x5B};
+    /** A prefix that is invalid UTF-8 and that no serialization format uses. */
+    private static final byte[] PREFIX = {(byte) 0xC1, 'm', 'u', 'r', (byte) 0xFE, 0x1D, (byte) 0xA7, 0x5B};
 
-    /** Bytes before the content. */
-    public static final int HEADER_BYTES = MARK.length + 1;
+    /** The size of the prefix and the type byte. */
+    public static final int HEADER_BYTES = PREFIX.length + 1;
 
     private TaggedValue() {}
 
-    /** Returns what a value is; null for a plain string. */
+    /** Returns a value's type, or null for a plain string. */
     public static @Nullable Kind kindOf(byte[] value) {
-        if (value.length < HEADER_BYTES || value[0] != MARK[0] || !startsWithMark(value)) {
+        if (value.length < HEADER_BYTES || value[0] != PREFIX[0] || !hasPrefix(value)) {
             return null;
         }
-        return Kind.BY_CODE.get(value[MARK.length]);
+        return Kind.BY_CODE.get(value[PREFIX.length]);
     }
 
-    /** Returns whether this is a hash, a set or a list, which a client that restores a backup writes as it was. */
+    /** Returns whether the value is a Redis collection. A backup restore may write these unmodified. */
     public static boolean isCollection(byte[] value) {
         Kind kind = kindOf(value);
         return kind != null && kind != Kind.LOCK && kind != Kind.DECISION;
     }
 
-    /** Returns whether no client writes this as a string. */
+    /** Returns whether the value starts with the reserved prefix, so that clients may not write it as a string. */
     public static boolean isReserved(byte[] value) {
-        return value.length >= MARK.length && value[0] == MARK[0] && startsWithMark(value);
+        return value.length >= PREFIX.length && value[0] == PREFIX[0] && hasPrefix(value);
     }
 
-    private static boolean startsWithMark(byte[] value) {
-        return Arrays.equals(value, 0, MARK.length, MARK, 0, MARK.length);
+    private static boolean hasPrefix(byte[] value) {
+        return Arrays.equals(value, 0, PREFIX.length, PREFIX, 0, PREFIX.length);
     }
 
-    /** Returns the bytes before the content, {@link #HEADER_BYTES} of them. */
+    /** Returns the header for a value of the given type. */
     public static byte[] header(Kind kind) {
-        byte[] header = Arrays.copyOf(MARK, HEADER_BYTES);
-        header[MARK.length] = kind.code;
+        byte[] header = Arrays.copyOf(PREFIX, HEADER_BYTES);
+        header[PREFIX.length] = kind.code;
         return header;
     }
 }

@@ -1,11 +1,11 @@
 package io.murmur.model;
 
 /**
- * Version of a cell: when and by whom it was written: a hybrid logical clock reading (Kulkarni 2014), and the coordinator's id as the tie-break. A
- * total order over all versions of all nodes.
+ * The version of a cell: a hybrid logical clock timestamp (Kulkarni 2014), with the writer's id as the tie-breaker.
+ * Versions are totally ordered across all nodes.
  *
- * @param timestamp 48 bits of wall-clock milliseconds and 16 bits of counter
- * @param node the coordinator that chose it
+ * @param timestamp 48 bits of wall-clock milliseconds and a 16-bit counter
+ * @param node the coordinator or client that generated the version
  */
 public record Version(long timestamp, NodeId node) implements Comparable<Version> {
 
@@ -14,12 +14,14 @@ public record Version(long timestamp, NodeId node) implements Comparable<Version
     /** The lowest version, which no write has. */
     public static final Version ZERO = new Version(0, new NodeId(0, 0));
 
-    /** The greatest version of all that are older than a moment, in milliseconds since the Unix epoch, at least 1. */
+    /**
+     * Returns the highest version older than {@code wallMillis}, a positive time in milliseconds since the Unix epoch.
+     */
     public static Version before(long wallMillis) {
         return new Version((wallMillis << COUNTER_BITS) - 1, NodeId.GREATEST);
     }
 
-    /** Returns the version that is so many milliseconds later, and else the same. */
+    /** Returns a copy whose timestamp is advanced by {@code millis}. */
     public Version later(long millis) {
         return new Version(timestamp + (millis << COUNTER_BITS), node);
     }
@@ -35,8 +37,11 @@ public record Version(long timestamp, NodeId node) implements Comparable<Version
         return byTimestamp != 0 ? byTimestamp : node.compareTo(other.node);
     }
 
-    /** Returns whether no node has chosen it: it is a bound, as that of an eviction. */
-    public boolean isOfNobody() {
+    /**
+     * Returns whether this version is an artificial bound, such as that of an eviction mark, rather than one that a
+     * node generated.
+     */
+    public boolean isSynthetic() {
         return node.equals(NodeId.GREATEST);
     }
 

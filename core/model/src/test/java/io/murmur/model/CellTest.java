@@ -19,7 +19,7 @@ class CellTest {
     private static final Version OLD = new Version(10 << 16, new NodeId(1, 1));
     private static final Version NEW = new Version(11 << 16, new NodeId(0, 0));
 
-    /** Few versions, expiries and values, so that cells of one version are many, as after a clock went back across a restart. */
+    /** Generates cells from few versions, expiry times and values, so that version ties are common. */
     @Provide
     Arbitrary<Cell> cells() {
         Arbitrary<Version> versions = Combinators.combine(
@@ -35,17 +35,17 @@ class CellTest {
     }
 
     @Property(seed = "1", tries = 4_000)
-    void joinIsCommutative(@ForAll("cells") Cell a, @ForAll("cells") Cell b) {
+    void mergeIsCommutative(@ForAll("cells") Cell a, @ForAll("cells") Cell b) {
         assertThat(Cell.merge(a, b)).isEqualTo(Cell.merge(b, a));
     }
 
     @Property(seed = "2", tries = 4_000)
-    void joinIsAssociative(@ForAll("cells") Cell a, @ForAll("cells") Cell b, @ForAll("cells") Cell c) {
+    void mergeIsAssociative(@ForAll("cells") Cell a, @ForAll("cells") Cell b, @ForAll("cells") Cell c) {
         assertThat(Cell.merge(Cell.merge(a, b), c)).isEqualTo(Cell.merge(a, Cell.merge(b, c)));
     }
 
     @Property(seed = "3")
-    void joinIsIdempotent(@ForAll("cells") Cell a, @ForAll("cells") Cell b) {
+    void mergeIsIdempotent(@ForAll("cells") Cell a, @ForAll("cells") Cell b) {
         Cell merged = Cell.merge(a, b);
 
         assertThat(Cell.merge(a, a)).isEqualTo(a);
@@ -54,7 +54,7 @@ class CellTest {
     }
 
     @Property(seed = "4")
-    void joinWithNothingChangesNothing(@ForAll("cells") Cell a) {
+    void mergeWithNullReturnsOtherCell(@ForAll("cells") Cell a) {
         assertThat(Cell.merge(a, null)).isEqualTo(a);
         assertThat(Cell.merge(null, a)).isEqualTo(a);
         assertThat(Cell.merge(null, null)).isNull();
@@ -74,8 +74,8 @@ class CellTest {
     @Property(seed = "8", tries = 20_000)
     @Tag("soak")
     void lawsHoldForManyCells(@ForAll("cells") Cell a, @ForAll("cells") Cell b, @ForAll("cells") Cell c) {
-        joinIsCommutative(a, b);
-        joinIsAssociative(a, b, c);
+        mergeIsCommutative(a, b);
+        mergeIsAssociative(a, b, c);
         theOrderIsTotal(a, b);
         digestsAreEqualExactlyWhenCellsAre(a, b);
     }
@@ -88,7 +88,7 @@ class CellTest {
     }
 
     @Test
-    void theGreaterVersionWins() {
+    void higherVersionWins() {
         Cell older = live(OLD, Cell.NEVER, 9, 9, 9);
         Cell newer = live(NEW, 1, 0);
 
@@ -98,7 +98,7 @@ class CellTest {
     }
 
     @Test
-    void ofTwoCellsOfOneVersionATombstoneWinsAndThenTheGreaterBytes() {
+    void breaksVersionTiesByTombstoneThenBytes() {
         Cell small = live(OLD, Cell.NEVER, 1);
         Cell large = live(OLD, 5, 0xFF);
 
@@ -117,7 +117,7 @@ class CellTest {
     }
 
     @Test
-    void aTombstoneAndNothingAreNotVisible() {
+    void tombstoneAndNullAreNotVisible() {
         assertThat(Cell.visible(new Tombstone(OLD), 0)).isNull();
         assertThat(Cell.visible(null, 0)).isNull();
     }

@@ -20,7 +20,7 @@ class HybridClockTest {
     private final HybridClock clock = new HybridClock(SELF, wall, Duration.ofMillis(500));
 
     @Test
-    void aStampSaysWhenAndByWhom() {
+    void versionContainsTimeAndNodeId() {
         Version stamp = clock.stamp();
 
         assertThat(stamp.wallMillis()).isEqualTo(NOW_MILLIS);
@@ -28,9 +28,9 @@ class HybridClockTest {
     }
 
     @Test
-    void stampsRiseWhileTheWallClockStandsStill() {
+    void versionsIncreaseWhileWallClockIsFrozen() {
         Version last = clock.stamp();
-        for (int i = 0; i < 200_000; i++) { // More than the counter's 16 bits hold: it then runs into the milliseconds.
+        for (int i = 0; i < 200_000; i++) { // Overflows the 16-bit counter into the milliseconds.
             Version next = clock.stamp();
             assertThat(next.isAfter(last)).isTrue();
             last = next;
@@ -39,7 +39,7 @@ class HybridClockTest {
     }
 
     @Test
-    void stampsRiseWhenTheWallClockGoesBack() {
+    void versionsIncreaseWhenWallClockGoesBack() {
         Version before = clock.stamp();
         wall.setWallMillis(NOW_MILLIS - Duration.ofDays(1).toMillis());
 
@@ -77,7 +77,7 @@ class HybridClockTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-    void stampsRiseUnderAnyMixOfJumpsAndObservations(long seed) {
+    void versionsIncreaseUnderRandomClockJumps(long seed) {
         Random random = new Random(seed);
         List<Version> seen = new ArrayList<>();
         seen.add(clock.stamp());
@@ -100,7 +100,7 @@ class HybridClockTest {
     }
 
     @Test
-    void aVersionIsTooFarAheadBeyondTheDriftBoundOnly() {
+    void detectsVersionBeyondMaxDrift() {
         assertThat(clock.millisTooFarAhead(new Version((NOW_MILLIS + 500) << 16 | 0xFFFF, OTHER)))
                 .isZero();
         assertThat(clock.millisTooFarAhead(new Version((NOW_MILLIS + 501) << 16, OTHER)))
@@ -109,7 +109,7 @@ class HybridClockTest {
     }
 
     @Test
-    void aVersionOfTheLastMillisecondThereIsIsTooFarAhead() {
+    void maximumTimestampIsTooFarAhead() {
         assertThat(clock.millisTooFarAhead(new Version(-1, OTHER))).isPositive();
     }
 }

@@ -15,7 +15,7 @@ class KeyHashTest {
         "'user:1000:größe', -8967386655609513748",
         "'two words, and a bit', -8426029942191305061",
     })
-    void hashesAreThoseThatTablesOnDiskWereWrittenWith(String key, long hash) {
+    void hashesStayCompatibleWithExistingSsTables(String key, long hash) {
         assertThat(KeyHash.of(Key.of("default", key))).isEqualTo(hash);
     }
 }

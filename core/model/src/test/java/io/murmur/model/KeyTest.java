@@ -42,7 +42,7 @@ class KeyTest {
     }
 
     @Test
-    void aKeyOfMoreThan64KibIsRefused() {
+    void rejectsKeyLargerThan64Kib() {
         byte[] longest = new byte[Limits.KEY_CEILING_BYTES];
 
         assertThat(new Key("c", longest).bytes()).hasSize(64 << 10);
@@ -53,7 +53,7 @@ class KeyTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "a b", "käse", "a/b", "0123456789012345678901234567890123456789012345678901234567890123-"})
-    void whatIsNoNameOfACacheIsRefused(String cache) {
+    void rejectsInvalidCacheName(String cache) {
         assertThatThrownBy(() -> Key.of(cache, "k")).isInstanceOf(IllegalArgumentException.class);
     }
 }

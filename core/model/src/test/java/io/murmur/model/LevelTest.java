@@ -13,7 +13,7 @@ class LevelTest {
 
     @ParameterizedTest
     @EnumSource(Level.Named.class)
-    void everyNamedLevelIsReadByItsName(Level.Named level) {
+    void parsesEveryNamedLevel(Level.Named level) {
         assertThat(Level.parse(level.name())).isEqualTo(level);
     }
 
@@ -25,24 +25,24 @@ class LevelTest {
         "' each-quorum ', EACH_QUORUM",
         "any, ANY"
     })
-    void aLevelIsReadAsPeopleWriteIt(String text, Level.Named level) {
+    void parsesMixedCaseHyphensAndSpaces(String text, Level.Named level) {
         assertThat(Level.parse(text)).isEqualTo(level);
     }
 
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 2", "' 3 ', 3", "255, 255", "007, 7"})
-    void aPlainNumberIsALevel(String text, int replicas) {
+    void parsesNumericLevel(String text, int replicas) {
         assertThat(Level.parse(text)).isEqualTo(new Level.Count(replicas));
     }
 
     @Test
-    void aNumericLevelIsWrittenAsItsNumber() {
+    void formatsNumericLevel() {
         assertThat(Level.parse("2").toString()).isEqualTo("2");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "256", "1000", "99999999999999999999"})
-    void aNumberOutsideOneTo255IsRefused(String text) {
+    void rejectsNumberOutOfRange(String text) {
         assertThatThrownBy(() -> Level.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("1 to 255");
@@ -50,7 +50,7 @@ class LevelTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", " ", "most", "-1", "1.5", "QUORUM!", "\u0662", "LOCAL QUORUM"})
-    void anythingElseIsRefusedWithTheLevelsThereAre(String text) {
+    void rejectsUnknownLevelAndListsValidOnes(String text) {
         assertThatThrownBy(() -> Level.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("'" + text + "'")

@@ -1,6 +1,6 @@
 package io.murmur.model;
 
-/** A clock that stands still until it is set. */
+/** A test clock that changes only when it is set. */
 public final class SettableClock implements Clock {
 
     private long monotonicNanos;

@@ -23,7 +23,7 @@ class SlotsTest {
     @ParameterizedTest
     @CsvSource({"foo, 12182", "bar, 5061", "hello, 866", "somekey, 11058", "foo{hash_tag}, 2515", "bar{hash_tag}, 2515"
     })
-    void slotsAreThoseThatRedisPublishes(String key, int slot) {
+    void matchesDocumentedRedisSlots(String key, int slot) {
         assertThat(slot(key)).isEqualTo(slot);
     }
 
@@ -33,7 +33,7 @@ class SlotsTest {
     }
 
     @Test
-    void anEmptyHashTagCountsAsNone() {
+    void ignoresEmptyHashTag() {
         byte[] whole = utf8("foo{}{bar}");
 
         assertThat(slot("foo{}{bar}")).isEqualTo(Slots.crc16(whole, 0, whole.length) % Slots.COUNT);
@@ -57,7 +57,7 @@ class SlotsTest {
     }
 
     @Test
-    void slotsOfHundredsOfKeysAreThoseOfARedisServer() throws IOException {
+    void matchesSlotsRecordedFromRedis() throws IOException {
         int compared = 0;
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(
                 Objects.requireNonNull(SlotsTest.class.getResourceAsStream("redis-cluster-slots.txt")),
@@ -75,14 +75,14 @@ class SlotsTest {
     }
 
     @Test
-    void aHashTagIsFoundAtEachPlace() {
+    void findsHashTagAtAnyOffset() {
         for (int before = 0; before < 12; before++) {
             assertThat(slot("z".repeat(before) + "{foo}|||")).isEqualTo(12182);
         }
     }
 
     @Test
-    void fourBytesAtATimeComeToTheSameAsOne() {
+    void slicedCrcMatchesBytewiseCrc() {
         Random random = new Random(1);
         for (int length = 0; length < 500; length++) {
             byte[] key = new byte[length];

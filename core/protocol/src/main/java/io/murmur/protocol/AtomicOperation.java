@@ -1,35 +1,34 @@
 package io.murmur.protocol;
 
 /**
- * Atomic operation on one key: it finds what the key holds and leaves what follows from that, at one moment, whatever else
- * goes on with the key anywhere. Values are compared byte for byte. A value that is stored gets the time to live that comes with it
- * ({@link ClientRequest.Put#timeToLiveMillis}).
+ * A linearizable read-modify-write operation on one key. Values are compared byte for byte. TTLs have the same meaning
+ * as {@link ClientRequest.Put#timeToLiveMillis}.
  */
 public sealed interface AtomicOperation {
 
-    /** Stores, when the key holds nothing. Tells what it holds otherwise. */
+    /** Stores the value if the key is absent. Otherwise returns the current value. */
     record PutIfAbsent(byte[] value, long timeToLiveMillis) implements AtomicOperation {}
 
-    /** Stores, when the key holds anything. Does not tell what. */
+    /** Stores the value if the key is present. Does not return the previous value. */
     record Replace(byte[] value, long timeToLiveMillis) implements AtomicOperation {}
 
-    /** Stores, when the key holds exactly what is expected. Tells what it holds otherwise. */
+    /** Stores the value if the current value equals {@code expected}. Otherwise returns the current value. */
     record CompareAndSet(byte[] expected, byte[] value, long timeToLiveMillis) implements AtomicOperation {}
 
-    /** Deletes, when the key holds exactly what is expected. Tells what it holds otherwise. */
+    /** Deletes the key if its value equals {@code expected}. Otherwise returns the current value. */
     record CompareAndRemove(byte[] expected) implements AtomicOperation {}
 
-    /** Stores in any case, and tells what the key held. */
+    /** Stores the value and returns the previous one. */
     record GetAndPut(byte[] value, long timeToLiveMillis) implements AtomicOperation {}
 
-    /** Deletes in any case, and tells what the key held. */
+    /** Deletes the key and returns its previous value. */
     record GetAndRemove() implements AtomicOperation {}
 
     /**
-     * Adds to a number, and tells the sum. The number is decimal text as Redis's INCR has it: digits without leading zeros behind an optional
-     * minus, in the range of a long. Nothing counts as 0. What is no such number, or a sum beyond the range, is a bad request.
+     * Adds {@code delta} to a counter and returns the sum. As with Redis' INCR, the counter is a signed 64-bit decimal
+     * string without leading zeros, and an absent key counts as 0. Any other value, or an overflow, is a bad request.
      *
-     * @param timeToLiveMillis of a number that was not there before; one that was keeps its expiry
+     * @param timeToLiveMillis the TTL of a new counter; an existing counter keeps its expiry time
      */
     record Increment(long delta, long timeToLiveMillis) implements AtomicOperation {}
 }

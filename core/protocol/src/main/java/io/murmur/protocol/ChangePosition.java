@@ -16,55 +16,58 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Position of a follower in the changes to a cache: what it has been told, how it asks for more, and how it goes on after an answer. It fits in a text, and goes on at any node.
+ * A consumer's position in a cache's change feed. It builds the next request and advances with each reply. A position
+ * can be stored as text and resumed at any node.
  *
- * <p>A follower reads a node's journal of changed keys ({@link ClientRequest.GetChanges}). When that journal is lost, with its node or because the node may have missed something, it
- * looks through the cache for what has changed since ({@link ClientRequest.GetKeys}), and then goes on with the journal of another node that had begun before. So it is told
- * of some keys again, and misses none. Each key is then read at QUORUM, unless the node has done that already: no read finds less than the one before it.
+ * <p>A consumer normally reads one node's journal of changed keys ({@link ClientRequest.GetChanges}). If that node
+ * fails or may have missed changes, the consumer opens a new journal, scans the cache for changes since its watermark
+ * ({@link ClientRequest.GetKeys}), and then reads the new journal. Delivery is therefore at least once. The node or the
+ * consumer reads each changed key at QUORUM, so versions never go backwards.
  *
- * <p>Of keys that were deleted the cluster knows for some hours. Who comes back later is told to begin anew: to forget all, since every key that holds a value follows. So is who
- * follows a cache that is cleared, since nobody knows which keys it had. A {@link ClearMark}'s key among those that have changed says which of the two it is.
+ * <p>The consumer must discard its state and restart from a full scan if the cache was cleared, or if it lags so far
+ * (hours) that tombstones may have been purged. A {@link ClearMark} key among the changed keys signals either case.
  *
- * @param journal which one it reads; 0 for none yet
- * @param number so far it has read there
- * @param toldUntilMillis it has missed nothing that was written before, once it has looked through the cache, if it does that; in milliseconds since the Unix epoch. 0 when it knows nothing,
- *     {@link #FROM_NOW} when it wants to know nothing older, {@link #LOST_BY_CLEAR} when a clear has taken its position
- * @param slot where it goes on looking through the cache; {@link Keys#NO_SLOT} when it does not
- * @param after behind which key it goes on there; null for all
- * @param sinceMillis what has changed since then it looks for; 0 for all that is there
+ * @param journal the journal's id, or 0 if there is none yet
+ * @param number the sequence number of the last change read from the journal
+ * @param watermarkMillis the watermark in milliseconds since the Unix epoch: all older writes have been delivered once
+ *     the current scan, if any, completes. Special values are 0 for a new consumer, {@link #FROM_NOW} to skip existing
+ *     entries, and {@link #LOST_BY_CLEAR} if a clear deleted the stored position
+ * @param slot the slot at which the scan continues, or {@link Keys#NO_SLOT} if not scanning
+ * @param after the key after which the scan continues, or null to start at the first key
+ * @param sinceMillis the scan selects changes since this time; 0 selects all entries
  */
 public record ChangePosition(
         long journal,
         long number,
-        long toldUntilMillis,
+        long watermarkMillis,
         int slot,
         @Nullable Key after,
         long sinceMillis) {
 
-    /** A write may reach its owners so long after it was made, as when the node that had it was away. */
-    public static final Duration LONGEST_WAY = Duration.ofMinutes(10);
+    /** The maximum assumed delay before a write reaches its replicas, for example through a node that was down. */
+    public static final Duration MAX_WRITE_DELAY = Duration.ofMinutes(10);
 
     private static final long FROM_NOW = -1;
     private static final long LOST_BY_CLEAR = -2;
 
-    /** Of a follower that is told of what changes from now on. */
+    /** The initial position of a consumer that receives only future changes. */
     public static final ChangePosition NOW = reading(0, 0, FROM_NOW);
 
-    /** Of a follower that is told of all keys that hold a value first. */
+    /** The initial position of a consumer that first receives all existing entries. */
     public static final ChangePosition START = reading(0, 0, 0);
 
-    /** As {@link #START}, of a follower whose position was kept in a cache that has been cleared. */
+    /** Like {@link #START}, for a consumer whose stored position was deleted by a clear. */
     public static final ChangePosition AFTER_CLEAR = reading(0, 0, LOST_BY_CLEAR);
 
     private static final String NO_KEY = "-";
     private static final Pattern TEXT =
             Pattern.compile("-?\\d{1,19}\\.\\d{1,18}\\.(-[12]|\\d{1,15})\\.(-1|\\d{1,5})\\.\\d{1,15}\\..+");
 
-    private static ChangePosition reading(long journal, long number, long toldUntilMillis) {
-        return new ChangePosition(journal, number, toldUntilMillis, Keys.NO_SLOT, null, 0);
+    private static ChangePosition reading(long journal, long number, long watermarkMillis) {
+        return new ChangePosition(journal, number, watermarkMillis, Keys.NO_SLOT, null, 0);
     }
 
-    /** Reason why a follower starts over. */
+    /** The reason why a consumer restarts from a full scan. */
     public enum Restart {
         NEW,
         CLEARED,
@@ -72,12 +75,13 @@ public record ChangePosition(
     }
 
     /**
-     * What an answer tells a follower.
+     * The result of processing one reply.
      *
-     * @param restart why it is to forget all that it was told before; null when it goes on
-     * @param keys that have changed, each perhaps more than once, to be read at QUORUM
-     * @param values of those that have been read so; to be told before any later read of their keys, or not at all
-     * @param next its position once it has dealt with them
+     * @param restart the reason why the consumer must discard its state, or null if it continues
+     * @param keys the changed keys to read at QUORUM, possibly with duplicates
+     * @param values the values that the node has already read at QUORUM; deliver each before any later read of its key,
+     *     or discard it
+     * @param next the position after these keys have been processed
      */
     public record Step(
             @Nullable Restart restart, List<Key> keys, Map<Key, ClientReply.Value> values, ChangePosition next) {
@@ -86,104 +90,107 @@ public record ChangePosition(
             this(restart, keys, Map.of(), next);
         }
 
-        /** Returns whether the follower starts over. */
-        public boolean isAnew() {
+        /** Returns whether the consumer must discard its state and restart. */
+        public boolean isRestart() {
             return restart != null;
         }
 
-        /** Returns the keys that applications know, each once. */
-        public List<Key> keysOfEntries() {
+        /** Returns the distinct changed keys, excluding internal refresh lease keys. */
+        public List<Key> entryKeys() {
             return keys.stream()
-                    .filter(key -> !Marker.isBeside(key.bytes()))
+                    .filter(key -> !Marker.isRefreshLeaseKey(key.bytes()))
                     .distinct()
                     .toList();
         }
     }
 
     /**
-     * Returns what is to be asked next.
+     * Builds the consumer's next request.
      *
-     * @param shares as {@link ClientRequest.GetChanges} has them; keys of others may be told all the same
+     * @param shares see {@link ClientRequest.GetChanges}; the reply may still contain keys of other shares
      */
-    public ClientRequest request(long id, long epoch, long deadlineNanos, String cache, int most, int shares) {
-        return isLookingThrough()
+    public ClientRequest request(long id, long epoch, long deadlineNanos, String cache, int limit, int shares) {
+        return isScanning()
                 ? new ClientRequest.GetKeys(
-                        id, epoch, deadlineNanos, cache, slot, after, most, Level.QUORUM, sinceMillis)
-                : new ClientRequest.GetChanges(id, epoch, deadlineNanos, cache, journal, number, most, shares, false);
+                        id, epoch, deadlineNanos, cache, slot, after, limit, Level.QUORUM, sinceMillis)
+                : new ClientRequest.GetChanges(id, epoch, deadlineNanos, cache, journal, number, limit, shares, false);
     }
 
-    /** Returns whether it has to look through the cache, and more will follow at once. */
-    public boolean isLookingThrough() {
+    /** Returns whether the consumer is scanning the cache, so that more keys are available immediately. */
+    public boolean isScanning() {
         return slot != Keys.NO_SLOT;
     }
 
-    /** Returns until when the follower was told of all that has reached its owners, in milliseconds since the Unix epoch; 0 while it has not been told of all entries. */
-    public long heardUntilMillis() {
-        long certain = isLookingThrough() ? sinceMillis : toldUntilMillis;
-        return certain <= 0 ? 0 : certain + LONGEST_WAY.toMillis();
+    /**
+     * Returns the time up to which the consumer has received all writes that reached their replicas, in milliseconds
+     * since the Unix epoch. Returns 0 until the initial scan completes.
+     */
+    public long caughtUpToMillis() {
+        long watermark = isScanning() ? sinceMillis : watermarkMillis;
+        return watermark <= 0 ? 0 : watermark + MAX_WRITE_DELAY.toMillis();
     }
 
-    /** Returns that of two positions from which a follower misses nothing that it would be told from the other; null when neither is known to be so. */
+    /** Returns the earlier of two positions, or null if they are not comparable. */
     public @Nullable ChangePosition earlier(ChangePosition other) {
         if (equals(other)) {
             return this;
         }
-        if (journal == 0 || journal != other.journal || isLookingThrough() || other.isLookingThrough()) {
+        if (journal == 0 || journal != other.journal || isScanning() || other.isScanning()) {
             return null;
         }
         return number <= other.number ? this : other;
     }
 
-    /** Takes the answer to the request. */
-    public Step take(ClientReply.Result answer) {
-        if (answer instanceof ChangedKeys changed) {
-            return take(changed);
+    /** Processes the reply to {@link #request}, and returns the changed keys and the next position. */
+    public Step advance(ClientReply.Result reply) {
+        if (reply instanceof ChangedKeys changed) {
+            return advance(changed);
         }
-        if (answer instanceof Keys keys) {
-            return take(keys);
+        if (reply instanceof Keys keys) {
+            return advance(keys);
         }
-        throw new IllegalArgumentException("no answer to a follower: " + answer);
+        throw new IllegalArgumentException("unexpected reply to a change-feed request: " + reply);
     }
 
-    private Step take(ChangedKeys changed) {
+    private Step advance(ChangedKeys changed) {
         if (changed.journal() == 0) {
             return new Step(null, List.of(), this);
         }
-        ChangePosition there = reading(changed.journal(), changed.number(), changed.toldUntilMillis());
-        if (changed.isWhole()) {
+        ChangePosition position = reading(changed.journal(), changed.number(), changed.watermarkMillis());
+        if (changed.isContiguous()) {
             return isCleared(changed.keys())
-                    ? anew(Restart.CLEARED, there)
-                    : new Step(null, changed.keys(), values(changed), there);
+                    ? restart(Restart.CLEARED, position)
+                    : new Step(null, changed.keys(), values(changed), position);
         }
-        if (toldUntilMillis == FROM_NOW) {
-            return new Step(null, List.of(), there);
+        if (watermarkMillis == FROM_NOW) {
+            return new Step(null, List.of(), position);
         }
-        if (toldUntilMillis == LOST_BY_CLEAR) {
-            return anew(Restart.CLEARED, there);
+        if (watermarkMillis == LOST_BY_CLEAR) {
+            return restart(Restart.CLEARED, position);
         }
-        return toldUntilMillis == 0
-                ? anew(Restart.NEW, there)
-                : new Step(null, List.of(), there.lookingThrough(toldUntilMillis));
+        return watermarkMillis == 0
+                ? restart(Restart.NEW, position)
+                : new Step(null, List.of(), position.scanningSince(watermarkMillis));
     }
 
     private static Map<Key, ClientReply.Value> values(ChangedKeys changed) {
         Map<Key, ClientReply.Value> values = new HashMap<>();
-        for (int place = 0; place < changed.keys().size(); place++) {
-            Key key = changed.keys().get(place);
-            changed.values().get(place).ifPresent(value -> values.put(key, value));
+        for (int index = 0; index < changed.keys().size(); index++) {
+            Key key = changed.keys().get(index);
+            changed.values().get(index).ifPresent(value -> values.put(key, value));
         }
         return values;
     }
 
-    private Step take(Keys keys) {
+    private Step advance(Keys keys) {
         if (isCleared(keys.live())) {
             Key first = keys.live().get(0);
-            boolean isForgotten = first.equals(ClearMark.ofForgottenDeletions(ClearMark.cacheOf(first.cache())));
-            return anew(isForgotten ? Restart.FELL_BEHIND : Restart.CLEARED, this);
+            boolean isPurged = first.equals(ClearMark.purgedTombstonesKey(ClearMark.cacheOf(first.cache())));
+            return restart(isPurged ? Restart.FELL_BEHIND : Restart.CLEARED, this);
         }
         ChangePosition next = keys.nextSlot() == Keys.NO_SLOT
-                ? reading(journal, number, toldUntilMillis)
-                : new ChangePosition(journal, number, toldUntilMillis, keys.nextSlot(), keys.after(), sinceMillis);
+                ? reading(journal, number, watermarkMillis)
+                : new ChangePosition(journal, number, watermarkMillis, keys.nextSlot(), keys.after(), sinceMillis);
         return new Step(null, keys.live(), next);
     }
 
@@ -191,18 +198,18 @@ public record ChangePosition(
         return keys.stream().anyMatch(ClearMark::isKey);
     }
 
-    private static Step anew(Restart why, ChangePosition there) {
-        return new Step(why, List.of(), there.lookingThrough(0));
+    private static Step restart(Restart reason, ChangePosition position) {
+        return new Step(reason, List.of(), position.scanningSince(0));
     }
 
-    private ChangePosition lookingThrough(long changedSinceMillis) {
-        return new ChangePosition(journal, number, toldUntilMillis, 0, null, changedSinceMillis);
+    private ChangePosition scanningSince(long changedSinceMillis) {
+        return new ChangePosition(journal, number, watermarkMillis, 0, null, changedSinceMillis);
     }
 
     /** Returns the position as text, for {@link #parse}. */
     @Override
     public String toString() {
-        return journal + "." + number + "." + toldUntilMillis + "." + slot + "." + sinceMillis + "."
+        return journal + "." + number + "." + watermarkMillis + "." + slot + "." + sinceMillis + "."
                 + (after == null
                         ? NO_KEY
                         : after.cache() + ":"
@@ -210,14 +217,14 @@ public record ChangePosition(
     }
 
     /**
-     * Reads a position from text.
+     * Parses the output of {@link #toString}.
      *
-     * @throws IllegalArgumentException when it is none
+     * @throws IllegalArgumentException if the text is not a valid position
      */
     public static ChangePosition parse(String text) {
         String[] parts = text.split("\\.", 6);
         if (!TEXT.matcher(text).matches() || Integer.parseInt(parts[3]) >= Slots.COUNT) {
-            throw new IllegalArgumentException("not a position in the changes to a cache: '" + text + "'");
+            throw new IllegalArgumentException("invalid change-feed position: '" + text + "'");
         }
         int colon = parts[5].lastIndexOf(':');
         Key after = parts[5].equals(NO_KEY)

@@ -10,20 +10,20 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reply of a coordinator to a client. */
+/** A coordinator's reply to a client. */
 public sealed interface ClientReply extends Message.Reply {
 
-    /** What became of one key of a call. */
+    /** The result of a request, or of one key in a batch. */
     sealed interface Result permits Value, Written, Changed, Keys, ChangedKeys, Failed {}
 
     /**
-     * One key's result.
+     * A reply with a single result.
      *
-     * @param trace how it came about, when that was asked for and any owner was turned to; null otherwise
+     * @param trace the request's trace, or null if none was requested or no replica was contacted
      */
     record One(long id, long epoch, Result result, @Nullable Trace trace) implements ClientReply {
 
-        /** One without a trace. */
+        /** Creates a reply without a trace. */
         public One(long id, long epoch, Result result) {
             this(id, epoch, result, null);
         }
@@ -33,9 +33,9 @@ public sealed interface ClientReply extends Message.Reply {
     record Many(long id, long epoch, List<Result> results) implements ClientReply {}
 
     /**
-     * The coordinator's ring.
+     * Returns the coordinator's ring and time.
      *
-     * @param wallMillis what its clock says, in milliseconds since the Unix epoch: clients give their writes versions by it
+     * @param wallMillis the cluster time in milliseconds since the Unix epoch, from which clients generate versions
      * @param leadMillis how far {@code wallMillis}, versions and expiry times are ahead of the real time; usually 0
      */
     record RingReply(long id, long epoch, Ring ring, long wallMillis, long leadMillis) implements ClientReply {}
@@ -44,32 +44,33 @@ public sealed interface ClientReply extends Message.Reply {
     record CachesReply(long id, long epoch, List<CacheSettings> caches) implements ClientReply {}
 
     /**
-     * A read is done.
+     * The result of a successful read.
      *
-     * @param cell the value at the asked level, or null when there is none (never written, deleted, or expired)
-     * @param seen the version the absence or the value rests on: that of the value or the tombstone; null when no owner asked held any
-     *     cell. Successive reads at QUORUM never see it go back (invariant 3).
-     * @param answered how many owners answered with it or were brought to it
+     * @param cell the value, or null if the key is absent, deleted or expired
+     * @param seen the version of the value or tombstone, or null if no queried replica had a cell. It never decreases
+     *     between successive QUORUM reads (invariant 3).
+     * @param responses the number of replicas that returned this cell or were repaired with it
      */
-    record Value(Cell.@Nullable Live cell, @Nullable Version seen, int answered) implements Result {}
+    record Value(Cell.@Nullable Live cell, @Nullable Version seen, int responses) implements Result {}
 
     /**
-     * A write is done: durable at this many nodes.
+     * The result of a successful write.
      *
-     * @param version what the write was stamped with
-     * @param acknowledged owners that had acknowledged when the level was reached, and stand-ins that were counted in the place of others
-     * @param required owners the level asked for
-     * @param standIns of those acknowledged, the stand-ins: they hold the write for owners that are away, and reads do not see it there.
-     *     None, unless the call was sloppy or at {@link io.murmur.model.Level#ANY}.
+     * @param version the write's version
+     * @param acknowledged the number of replicas and fallback nodes that had acknowledged when the consistency level
+     *     was met
+     * @param required the number of acknowledgements that the level requires
+     * @param hintedAcks how many acknowledgements were hints on fallback nodes, which reads do not see. It is 0 unless
+     *     the write used a sloppy quorum or {@link io.murmur.model.Level#ANY}.
      */
-    record Written(Version version, int acknowledged, int required, int standIns) implements Result {}
+    record Written(Version version, int acknowledged, int required, int hintedAcks) implements Result {}
 
     /**
-     * An atomic operation is done, whether it changed anything or not.
+     * The result of a completed atomic operation, whether or not it changed the key.
      *
-     * @param applied whether its condition held; always, for one that has none
-     * @param value what the operation tells of the key's value ({@link AtomicOperation}), or null when there is nothing to tell
-     * @param version of the cell that it has left, or found; null when there was none and nothing was changed
+     * @param applied whether the condition was met; always true for an unconditional operation
+     * @param value the value that the {@link AtomicOperation} returns, or null
+     * @param version the version of the cell written or read, or null if the key was and remains absent
      */
     record Changed(
             boolean applied,
@@ -77,49 +78,61 @@ public sealed interface ClientReply extends Message.Reply {
             @Nullable Version version) implements Result {}
 
     /**
-     * Some of a cache's keys.
+     * One page of a key listing.
      *
-     * @param live those that hold a value, or have changed, as it was asked for; may be none although there are more
-     * @param nextSlot where to go on; {@link #NO_SLOT} when these were the last
-     * @param after behind which key to go on there; null for all
+     * @param live the matching keys; may be empty even if more pages follow
+     * @param nextSlot the slot at which to continue, or {@link #NO_SLOT} on the last page
+     * @param after the key after which to continue, or null to start at the first key
      */
     record Keys(List<Key> live, int nextSlot, @Nullable Key after) implements Result {
 
-        /** {@link #nextSlot}: there is nothing to go on with. */
+        /** The {@link #nextSlot} of the last page. */
         public static final int NO_SLOT = -1;
     }
 
     /**
-     * Keys that have changed, for a {@link ClientRequest.GetChanges}: a read at QUORUM finds the change, or a later one.
+     * The result of {@link ClientRequest.GetChanges}. A QUORUM read of each key returns the reported change or a newer
+     * one.
      *
-     * @param journal which one this is, for the next request; 0 when the node has just begun with it, and is to be asked again
-     * @param number of the last change that is told here, for the next request
-     * @param toldUntilMillis who goes on with another journal has missed nothing that was written before, in milliseconds since the Unix epoch
-     * @param isWhole false when this journal does not know what has changed since the place that was asked for: then it begins here, and there are no keys
-     * @param keys each perhaps more than once; a {@link io.murmur.model.ClearMark}'s when the cache was cleared
-     * @param values one for each key: what a read at QUORUM has found since the request came; empty where the key is still to be read
+     * @param journal the journal id for the next request, or 0 if the journal is still starting and the request must be
+     *     repeated
+     * @param number the sequence number of the last change in this reply
+     * @param watermarkMillis the time before which all writes have been delivered, in milliseconds since the Unix
+     *     epoch; used when switching journals
+     * @param isContiguous false if the journal does not cover the requested position; the reply then has no keys and
+     *     gives a new starting position
+     * @param keys the changed keys, possibly with duplicates; includes a {@link io.murmur.model.ClearMark} key if the
+     *     cache was cleared
+     * @param values for each key, the result of a QUORUM read made after the request arrived, or empty if the consumer
+     *     must read it
      */
     record ChangedKeys(
             long journal,
             long number,
-            long toldUntilMillis,
-            boolean isWhole,
+            long watermarkMillis,
+            boolean isContiguous,
             List<Key> keys,
             List<Optional<Value>> values)
             implements Result {
 
-        /** One whose keys are all still to be read. */
-        public ChangedKeys(long journal, long number, long toldUntilMillis, boolean isWhole, List<Key> keys) {
-            this(journal, number, toldUntilMillis, isWhole, keys, Collections.nCopies(keys.size(), Optional.empty()));
+        /** Creates a result without values, so the consumer must read every key. */
+        public ChangedKeys(long journal, long number, long watermarkMillis, boolean isContiguous, List<Key> keys) {
+            this(
+                    journal,
+                    number,
+                    watermarkMillis,
+                    isContiguous,
+                    keys,
+                    Collections.nCopies(keys.size(), Optional.empty()));
         }
     }
 
-    /** A call failed, in a named way. */
+    /** The result of a failed request. */
     record Failed(Failure failure) implements Result {
 
         /**
-         * The result of a {@link ClientRequest.GetAll} for a key whose value did not fit into the reply. Every reply has
-         * room for one value, so a caller that requests these keys again makes progress.
+         * The result of a {@link ClientRequest.GetAll} for a key whose value did not fit into the reply. At least one
+         * value always fits, so a caller that requests these keys again makes progress.
          */
         public static final Failed REPLY_FULL = new Failed(new Failure.Overloaded("the reply is full"));
     }

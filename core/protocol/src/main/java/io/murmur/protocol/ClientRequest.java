@@ -5,23 +5,28 @@ import io.murmur.model.Level;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Request of a client to any node, which coordinates it. A null level means the cache's default. */
+/**
+ * A request from a client to any node, which then acts as its coordinator. A null consistency level selects the cache's
+ * default.
+ */
 public sealed interface ClientRequest extends Message.Request {
 
-    /** {@link Put#timeToLiveMillis}: what the cache says. */
-    long TTL_OF_CACHE = 0;
+    /** A {@link Put#timeToLiveMillis} that selects the cache's default TTL. */
+    long TTL_CACHE_DEFAULT = 0;
 
-    /** {@link Put#timeToLiveMillis}: never, whatever the cache says. */
+    /** A {@link Put#timeToLiveMillis} that disables expiry, even if the cache has a default TTL. */
     long TTL_NONE = -1;
 
-    /** The most keys in one {@link GetAll} or {@link PutAll}. */
+    /** Maximum number of keys in one {@link GetAll} or {@link PutAll}. */
     int MAX_BATCH = 1024;
 
     /** Maximum number of keys in the reply to one {@link GetKeys}. */
     int MAX_LISTED_KEYS = 1 << 12;
 
     /**
-     * @param traced whether the reply is to have a {@link Trace}
+     * Reads one key.
+     *
+     * @param traced whether the reply should include a {@link Trace}
      */
     record Get(
             long id,
@@ -31,7 +36,7 @@ public sealed interface ClientRequest extends Message.Request {
             @Nullable Level level,
             boolean traced) implements ClientRequest {
 
-        /** One that is not traced. */
+        /** Creates an untraced read. */
         public Get(long id, long epoch, long deadlineNanos, Key key, @Nullable Level level) {
             this(id, epoch, deadlineNanos, key, level, false);
         }
@@ -43,11 +48,13 @@ public sealed interface ClientRequest extends Message.Request {
     }
 
     /**
-     * @param timeToLiveMillis milliseconds, or {@link #TTL_OF_CACHE} or {@link #TTL_NONE}
-     * @param sloppy whether a durable hint on a stand-in counts in the place of an owner that is away (Dynamo, section 4.6)
-     * @param traced as of a {@link Get}
-     * @param origin makes it take effect once, however often it is sent; null when it is sent once, and then the coordinator gives it a
-     *     version
+     * Writes one value.
+     *
+     * @param timeToLiveMillis the TTL in milliseconds, {@link #TTL_CACHE_DEFAULT} or {@link #TTL_NONE}
+     * @param sloppy whether a durable hint on a fallback node counts for an unreachable replica (Dynamo, section 4.6)
+     * @param traced see {@link Get}
+     * @param origin makes retries idempotent; if null, the request must be sent only once, and the coordinator assigns
+     *     the version
      */
     record Put(
             long id,
@@ -62,7 +69,7 @@ public sealed interface ClientRequest extends Message.Request {
             @Nullable Origin origin)
             implements ClientRequest {
 
-        /** A strict one that is not traced. */
+        /** Creates an untraced write with a strict quorum. */
         public Put(
                 long id,
                 long epoch,
@@ -80,11 +87,7 @@ public sealed interface ClientRequest extends Message.Request {
         }
     }
 
-    /**
-     * @param sloppy as of a {@link Put}
-     * @param traced as of a {@link Get}
-     * @param origin as of a {@link Put}
-     */
+    /** Deletes one key. See {@link Put} for the parameters. */
     record Delete(
             long id,
             long epoch,
@@ -96,7 +99,7 @@ public sealed interface ClientRequest extends Message.Request {
             @Nullable Origin origin)
             implements ClientRequest {
 
-        /** A strict one that is not traced. */
+        /** Creates an untraced delete with a strict quorum. */
         public Delete(long id, long epoch, long deadlineNanos, Key key, @Nullable Level level) {
             this(id, epoch, deadlineNanos, key, level, false, false, null);
         }
@@ -108,9 +111,10 @@ public sealed interface ClientRequest extends Message.Request {
     }
 
     /**
-     * Each key on its own: there is no snapshot over several keys. At most {@link #MAX_BATCH} keys.
+     * Reads up to {@link #MAX_BATCH} keys independently, not as a snapshot.
      *
-     * @param isUse false for the reads of followers, at QUORUM: these are neither hits nor misses, and keep no value from being evicted
+     * @param countsAsAccess whether the reads count as hits or misses and protect values from eviction; false for the
+     *     QUORUM reads of change-feed consumers
      */
     record GetAll(
             long id,
@@ -118,17 +122,17 @@ public sealed interface ClientRequest extends Message.Request {
             long deadlineNanos,
             List<Key> keys,
             @Nullable Level level,
-            boolean isUse) implements ClientRequest {
+            boolean countsAsAccess) implements ClientRequest {
 
-        /** One that is a use. */
+        /** Creates a request whose reads count as accesses. */
         public GetAll(long id, long epoch, long deadlineNanos, List<Key> keys, @Nullable Level level) {
             this(id, epoch, deadlineNanos, keys, level, true);
         }
 
-        /** Returns the same request for the keys at these places. */
-        public GetAll part(List<Integer> places) {
+        /** Returns a copy that contains only the keys at the given indexes. */
+        public GetAll subset(List<Integer> indexes) {
             return new GetAll(
-                    id, epoch, deadlineNanos, places.stream().map(keys::get).toList(), level, isUse);
+                    id, epoch, deadlineNanos, indexes.stream().map(keys::get).toList(), level, countsAsAccess);
         }
 
         @Override
@@ -138,10 +142,10 @@ public sealed interface ClientRequest extends Message.Request {
     }
 
     /**
-     * Each entry on its own: some may succeed while others fail. At most {@link #MAX_BATCH} entries.
+     * Writes up to {@link #MAX_BATCH} entries independently, so some may succeed while others fail.
      *
-     * @param sloppy as of a {@link Put}
-     * @param origin as of a {@link Put}; of all entries, since each is of another key
+     * @param sloppy see {@link Put}
+     * @param origin see {@link Put}; all entries share it, because their keys differ
      */
     record PutAll(
             long id,
@@ -154,7 +158,7 @@ public sealed interface ClientRequest extends Message.Request {
             @Nullable Origin origin)
             implements ClientRequest {
 
-        /** A strict one. */
+        /** Creates a request with a strict quorum. */
         public PutAll(
                 long id,
                 long epoch,
@@ -170,13 +174,13 @@ public sealed interface ClientRequest extends Message.Request {
             return entries.stream().map(Entry::key).toList();
         }
 
-        /** Returns the same request for the entries at these places. */
-        public PutAll part(List<Integer> places) {
+        /** Returns a copy that contains only the entries at the given indexes. */
+        public PutAll subset(List<Integer> indexes) {
             return new PutAll(
                     id,
                     epoch,
                     deadlineNanos,
-                    places.stream().map(entries::get).toList(),
+                    indexes.stream().map(entries::get).toList(),
                     timeToLiveMillis,
                     level,
                     sloppy,
@@ -190,10 +194,11 @@ public sealed interface ClientRequest extends Message.Request {
     }
 
     /**
-     * One atomic operation. It has no level: it asks a majority of the key's owners, and all of its kind on one key have one order.
+     * Executes one linearizable atomic operation. It always uses a majority of the key's replicas, so it has no
+     * consistency level.
      *
-     * @param traced as of a {@link Get}
-     * @param origin as of a {@link Put}; without one it happens as often as it is sent
+     * @param traced see {@link Get}
+     * @param origin see {@link Put}; if null, each retry applies the operation again
      */
     record Change(
             long id,
@@ -205,7 +210,7 @@ public sealed interface ClientRequest extends Message.Request {
             @Nullable Origin origin)
             implements ClientRequest {
 
-        /** One that is not traced, and sent once. */
+        /** Creates an untraced request that must not be retried. */
         public Change(long id, long epoch, long deadlineNanos, Key key, AtomicOperation operation) {
             this(id, epoch, deadlineNanos, key, operation, false, null);
         }
@@ -217,10 +222,10 @@ public sealed interface ClientRequest extends Message.Request {
     }
 
     /**
-     * Clears a cache: all that was written to it before is gone when this is answered. It has no level: it asks a majority of the owners of
-     * each key. The answer is one {@link ClientReply.Written}, or a failure, after which a part may be cleared.
+     * Removes all earlier writes from a cache, using a majority of each partition's replicas. The result is a
+     * {@link ClientReply.Written}, or a failure, after which the cache may be partly cleared.
      *
-     * @param origin as of a {@link Put}
+     * @param origin see {@link Put}
      */
     record Clear(
             long id,
@@ -230,16 +235,16 @@ public sealed interface ClientRequest extends Message.Request {
             @Nullable Origin origin) implements ClientRequest {}
 
     /**
-     * Makes a cache, gives it other settings, or drops it, in the whole cluster. The answer is one {@link ClientReply.Changed}, or a failure.
-     * {@link Action#LIST} changes nothing, and is answered with a {@link ClientReply.CachesReply}.
+     * Creates, alters or drops a cache in the whole cluster. The result is a {@link ClientReply.Changed} or a failure.
+     * {@link Action#LIST} changes nothing and returns a {@link ClientReply.CachesReply}.
      *
-     * @param cache not looked at for {@link Action#LIST}
-     * @param settings in the words of the nodes' configuration, as {@code ttl=30m}; at most {@link #MAX_SETTINGS}
+     * @param cache the cache name; ignored for {@link Action#LIST}
+     * @param settings at most {@link #MAX_SETTINGS} settings in configuration syntax, such as {@code ttl=30m}
      */
     record ManageCache(long id, long epoch, long deadlineNanos, Action action, String cache, List<String> settings)
             implements ClientRequest {
 
-        /** What is to be done. */
+        /** The management operation to perform. */
         public enum Action {
             CREATE,
             SET,
@@ -249,14 +254,15 @@ public sealed interface ClientRequest extends Message.Request {
     }
 
     /**
-     * Asks for some of a cache's keys, of one partition after the other. The answer is one {@link ClientReply.Keys}, or a failure.
+     * Lists one page of a cache's keys, partition by partition. The result is a {@link ClientReply.Keys} or a failure.
      *
-     * @param slot of the partition to look at; 0 to begin with
-     * @param after only keys of it that are behind this one; null for all
-     * @param most about so many, at least 1
-     * @param changedSinceMillis 0 for all keys that hold a value; else only those that were written, deleted or have expired since then, in milliseconds since the
-     *     Unix epoch, whether they hold a value or not, and a {@link io.murmur.model.ClearMark}'s when the cache was cleared since then; only
-     *     {@link io.murmur.model.ClearMark#ofForgottenDeletions} when it is so long ago that deletions may have been forgotten
+     * @param slot a slot of the partition to list; 0 for the first page
+     * @param after the exclusive start key, or null to start at the first key
+     * @param limit the approximate maximum number of keys, at least 1
+     * @param changedSinceMillis 0 lists all keys that have a value. Otherwise lists the keys written, deleted or
+     *     expired since this time, in milliseconds since the Unix epoch, and a {@link io.murmur.model.ClearMark} key if
+     *     the cache was cleared. Returns only {@link io.murmur.model.ClearMark#purgedTombstonesKey} if tombstones of
+     *     that age may have been purged
      */
     record GetKeys(
             long id,
@@ -265,12 +271,12 @@ public sealed interface ClientRequest extends Message.Request {
             String cache,
             int slot,
             @Nullable Key after,
-            int most,
+            int limit,
             @Nullable Level level,
             long changedSinceMillis)
             implements ClientRequest {
 
-        /** Asks for keys that hold a value. */
+        /** Creates a request for the keys that have a value. */
         public GetKeys(
                 long id,
                 long epoch,
@@ -278,21 +284,22 @@ public sealed interface ClientRequest extends Message.Request {
                 String cache,
                 int slot,
                 @Nullable Key after,
-                int most,
+                int limit,
                 @Nullable Level level) {
-            this(id, epoch, deadlineNanos, cache, slot, after, most, level, 0);
+            this(id, epoch, deadlineNanos, cache, slot, after, limit, level, 0);
         }
     }
 
     /**
-     * Asks a node for the keys of a cache that have changed since a place in its journal, which it keeps for as long as somebody asks. The answer is one
-     * {@link ClientReply.ChangedKeys}, or a failure.
+     * Reads a cache's changed keys from a node's journal, which the node maintains while consumers poll it. The result
+     * is a {@link ClientReply.ChangedKeys} or a failure.
      *
-     * @param journal as the last answer had it; 0 to begin with
-     * @param number as the last answer had it; 0 to begin with
-     * @param most so many keys, 1 to {@link #MAX_BATCH}
-     * @param shares whose keys are wanted, a bit for each ({@link io.murmur.protocol.feed.FollowerGroup#shareOf})
-     * @param refusesEviction whether it fails as a bad request when the cache may evict values that never expire
+     * @param journal the journal id from the previous reply, initially 0
+     * @param number the sequence number from the previous reply, initially 0
+     * @param limit the maximum number of keys, 1 to {@link #MAX_BATCH}
+     * @param shares a bit mask of the requested
+     *     {@linkplain io.murmur.protocol.feed.ConsumerGroupState#shareOf key shares}
+     * @param failsIfEvictable whether to fail as a bad request if the cache may evict values without a TTL
      */
     record GetChanges(
             long id,
@@ -301,16 +308,16 @@ public sealed interface ClientRequest extends Message.Request {
             String cache,
             long journal,
             long number,
-            int most,
+            int limit,
             int shares,
-            boolean refusesEviction)
+            boolean failsIfEvictable)
             implements ClientRequest {
 
-        /** {@link #shares}: all keys are wanted. */
+        /** The {@link #shares} mask that selects all keys. */
         public static final int ALL_SHARES = -1;
     }
 
-    /** The most settings that can be said of a cache. */
+    /** Maximum number of settings in one {@link ManageCache} request. */
     int MAX_SETTINGS = 32;
 
     /** Asks for the coordinator's current ring. */

@@ -1,15 +1,15 @@
 package io.murmur.protocol;
 
-/** Credentials that a client shows to be let in. Secret: no text made of it holds more than the user's name. */
+/** The credentials with which a client authenticates. {@code toString} never includes the secret. */
 public sealed interface Credentials {
 
-    /** The longest user's name, in bytes of UTF-8. */
+    /** Maximum length of a user name, in bytes of UTF-8. */
     int MAX_USER_BYTES = 64;
 
-    /** The longest password or token, in bytes of UTF-8. */
+    /** Maximum length of a password or token, in bytes of UTF-8. */
     int MAX_SECRET_BYTES = 512;
 
-    /** A user and the password of that user. */
+    /** A user name and password. */
     record Password(String user, String password) implements Credentials {
         @Override
         public String toString() {
@@ -17,7 +17,7 @@ public sealed interface Credentials {
         }
     }
 
-    /** A token, which says whose it is as well. */
+    /** A bearer token, which also identifies the user. */
     record Token(String token) implements Credentials {
         @Override
         public String toString() {

@@ -3,25 +3,23 @@ package io.murmur.protocol;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Reason why a call failed. There are three outcomes, never two: done, not done, and unknown; {@link #effect()} says which of the latter two.
- */
+/** The reason why a request failed. A failed write may still have been applied; see {@link #effect()}. */
 public sealed interface Failure {
 
-    /** What is known of a failed write. A failed read has no effect in any case. */
+    /** States whether a failed write may have been applied. A failed read never has an effect. */
     enum Effect {
-        /** Nothing was sent to any owner: the write will never be seen. */
+        /** The write was not applied and will never become visible. */
         NONE,
-        /** Some owners may hold it, or may come to hold it: a later read may or may not see it. */
+        /** Some replicas may have applied the write or may still do so. A later read may or may not see it. */
         UNKNOWN
     }
 
     Effect effect();
 
-    /** One line for people: what happened and what can be done. */
+    /** Returns a one-line description of the failure and its remedy. */
     String message();
 
-    /** The {@linkplain #name() names} of all that there are. */
+    /** The {@linkplain #name() names} of all failure types. */
     List<String> NAMES = List.of(
             "unavailable",
             "timeout",
@@ -33,7 +31,7 @@ public sealed interface Failure {
             "forbidden",
             "cache-full");
 
-    /** The stable name: {@code unavailable}, {@code timeout}, ... */
+    /** Returns the stable name of the failure type, such as {@code unavailable} or {@code timeout}. */
     default String name() {
         if (this instanceof Unavailable) {
             return "unavailable";
@@ -65,7 +63,10 @@ public sealed interface Failure {
         throw new IllegalStateException("unexpected: " + this);
     }
 
-    /** Too few owners are believed to be alive; nothing was sent. */
+    /**
+     * The request was not sent, because fewer replicas are alive than the consistency level requires. Either replicas
+     * are down, or the level exceeds the number of replicas and can never be met.
+     */
     record Unavailable(int alive, int required) implements Failure {
         @Override
         public Effect effect() {
@@ -74,24 +75,25 @@ public sealed interface Failure {
 
         @Override
         public String message() {
-            return "unavailable: the level needs " + required + " owners and only " + alive
-                    + " are alive; retry later or ask for a lower level";
+            return "unavailable: the consistency level needs " + required + " replicas and only " + alive
+                    + " are alive; use a lower level, or restore the nodes that are down"
+                    + " (if all nodes are ready, there are too few replicas for this level)";
         }
     }
 
-    /** Too few owners answered before the deadline. */
+    /** Too few replicas responded before the deadline. */
     record Timeout(int acknowledged, int required, Effect effect) implements Failure {
         @Override
         public String message() {
             if (acknowledged >= required && effect == Effect.UNKNOWN) {
                 return "timeout: the replicas answered, but could not determine whether the operation took effect; read the key before you retry";
             }
-            return "timeout: " + acknowledged + " of " + required + " owners answered before the deadline"
-                    + (effect == Effect.UNKNOWN ? "; a write may yet take effect" : "");
+            return "timeout: " + acknowledged + " of " + required + " replicas responded before the deadline"
+                    + (effect == Effect.UNKNOWN ? "; the write may still take effect" : "");
         }
     }
 
-    /** Refused before any work, because too much is waiting already. */
+    /** The request was rejected without being executed, because too much work is queued. */
     record Overloaded(String where) implements Failure {
         @Override
         public Effect effect() {
@@ -115,15 +117,16 @@ public sealed interface Failure {
         }
     }
 
-    /** The owners asked no longer, or not yet, own the key by their ring; fetch the ring and retry. */
+    /** The request was routed with a ring that differs from the replicas' ring. Fetch the ring and retry. */
     record StaleRing(long epoch, Effect effect) implements Failure {
         @Override
         public String message() {
-            return "stale ring: routed by an epoch other than the owners' (" + epoch + "); fetch the ring and retry";
+            return "stale ring: the request was routed with a different epoch than the replicas use (" + epoch
+                    + "); fetch the ring and retry";
         }
     }
 
-    /** So many owners could not store or read (full disk, damaged file) that the level cannot be reached. */
+    /** Storage errors, such as a full disk or a damaged file, left too few replicas to meet the consistency level. */
     record StorageFailed(String detail, Effect effect) implements Failure {
         @Override
         public String message() {
@@ -131,7 +134,10 @@ public sealed interface Failure {
         }
     }
 
-    /** The request itself is wrong: an unknown cache, an oversized key or value, a level it cannot have. */
+    /**
+     * The request is invalid, for example because of an unknown cache, an oversized key or value, or an unsupported
+     * level.
+     */
     record BadRequest(String detail) implements Failure {
         @Override
         public Effect effect() {
@@ -144,7 +150,7 @@ public sealed interface Failure {
         }
     }
 
-    /** The user may not do this; the node's file of users says what each may do. */
+    /** The user lacks the required permission in the node's users file. */
     record Forbidden(String detail) implements Failure {
         @Override
         public Effect effect() {
@@ -157,7 +163,7 @@ public sealed interface Failure {
         }
     }
 
-    /** The cache is past its budget, and may not evict enough. */
+    /** The cache exceeds its size limit, and its eviction policy cannot free enough space. */
     record CacheFull(String cache) implements Failure {
         @Override
         public Effect effect() {

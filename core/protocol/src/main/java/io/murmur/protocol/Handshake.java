@@ -5,8 +5,8 @@ import io.murmur.model.ring.ClusterId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first message each way on a connection, and the last of a node that stops. What the first has always begun with never changes and
- * what is new comes behind it, left out where there is nothing to say, so that any two versions can tell each other apart.
+ * The messages that open a connection or announce a graceful shutdown. Their leading fields never change and new fields
+ * are optional and appended, so any two protocol versions can detect a mismatch.
  */
 public sealed interface Handshake extends Message {
 
@@ -16,14 +16,14 @@ public sealed interface Handshake extends Message {
     }
 
     /**
-     * Said by whoever opened the connection.
+     * The first message from the side that opened the connection.
      *
-     * @param protocol the newest protocol version it speaks
-     * @param cluster the name of the cluster it means to talk to; empty from a client that takes any
-     * @param node who it is when it is a node, null for a client
-     * @param name for people: the node's name or what the client calls itself
-     * @param credentials on what grounds a client wants to be let in, null when it has none; a node shows its certificate instead
-     * @param claim what tells a node from a copy of it and from another cluster's, null for a client
+     * @param protocol the newest protocol version that the sender supports
+     * @param cluster the expected cluster name, or empty if a client accepts any cluster
+     * @param node the sender's node id, or null for a client
+     * @param name the display name of the node or client
+     * @param credentials a client's credentials, or null; nodes authenticate with certificates
+     * @param claim distinguishes a node from its clones and from nodes of other clusters; null for a client
      */
     record Hello(
             int protocol,
@@ -36,29 +36,29 @@ public sealed interface Handshake extends Message {
 
         public Hello {
             if (credentials != null && claim != null) {
-                throw new IllegalArgumentException("credentials are a client's, and a claim is a node's");
+                throw new IllegalArgumentException("a Hello cannot have both credentials and an identity claim");
             }
         }
 
-        /** Of a client. */
+        /** Creates a client's Hello, which has no identity claim. */
         public Hello(
                 int protocol, String cluster, @Nullable NodeId node, String name, @Nullable Credentials credentials) {
             this(protocol, cluster, node, name, credentials, null);
         }
 
-        /** Without credentials. */
+        /** Creates a Hello without credentials or identity claim. */
         public Hello(int protocol, String cluster, @Nullable NodeId node, String name) {
             this(protocol, cluster, node, name, null);
         }
     }
 
     /**
-     * The connection is accepted.
+     * Accepts a connection.
      *
-     * @param protocol the version spoken from here on
-     * @param node who accepted
-     * @param epoch the epoch of its ring, 0 when it has none yet
-     * @param clusterId whose ring that is, null when it has none yet
+     * @param protocol the protocol version used from now on
+     * @param node the accepting node
+     * @param epoch the epoch of the node's ring, or 0 if it has none yet
+     * @param clusterId the node's cluster, or null if it has no ring yet
      */
     record Welcome(
             int protocol,
@@ -69,36 +69,36 @@ public sealed interface Handshake extends Message {
             @Nullable ClusterId clusterId) implements Handshake {}
 
     /**
-     * The connection is refused and will be closed. Said later than at the beginning, it takes the welcome back. Whoever greeted says it too,
-     * when it is welcomed by another cluster.
+     * Rejects a connection before closing it, possibly after an earlier {@link Welcome}. The connecting side also sends
+     * it if it has reached a different cluster.
      *
-     * @param reason for people; says what to do
+     * @param reason a human-readable explanation with the remedy
      */
     record Rejected(String reason, Cause cause) implements Handshake {
 
-        /** For whatever cause a program need not tell from others. */
+        /** Creates a rejection with {@link Cause#OTHER}. */
         public Rejected(String reason) {
             this(reason, Cause.OTHER);
         }
     }
 
-    /** Why a connection is refused, for programs. */
+    /** The machine-readable cause of a rejection. */
     enum Cause {
         OTHER,
-        /** There were no credentials, or wrong ones: to come again with the same is of no use. */
+        /** The credentials are missing or wrong, so retrying with the same ones will fail. */
         NOT_AUTHENTICATED,
-        /** The two belong to different clusters. */
+        /** The two sides belong to different clusters. */
         OTHER_CLUSTER,
-        /** Another process is the node that this one says it is: this one runs on a copy of its data folder and must stop. */
+        /** Another process has this node id. The connecting process runs on a copied data directory and must stop. */
         COPIED_IDENTITY,
-        /** Another process may be the node that this one says it is: it is being asked. */
+        /** Another process may have this node id, and is being probed. */
         DOUBTED_IDENTITY
     }
 
     /**
-     * Said by a node that is stopping to each client that it has let in: send no more. What has been sent is still served, and whoever has all
-     * answers hangs up. If the node hung up first, it would cut off what is just then on its way to it, and nobody could tell whether it
-     * had been done.
+     * Asks a client to send no more requests because the node is stopping. The node completes the requests already
+     * sent, and the client disconnects after the last reply. If the node disconnected first, the outcome of in-flight
+     * requests would be unknown.
      */
-    record Farewell() implements Handshake {}
+    record GoAway() implements Handshake {}
 }

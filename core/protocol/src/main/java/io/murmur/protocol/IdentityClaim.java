@@ -5,31 +5,38 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Claim that a node shows when it greets another, beside its id: by this a node of another cluster is told from one of the own, and a copy of a
- * node's data folder from the node.
+ * The evidence that a node sends in its handshake, with which peers detect nodes of other clusters and copied data
+ * directories.
  *
- * <p>Each life of a node has a number, its generation. A data folder keeps those that were lived on it, so it shows whether it has seen the
- * newest life that others know of: a copy that was made before has not.
+ * <p>Each run of a node has a generation number, which is recorded in its data directory. A stale copy of the directory
+ * lacks the latest generation that the peers know.
  *
- * @param cluster whose ring the node has, null while it has none
- * @param address {@code host:port} where the node is reached
- * @param generation of the present life, as gossip reports it
- * @param former generations of the lives before on the same data folder, the newest last; at most {@link #MAX_FORMER}
- * @param closed the newest of them that ended in order, after which the folder may have moved; 0 when none did
+ * @param cluster the node's cluster, or null if it has no ring yet
+ * @param address the node's address as {@code host:port}
+ * @param generation the current generation, as in gossip
+ * @param previousGenerations the previous generations of this data directory, oldest first; at most
+ *     {@link #MAX_PREVIOUS_GENERATIONS}
+ * @param lastCleanGeneration the latest generation that shut down cleanly, after which the directory may have been
+ *     moved; 0 if none
  */
 public record IdentityClaim(
-        @Nullable ClusterId cluster, String address, long generation, List<Long> former, long closed) {
+        @Nullable ClusterId cluster,
+        String address,
+        long generation,
+        List<Long> previousGenerations,
+        long lastCleanGeneration) {
 
-    /** So many former lives are told at most: a greeting is short. */
-    public static final int MAX_FORMER = 100;
+    /** Maximum number of previous generations, which keeps the handshake small. */
+    public static final int MAX_PREVIOUS_GENERATIONS = 100;
 
     /** The longest address, in bytes of UTF-8. */
     public static final int MAX_ADDRESS_BYTES = 255 + 6;
 
     public IdentityClaim {
-        former = List.copyOf(former);
-        if (former.size() > MAX_FORMER) {
-            throw new IllegalArgumentException("at most " + MAX_FORMER + " former lives are told: " + former.size());
+        previousGenerations = List.copyOf(previousGenerations);
+        if (previousGenerations.size() > MAX_PREVIOUS_GENERATIONS) {
+            throw new IllegalArgumentException(
+                    "more than " + MAX_PREVIOUS_GENERATIONS + " previous generations: " + previousGenerations.size());
         }
     }
 }

@@ -14,37 +14,37 @@ import java.util.List;
  */
 public interface Message {
 
-    /** Joins a reply to its request; chosen by whoever asked. */
+    /** Returns the correlation id, which the requester chooses and the reply repeats. */
     long id();
 
     /**
-     * Returns the keys that order this message on a connection. A short message may overtake a long one only if the two
-     * have no such key in common.
+     * Returns the keys that order this message on a connection. A small message may overtake a large one only if they
+     * share no such key.
      */
     default List<Key> orderingKeys() {
         return List.of();
     }
 
-    /** Asks for something before a deadline. */
+    /** A message that expects a reply before a deadline. */
     interface Request extends Message {
 
         /**
-         * The epoch the sender routed by: of a client's request that of its ring; between nodes, the epoch {@link
-         * io.murmur.model.ring.Ring#since since} which the partition has been as the sender sees it.
+         * Returns the epoch used for routing. Clients send their ring's epoch, and nodes send the {@linkplain
+         * io.murmur.model.ring.Ring#ownershipEpoch epoch in which the partition's owners last changed}.
          */
         long epoch();
 
         /**
-         * When the sender stops waiting, on this process's {@link io.murmur.model.Clock#monotonicNanos()}. The wire carries what is left
-         * of it, so that no two clocks are ever compared. Work that is past it is dropped, not done.
+         * Returns the deadline on the local {@link io.murmur.model.Clock#monotonicNanos()} clock. It is transmitted as
+         * the remaining time, so clocks of different machines are never compared. Expired requests are dropped.
          */
         long deadlineNanos();
     }
 
-    /** Answers a request. */
+    /** The reply to a {@link Request}. */
     interface Reply extends Message {
 
-        /** The epoch of the sender's ring: a greater one than the receiver's says that its ring is old. */
+        /** Returns the epoch of the sender's ring, from which the receiver can detect that its own ring is stale. */
         long epoch();
     }
 }

@@ -3,10 +3,10 @@ package io.murmur.protocol;
 import io.murmur.model.Version;
 
 /**
- * Origin of a write: what tells it from all others, so that it takes effect once, however often and by way of whichever nodes it is sent.
+ * Identifies a write across retries and coordinators, so that it is applied only once.
  *
- * @param version its first version, chosen before it was first sent; of an atomic operation its name
- * @param sinceNanos when it began at the latest, on the monotonic clock of whoever has this: it travels as an age
- * @param again whether it may have been sent before
+ * @param version the write's initial version, chosen before the first attempt; also the id of an atomic operation
+ * @param sinceNanos an upper bound on the write's start time, on the local monotonic clock; transmitted as an age
+ * @param isRetry whether the write may have been sent before
  */
-public record Origin(Version version, long sinceNanos, boolean again) {}
+public record Origin(Version version, long sinceNanos, boolean isRetry) {}

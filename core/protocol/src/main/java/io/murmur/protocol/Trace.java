@@ -8,19 +8,19 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Trace of one call at its coordinator: who was asked, when and why, and when and what each answered. For people who wonder what an answer
- * rests on or why it took so long; no value is in it. Times are microseconds since the call's start, by the coordinator's clock.
+ * A coordinator's record of one request: which nodes it contacted, when and why, and their responses. It contains no
+ * values. Step times are in microseconds since the request started.
  *
- * @param kind what was asked for
- * @param key the key; of a call of several keys, each has a trace of its own
- * @param partition the key's, as of the last attempt's ring
- * @param coordinator the node that the trace was taken on
- * @param level the level that counted: the one asked for or the cache's
- * @param startedAtMillis when the call began, wall clock of the coordinator, milliseconds since 1970
- * @param micros how long the call took, or has taken so far
- * @param outcome what came of it
- * @param steps in the order in which nodes were asked; at most {@link #MAX_STEPS}
- * @param omitted further steps, of which nothing is known
+ * @param kind the request type
+ * @param key the key; a batch has one trace per key
+ * @param partition the key's partition in the last attempt
+ * @param coordinator the node that recorded the trace
+ * @param level the effective consistency level
+ * @param startedAtMillis the start time on the coordinator's clock, in milliseconds since the Unix epoch
+ * @param micros the request's duration, or the elapsed time if it is still in flight
+ * @param outcome the request's outcome
+ * @param steps at most {@link #MAX_STEPS} steps, in the order sent
+ * @param omitted the number of further steps that were not recorded
  */
 public record Trace(
         Kind kind,
@@ -34,48 +34,49 @@ public record Trace(
         List<Step> steps,
         int omitted) {
 
-    /** Steps of a call that is routed again and again are many; no more of them are noted. */
+    /** Maximum number of recorded steps, which bounds the trace of a request with many retries. */
     public static final int MAX_STEPS = 256;
 
-    /** How many writes into owners that held less were asked for by a read. */
+    /** Returns the number of read repair writes. */
     public int repairs() {
-        return (int) steps.stream().filter(step -> step.ask() == Ask.REPAIR).count();
+        return (int)
+                steps.stream().filter(step -> step.action() == Action.REPAIR).count();
     }
 
-    /** How often the call was begun: anew when a write was stamped anew, and when the ring had changed. At least 1. */
+    /** Returns the number of attempts, at least 1. Restamping a write or a ring change starts a new attempt. */
     public int attempts() {
         return steps.stream().mapToInt(Step::attempt).max().orElse(1);
     }
 
-    /** Returns whether the answer to a step came when the call was over. */
+    /** Returns whether a step's response arrived after the request had completed. */
     public boolean isLate(Step step) {
-        return !(outcome instanceof Outcome.Underway) && step.answeredMicros() > micros;
+        return !(outcome instanceof Outcome.InFlight) && step.respondedMicros() > micros;
     }
 
-    /** Returns a constant's name as people read it: {@code ring-change}. */
-    public static String word(Coded constant) {
-        return constant instanceof Answer.Refused
+    /** Returns a constant's display name, such as {@code ring-change}. */
+    public static String displayName(Coded constant) {
+        return constant instanceof StepResponse.Refused
                 ? "refused"
                 : constant.toString().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** A constant that travels as a number; what has been given to one is never given to another. */
+    /** A constant with a stable wire code. Codes must never be reused. */
     public interface Coded {
-        /** 0 to 15. */
+        /** Returns the wire code, 0 to 15. */
         int code();
     }
 
-    /** The constant that has a code, or null when none has. */
+    /** Returns the constant with the given wire code, or null. */
     public static <E extends Coded> @Nullable E ofCode(E[] all, int code) {
-        for (E one : all) {
-            if (one.code() == code) {
-                return one;
+        for (E constant : all) {
+            if (constant.code() == code) {
+                return constant;
             }
         }
         return null;
     }
 
-    /** What a client asks for. */
+    /** The type of a client request. */
     public enum Kind implements Coded {
         GET(0),
         PUT(1),
@@ -95,42 +96,42 @@ public record Trace(
         }
     }
 
-    /** What came of the call. */
+    /** The outcome of the traced request. */
     public sealed interface Outcome {
-        /** It has yet to be answered. */
-        record Underway() implements Outcome {}
+        /** The request is still in flight. */
+        record InFlight() implements Outcome {}
 
         /**
-         * The level was reached.
+         * The consistency level was met.
          *
-         * @param owners how many of the owners, and of those that stand in for owners, are behind the answer
+         * @param owners the number of replicas and fallback nodes that confirmed the result
          */
         record Done(int owners) implements Outcome {}
 
-        /** It was not done, or not in time. */
+        /** The request failed or timed out. */
         record Failed(Failure failure) implements Outcome {}
     }
 
-    /** What a node is asked. */
-    public enum Ask implements Coded {
-        /** The cell it holds. */
+    /** The action that the coordinator requests from a node. */
+    public enum Action implements Coded {
+        /** Read the cell. */
         CELL(0),
-        /** The digest of the cell it holds. */
+        /** Read the cell's digest. */
         DIGEST(1),
-        /** To make the written cell durable. */
+        /** Store the written cell. */
         WRITE(2),
-        /** To make durable what a read has found, since it holds less or may. */
+        /** Store the result of a read on a replica that may be stale (read repair). */
         REPAIR(3),
-        /** To keep the written cell for an owner until that can be brought it. */
+        /** Store a hint for an unreachable replica. */
         HINT(4),
-        /** To promise a ballot. */
+        /** Promise a ballot (Paxos phase 1). */
         PREPARE(5),
-        /** To make durable what an atomic operation has made. */
+        /** Store the result of an atomic operation (Paxos phase 2). */
         ACCEPT(6);
 
         private final int code;
 
-        Ask(int code) {
+        Action(int code) {
             this.code = code;
         }
 
@@ -140,25 +141,25 @@ public record Trace(
         }
     }
 
-    /** Why a node is asked. */
+    /** The reason why the coordinator contacted a node. */
     public enum Reason implements Coded {
-        /** The level needs it. */
+        /** The consistency level requires this replica. */
         LEVEL(0),
-        /** Another owner is slow. */
+        /** Another replica is slow. */
         HEDGE(1),
-        /** Another owner has refused. */
+        /** Another replica rejected the request. */
         REPLACEMENT(2),
-        /** Owners hold different cells, or it is not clear whether they do. */
+        /** The replicas have, or may have, different cells. */
         DISAGREEMENT(3),
-        /** An owner held a greater version than the write's, which has been stamped anew above it. */
+        /** A replica had a newer version, so the write was restamped above it. */
         RESTAMP(4),
-        /** The ring has changed, and the call has been routed again. */
+        /** The request was rerouted after a ring change. */
         RING_CHANGE(5),
-        /** An owner is away, has refused or is silent. */
+        /** A replica is down, rejected the request or did not respond. */
         ABSENCE(6),
-        /** All owners are compared after a read of one, as some such reads are. */
+        /** The read at ONE was sampled for a background comparison of all replicas. */
         SAMPLE(7),
-        /** Another atomic operation on the key came first, or may have. */
+        /** A concurrent atomic operation on the key won, or may have won. */
         CONFLICT(8);
 
         private final int code;
@@ -173,32 +174,32 @@ public record Trace(
         }
     }
 
-    /** What came back. */
-    public sealed interface Answer extends Coded {
+    /** A node's response in one step. */
+    public sealed interface StepResponse extends Coded {
 
-        /** An answer of which there is no more to say. */
-        enum Plain implements Answer {
-            /** Nothing so far, or for as long as anybody waited for it. */
+        /** A response without further details. */
+        enum Plain implements StepResponse {
+            /** No response has arrived yet, or the coordinator stopped waiting for one. */
             NONE(0),
-            /** Nothing until the call's deadline, though it was waited for. */
+            /** No response arrived before the deadline. */
             TIMEOUT(1),
-            /** It was not asked, since it was believed to be away. */
+            /** The node was not contacted because it is considered down. */
             AWAY(2),
-            /** The cell, be it a value or a tombstone. */
+            /** The replica returned a value or tombstone. */
             CELL(3),
-            /** The digest of a cell. */
+            /** The replica returned a digest. */
             DIGEST(4),
-            /** That it holds no cell of the key. */
+            /** The replica has no cell for the key. */
             NOTHING(5),
-            /** That it holds the cell, or a hint of it, durably. */
+            /** The node stored the cell or hint durably. */
             HELD(6),
-            /** That it holds a greater cell. */
+            /** The replica has a newer cell. */
             GREATER(7),
-            /** That it keeps no hint: it has no room for it, or the owner has been away for too long. */
+            /** The node dropped the hint, because it lacks capacity or the replica has been down for too long. */
             NOT_KEPT(8),
-            /** That it promises the ballot. */
+            /** The replica promised the ballot. */
             PROMISED(9),
-            /** That it has promised a greater ballot, or holds a greater cell. */
+            /** The replica has promised a higher ballot or has a newer cell. */
             OUTBID(10);
 
             private final int code;
@@ -213,10 +214,10 @@ public record Trace(
             }
         }
 
-        /** That it was not done. */
-        record Refused(Failure failure) implements Answer {
+        /** The node rejected the request. */
+        record Refused(Failure failure) implements StepResponse {
 
-            /** Of every refusal. */
+            /** The wire code of all rejections. */
             public static final int CODE = 15;
 
             @Override
@@ -227,29 +228,28 @@ public record Trace(
     }
 
     /**
-     * A node was asked something, or would have been.
+     * One request from the coordinator to a node, including one that was skipped because the node is down.
      *
-     * @param node who
-     * @param ask what
-     * @param target of a hint, the owner that it is for; null otherwise
-     * @param reason why
-     * @param attempt the first, or which further one
-     * @param askedMicros when; of the first requests of an attempt, which leave together, when that began
-     * @param answeredMicros when it answered, {@link #NEVER} when it has not. An answer after the call's own time was late: nobody waited
-     *     for it.
-     * @param answer what it answered
+     * @param node the recipient
+     * @param action the requested action
+     * @param target for a hint, the replica it is intended for; otherwise null
+     * @param reason the reason for contacting the node
+     * @param attempt the attempt number, starting at 1
+     * @param sentMicros the send time; the initial requests of an attempt use the attempt's start time
+     * @param respondedMicros the response time, or {@link #NEVER}; it may be after the request completed
+     * @param response the node's response
      */
     public record Step(
             NodeId node,
-            Ask ask,
+            Action action,
             @Nullable NodeId target,
             Reason reason,
             int attempt,
-            int askedMicros,
-            int answeredMicros,
-            Answer answer) {
+            int sentMicros,
+            int respondedMicros,
+            StepResponse response) {
 
-        /** {@link #answeredMicros}: not yet, or not at all. */
+        /** The {@link #respondedMicros} of a step without a response. */
         public static final int NEVER = -1;
     }
 }

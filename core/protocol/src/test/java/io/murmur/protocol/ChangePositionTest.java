@@ -24,13 +24,13 @@ class ChangePositionTest {
         return position.request(1, 1, 1, "sessions", 10, ClientRequest.GetChanges.ALL_SHARES);
     }
 
-    private static ClientRequest lookingThroughSince(long millis) {
+    private static ClientRequest scanSince(long millis) {
         return new ClientRequest.GetKeys(1, 1, 1, "sessions", 0, null, 10, Level.QUORUM, millis);
     }
 
     @Test
-    void whoBeginsNowIsToldOfWhatChangesFromThenOn() {
-        Step step = ChangePosition.NOW.take(OTHER_JOURNAL);
+    void startingNowSkipsExistingEntries() {
+        Step step = ChangePosition.NOW.advance(OTHER_JOURNAL);
 
         assertThat(step).isEqualTo(new Step(null, List.of(), new ChangePosition(8, 3, 9_000, Keys.NO_SLOT, null, 0)));
         assertThat(next(step.next()))
@@ -39,14 +39,14 @@ class ChangePositionTest {
     }
 
     @Test
-    void whoBeginsAtTheStartLooksThroughAllKeysAndThenReadsWhatHasChangedMeanwhile() {
-        Step start = ChangePosition.START.take(OTHER_JOURNAL);
+    void newConsumerScansAllKeysThenReadsJournal() {
+        Step start = ChangePosition.START.advance(OTHER_JOURNAL);
         assertThat(start.restart()).isEqualTo(Restart.NEW);
-        assertThat(next(start.next())).isEqualTo(lookingThroughSince(0));
+        assertThat(next(start.next())).isEqualTo(scanSince(0));
 
-        Step middle = start.next().take(new Keys(List.of(KEY), 64, KEY));
+        Step middle = start.next().advance(new Keys(List.of(KEY), 64, KEY));
         assertThat(middle.keys()).containsExactly(KEY);
-        Step end = middle.next().take(new Keys(List.of(), Keys.NO_SLOT, null));
+        Step end = middle.next().advance(new Keys(List.of(), Keys.NO_SLOT, null));
 
         assertThat(next(end.next()))
                 .isEqualTo(new ClientRequest.GetChanges(
@@ -54,71 +54,71 @@ class ChangePositionTest {
     }
 
     @Test
-    void aNodeThatHasJustBegunIsAskedAgain() {
+    void keepsPositionWhileJournalStarts() {
         ChangedKeys begins = new ChangedKeys(0, 0, 0, false, List.of());
 
-        assertThat(READING.take(begins)).isEqualTo(new Step(null, List.of(), READING));
+        assertThat(READING.advance(begins)).isEqualTo(new Step(null, List.of(), READING));
     }
 
     @Test
-    void whoseJournalIsLostLooksThroughWhatHasChangedSince() {
-        Step step = READING.take(OTHER_JOURNAL);
+    void scansFromWatermarkWhenJournalIsLost() {
+        Step step = READING.advance(OTHER_JOURNAL);
 
-        assertThat(step.isAnew()).isFalse();
-        assertThat(next(step.next())).isEqualTo(lookingThroughSince(5_000));
+        assertThat(step.isRestart()).isFalse();
+        assertThat(next(step.next())).isEqualTo(scanSince(5_000));
     }
 
-    /** However long it has taken, and whatever has changed meanwhile. */
+    /** The full scan is not repeated, regardless of how long it took. */
     @Test
-    void whoseJournalIsLostWhileItLooksThroughAllKeysLooksForWhatHasChangedSinceThen() {
+    void scansIncrementallyWhenJournalIsLostDuringFullScan() {
         ChangePosition done = ChangePosition.START
-                .take(OTHER_JOURNAL)
+                .advance(OTHER_JOURNAL)
                 .next()
-                .take(new Keys(List.of(KEY), Keys.NO_SLOT, null))
+                .advance(new Keys(List.of(KEY), Keys.NO_SLOT, null))
                 .next();
 
-        Step step = done.take(new ChangedKeys(9, 0, 9_500, false, List.of()));
+        Step step = done.advance(new ChangedKeys(9, 0, 9_500, false, List.of()));
 
-        assertThat(step.isAnew()).isFalse();
-        assertThat(next(step.next())).isEqualTo(lookingThroughSince(9_000));
+        assertThat(step.isRestart()).isFalse();
+        assertThat(next(step.next())).isEqualTo(scanSince(9_000));
     }
 
     @Test
-    void whoseCacheIsClearedBeginsAnew() {
+    void restartsAfterClear() {
         ChangedKeys cleared = new ChangedKeys(7, 42, 6_000, true, List.of(KEY, CLEARED));
-        ChangePosition looking = READING.take(OTHER_JOURNAL).next();
+        ChangePosition scanning = READING.advance(OTHER_JOURNAL).next();
 
         for (Step step : List.of(
-                READING.take(cleared),
-                ChangePosition.AFTER_CLEAR.take(OTHER_JOURNAL),
-                looking.take(new Keys(List.of(CLEARED, KEY), 64, null)))) {
+                READING.advance(cleared),
+                ChangePosition.AFTER_CLEAR.advance(OTHER_JOURNAL),
+                scanning.advance(new Keys(List.of(CLEARED, KEY), 64, null)))) {
             assertThat(step.restart()).isEqualTo(Restart.CLEARED);
             assertThat(step.keys()).isEmpty();
-            assertThat(next(step.next())).isEqualTo(lookingThroughSince(0));
+            assertThat(next(step.next())).isEqualTo(scanSince(0));
         }
     }
 
     @Test
-    void whoIsFurtherBehindThanDeletionsAreRememberedIsToldSo() {
-        ChangePosition looking = READING.take(OTHER_JOURNAL).next();
+    void restartsWhenTombstonesWerePurged() {
+        ChangePosition scanning = READING.advance(OTHER_JOURNAL).next();
 
-        Step step = looking.take(new Keys(List.of(ClearMark.ofForgottenDeletions("sessions")), 64, null));
+        Step step = scanning.advance(new Keys(List.of(ClearMark.purgedTombstonesKey("sessions")), 64, null));
 
         assertThat(step.restart()).isEqualTo(Restart.FELL_BEHIND);
-        assertThat(next(step.next())).isEqualTo(lookingThroughSince(0));
+        assertThat(next(step.next())).isEqualTo(scanSince(0));
     }
 
     @Test
-    void aPositionFitsInText() {
-        ChangePosition looking =
+    void roundTripsThroughText() {
+        ChangePosition scanning =
                 new ChangePosition(-3, 40, 5_000, 64, new Key("a.b-c", new byte[] {0, '.', ':', -1}), 4_000);
 
         for (ChangePosition position :
-                List.of(ChangePosition.NOW, ChangePosition.START, ChangePosition.AFTER_CLEAR, READING, looking)) {
+                List.of(ChangePosition.NOW, ChangePosition.START, ChangePosition.AFTER_CLEAR, READING, scanning)) {
             assertThat(ChangePosition.parse(position.toString())).isEqualTo(position);
         }
         assertThatThrownBy(() -> ChangePosition.parse("nonsense"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("not a position in the changes to a cache: 'nonsense'");
+                .hasMessage("invalid change-feed position: 'nonsense'");
     }
 }

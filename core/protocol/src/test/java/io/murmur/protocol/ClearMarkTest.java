@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ClearMarkTest {
 
     @Test
-    void theKeyOfEachRangeIsInItsFirstSlotAndTellsTheLast() {
+    void keyEncodesSlotRange() {
         for (int first = 0; first < Slots.COUNT; first++) {
             int last = Math.min(Slots.COUNT - 1, first + 123);
             Key key = ClearMark.key("sessions", first, last);
@@ -26,7 +26,7 @@ class ClearMarkTest {
     }
 
     @Test
-    void aKeyOfTheLongestNameSurvivesTheWire() {
+    void roundTripsKeyWithLongestCacheName() {
         Key key = ClearMark.key("c".repeat(64), 7, 15);
         WireWriter out = new WireWriter();
         CellCodec.writeKey(out, key);
@@ -36,7 +36,7 @@ class ClearMarkTest {
     }
 
     @Test
-    void aClientsKeyIsNone() {
+    void clientKeyIsNotClearMark() {
         Key key = Key.of("sessions", "~");
 
         assertThat(ClearMark.isKey(key)).isFalse();

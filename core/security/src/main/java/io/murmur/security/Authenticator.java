@@ -23,84 +23,86 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judge of who somebody is, by what they show. To check a password is slow by design, and whoever comes may ask for it; so that nobody can occupy
- * the node by it, passwords are checked one at a time on a thread of their own, few may wait, an address that was wrong often is not
- * checked for a while, and what was right a short while ago is known to be: clients that come again, all at once, when a node is back, are
- * let in at once, and one that goes on showing what was wrong is refused at once.
+ * Verifies passwords and tokens.
  *
- * <p>From any thread.
+ * <p>Password hashing is deliberately slow, and unauthenticated clients can trigger it. To prevent denial of service,
+ * checks run on one dedicated thread with a bounded queue, and addresses with many failures are rate-limited. Recent
+ * results are cached, so that mass reconnects and repeated wrong passwords need no hashing.
+ *
+ * <p>Thread-safe.
  */
 public final class Authenticator implements AutoCloseable {
 
-    /** Half a second each, and a client is patient for ten. */
+    /** Each check takes about 0.5 s, and clients time out after 10 s. */
     private static final int MAX_CHECKS_WAITING = 16;
 
-    /** Of those who show the very same. */
-    private static final int MAX_SHARING = 1024;
+    /** Maximum number of callers that wait for one check of identical credentials. */
+    private static final int MAX_WAITERS_PER_CHECK = 1024;
 
-    private static final int MAX_REMEMBERED = 1024;
+    private static final int MAX_CACHED_CHECKS = 1024;
     private static final int MAX_ADDRESSES = 4096;
 
-    /** Of one address: two of them do not fill the queue. */
+    /** Maximum number of pending checks per address, low enough that two addresses cannot fill the queue. */
     static final int MAX_IN_FLIGHT = 6;
 
-    /** An address may be wrong so often in a window. */
-    static final int MAX_WRONG = 10;
+    /** Maximum number of failed checks per address in one rate-limit window. */
+    static final int MAX_FAILURES = 10;
 
     static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
-    static final long WRONG_REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(10);
-    static final long REMEMBERED_NANOS = TimeUnit.MINUTES.toNanos(5);
+    static final long FAILURE_TTL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    static final long SUCCESS_TTL_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** What came of it. */
+    /** The result of an authentication attempt. */
     public sealed interface Verdict {
-        /** This is the user. */
-        record Known(User user) implements Verdict {}
+        /** Authentication succeeded. */
+        record Authenticated(User user) implements Verdict {}
 
         /**
-         * Nobody who may come in.
+         * Authentication failed.
          *
-         * @param reason for people, on both sides
-         * @param lasts whether the same credentials will be refused the next time as well
+         * @param reason the message for the client and the node's log
+         * @param isPermanent whether a retry with the same credentials will also fail
          */
-        record Refused(String reason, boolean lasts) implements Verdict {}
+        record Refused(String reason, boolean isPermanent) implements Verdict {}
     }
 
-    /** What came of a check: it holds as long as the file has the same hash. */
-    private record Checked(SecretHash secret, long atNanos) {
+    /** A cached check, which is valid until it expires or the user's password hash changes. */
+    private record CachedCheck(SecretHash secret, long atNanos) {
 
-        boolean holds(SecretHash now, long nanos, long forNanos) {
-            return secret.equals(now) && nanos - atNanos < forNanos;
+        boolean isValid(SecretHash currentSecret, long nanos, long ttlNanos) {
+            return secret.equals(currentSecret) && nanos - atNanos < ttlNanos;
         }
     }
 
-    /** The checks for an address. */
+    /** The rate-limiting state of one client address. */
     private static final class Attempts {
-        private long windowBeganNanos;
-        private int wrong;
+        private long windowStartNanos;
+        private int failures;
         private int inFlight;
     }
 
     private static final Verdict WRONG = new Verdict.Refused("wrong user or password", true);
-    private static final Verdict BUSY = new Verdict.Refused("busy checking the passwords of others; try again", false);
+    private static final Verdict BUSY =
+            new Verdict.Refused("busy: too many password checks are queued; try again", false);
 
     private final Supplier<Users> users;
     private final LongSupplier nanoClock;
-    private final ThreadPoolExecutor checking;
+    private final ThreadPoolExecutor executor;
     private final SecretKeySpec fingerprintKey;
 
-    /** By fingerprint. Guarded by this object, as are the others. */
-    private final Map<String, Checked> right = bounded(MAX_REMEMBERED);
+    /** Successful checks by fingerprint. All maps are guarded by {@code this}. */
+    private final Map<String, CachedCheck> successes = bounded(MAX_CACHED_CHECKS);
 
-    /** Apart from those that were right, which strangers must not crowd out. */
-    private final Map<String, Checked> wrong = bounded(MAX_REMEMBERED);
+    /** Failed checks, cached separately so that an attacker cannot evict the successful ones. */
+    private final Map<String, CachedCheck> failures = bounded(MAX_CACHED_CHECKS);
 
-    private final Map<String, List<Consumer<Verdict>>> underWay = new HashMap<>();
+    private final Map<String, List<Consumer<Verdict>>> pendingChecks = new HashMap<>();
     private final Map<String, Attempts> addresses = bounded(MAX_ADDRESSES);
 
     Authenticator(Supplier<Users> users, LongSupplier nanoClock, String threadName) {
         this.users = users;
         this.nanoClock = nanoClock;
-        this.checking = new ThreadPoolExecutor(
+        this.executor = new ThreadPoolExecutor(
                 1,
                 1,
                 0,
@@ -112,59 +114,61 @@ public final class Authenticator implements AutoCloseable {
         this.fingerprintKey = new SecretKeySpec(key, "HmacSHA256");
     }
 
-    private static <V> Map<String, V> bounded(int most) {
+    private static <V> Map<String, V> bounded(int maxSize) {
         return new LinkedHashMap<>(16, 0.75f, true) {
             private static final long serialVersionUID = 1L;
 
             @Override
             protected boolean removeEldestEntry(Map.Entry<String, V> eldest) {
-                return size() > most;
+                return size() > maxSize;
             }
         };
     }
 
     /**
-     * Finds out who shows this.
+     * Authenticates a client.
      *
-     * @param address of whom it comes from
-     * @param then told once: at once, or later on another thread
+     * @param address the client's address, for rate limiting
+     * @param callback called once, either inline or later on another thread
      */
-    public void check(Credentials shown, String address, Consumer<Verdict> then) {
-        switch (shown) {
+    public void check(Credentials credentials, String address, Consumer<Verdict> callback) {
+        switch (credentials) {
             case Credentials.Token token -> {
                 User user = users.get().ofToken(token.token());
-                then.accept(user == null ? new Verdict.Refused("unknown token", true) : new Verdict.Known(user));
+                callback.accept(
+                        user == null ? new Verdict.Refused("unknown token", true) : new Verdict.Authenticated(user));
             }
             case Credentials.Password password -> {
-                Verdict verdict = sooner(password, address, then);
+                Verdict verdict = resolveOrEnqueue(password, address, callback);
                 if (verdict != null) {
-                    then.accept(verdict);
+                    callback.accept(verdict);
                 }
             }
         }
     }
 
-    /** The verdict if it is there without a check; else null, and a check is under way. */
-    private @Nullable Verdict sooner(Credentials.Password shown, String address, Consumer<Verdict> then) {
-        String fingerprint = fingerprint(shown);
-        User user = users.get().named(shown.user());
+    /** Returns the result if no hashing is needed. Otherwise starts or joins an asynchronous check and returns null. */
+    private @Nullable Verdict resolveOrEnqueue(
+            Credentials.Password credentials, String address, Consumer<Verdict> callback) {
+        String fingerprint = fingerprint(credentials);
+        User user = users.get().named(credentials.user());
         SecretHash.OfPassword secret = secretOf(user);
         long now = nanoClock.getAsLong();
         synchronized (this) {
-            Checked wasRight = right.get(fingerprint);
-            if (user != null && wasRight != null && wasRight.holds(secret, now, REMEMBERED_NANOS)) {
-                return new Verdict.Known(user);
+            CachedCheck cachedSuccess = successes.get(fingerprint);
+            if (user != null && cachedSuccess != null && cachedSuccess.isValid(secret, now, SUCCESS_TTL_NANOS)) {
+                return new Verdict.Authenticated(user);
             }
-            Checked wasWrong = wrong.get(fingerprint);
-            if (wasWrong != null && wasWrong.holds(secret, now, WRONG_REMEMBERED_NANOS)) {
+            CachedCheck cachedFailure = failures.get(fingerprint);
+            if (cachedFailure != null && cachedFailure.isValid(secret, now, FAILURE_TTL_NANOS)) {
                 return WRONG;
             }
-            List<Consumer<Verdict>> same = underWay.get(fingerprint);
-            if (same != null) {
-                return same.size() < MAX_SHARING && same.add(then) ? null : BUSY;
+            List<Consumer<Verdict>> waiters = pendingChecks.get(fingerprint);
+            if (waiters != null) {
+                return waiters.size() < MAX_WAITERS_PER_CHECK && waiters.add(callback) ? null : BUSY;
             }
             Attempts attempts = attempts(address, now);
-            if (attempts.wrong >= MAX_WRONG) {
+            if (attempts.failures >= MAX_FAILURES) {
                 return new Verdict.Refused(
                         "too many wrong passwords from " + address + "; try again in "
                                 + TimeUnit.NANOSECONDS.toSeconds(WINDOW_NANOS) + " s",
@@ -174,74 +178,74 @@ public final class Authenticator implements AutoCloseable {
                 return BUSY;
             }
             try {
-                checking.execute(() -> check(shown, fingerprint, secret, attempts));
+                executor.execute(() -> check(credentials, fingerprint, secret, attempts));
             } catch (RejectedExecutionException e) {
                 return BUSY;
             }
             attempts.inFlight++;
-            underWay.put(fingerprint, new ArrayList<>(List.of(then)));
+            pendingChecks.put(fingerprint, new ArrayList<>(List.of(callback)));
             return null;
         }
     }
 
     private Attempts attempts(String address, long now) {
         Attempts attempts = addresses.computeIfAbsent(address, fresh -> new Attempts());
-        if (attempts.wrong > 0 && now - attempts.windowBeganNanos > WINDOW_NANOS) {
-            attempts.wrong = 0;
+        if (attempts.failures > 0 && now - attempts.windowStartNanos > WINDOW_NANOS) {
+            attempts.failures = 0;
         }
         return attempts;
     }
 
-    /** What a password shown as this user's is compared with. */
+    /** Returns the user's password hash, or a dummy hash if the user is unknown or has no password. */
     private SecretHash.OfPassword secretOf(@Nullable User user) {
-        return user != null && user.secret() instanceof SecretHash.OfPassword own
-                ? own
+        return user != null && user.secret() instanceof SecretHash.OfPassword hash
+                ? hash
                 : users.get().dummyHash();
     }
 
     private void check(
-            Credentials.Password shown, String fingerprint, SecretHash.OfPassword secret, Attempts attempts) {
-        boolean matches = secret.matches(shown.password());
-        // As the file is by now: whoever was taken out of it meanwhile, or given another secret, is not let in.
-        User user = users.get().named(shown.user());
-        boolean isRight = matches && user != null && secret.equals(user.secret());
+            Credentials.Password credentials, String fingerprint, SecretHash.OfPassword secret, Attempts attempts) {
+        boolean matches = secret.matches(credentials.password());
+        // Look up the user again, who may have been removed or given a new password during the check.
+        User user = users.get().named(credentials.user());
+        boolean isAuthenticated = matches && user != null && secret.equals(user.secret());
         List<Consumer<Verdict>> waiting;
         synchronized (this) {
-            waiting = underWay.remove(fingerprint);
+            waiting = pendingChecks.remove(fingerprint);
             long now = nanoClock.getAsLong();
             attempts.inFlight--;
-            if (!isRight && attempts.wrong++ == 0) {
-                attempts.windowBeganNanos = now;
+            if (!isAuthenticated && attempts.failures++ == 0) {
+                attempts.windowStartNanos = now;
             }
-            if (isRight) {
-                right.put(fingerprint, new Checked(secret, now));
+            if (isAuthenticated) {
+                successes.put(fingerprint, new CachedCheck(secret, now));
             } else if (!matches) {
-                wrong.put(fingerprint, new Checked(secret, now));
+                failures.put(fingerprint, new CachedCheck(secret, now));
             }
         }
-        Verdict verdict = isRight && user != null ? new Verdict.Known(user) : WRONG;
+        Verdict verdict = isAuthenticated && user != null ? new Verdict.Authenticated(user) : WRONG;
         if (waiting != null) {
-            waiting.forEach(one -> one.accept(verdict));
+            waiting.forEach(waiter -> waiter.accept(verdict));
         }
     }
 
-    /** Tells equal credentials without keeping them. */
-    private String fingerprint(Credentials.Password shown) {
+    /** Returns an HMAC of the credentials, so that the caches do not store passwords. */
+    private String fingerprint(Credentials.Password credentials) {
         try {
             Mac mac = Mac.getInstance(fingerprintKey.getAlgorithm());
             mac.init(fingerprintKey);
-            mac.update(shown.user().getBytes(StandardCharsets.UTF_8));
-            // No text has it, so that no other user and password are the same bytes.
+            mac.update(credentials.user().getBytes(StandardCharsets.UTF_8));
+            // 0xFF never occurs in UTF-8, so it separates user and password unambiguously.
             mac.update((byte) 0xFF);
-            return HexFormat.of().formatHex(mac.doFinal(shown.password().getBytes(StandardCharsets.UTF_8)));
+            return HexFormat.of().formatHex(mac.doFinal(credentials.password().getBytes(StandardCharsets.UTF_8)));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has HmacSHA256", e);
+            throw new IllegalStateException("this JDK does not support HmacSHA256", e);
         }
     }
 
-    /** Checks nothing from now on; who waits for a verdict gets none. */
+    /** Stops the hashing thread. Callbacks of queued checks are never called. */
     @Override
     public void close() {
-        checking.shutdownNow();
+        executor.shutdownNow();
     }
 }

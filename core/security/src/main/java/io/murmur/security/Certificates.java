@@ -19,81 +19,94 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Certificates and keys of a node's TLS, read from its files and checked. Immutable.
+ * A node's validated certificates and TLS contexts. Immutable; {@link FileReloader} loads a new instance when the files
+ * change.
  *
- * @param own this node's certificate
- * @param listening for connections that others open: a certificate is asked for, and if one is shown it must be good
- * @param dialling for connections to other nodes
- * @param peers knows whose certificates make a node
+ * @param certificate this node's certificate
+ * @param serverContext the context for inbound connections; a client certificate is optional, but must be valid if
+ *     presented
+ * @param clientContext the context for outbound connections to other nodes
+ * @param peerTrustManager verifies that a certificate belongs to a cluster node
  */
-record Certificates(X509Certificate own, SslContext listening, SslContext dialling, X509TrustManager peers) {
+record Certificates(
+        X509Certificate certificate,
+        SslContext serverContext,
+        SslContext clientContext,
+        X509TrustManager peerTrustManager) {
 
     private static final byte[] PROBE = {1, 2, 3, 4};
 
-    /** For the JDK, which has it from the cipher suite up to TLS 1.2: any that signs. */
+    /**
+     * The {@code authType} for JDK trust managers that accepts any signing key. Only up to TLS 1.2 does the cipher
+     * suite determine it.
+     */
     static final String ANY_KEY_EXCHANGE = "UNKNOWN";
 
     /**
-     * @throws IOException when a file cannot be read or they do not belong together, in one line with the remedy
+     * Loads and validates the certificate, key and trust files.
+     *
+     * @throws IOException if a file is unreadable or the files do not match; the message states the remedy
      */
     static Certificates load(SecuritySettings files, Instant now) throws IOException {
         List<X509Certificate> chain = Pem.certificates(files.certificate());
-        X509Certificate own = chain.get(0);
+        X509Certificate certificate = chain.get(0);
         PrivateKey key = PrivateKeys.read(files.key());
-        if (!isPair(key, own.getPublicKey())) {
+        if (!isPair(key, certificate.getPublicKey())) {
             throw new IOException(files.key() + " (tls.key) is not the key of the first certificate in "
                     + files.certificate() + " (tls.certificate)");
         }
-        if (now.isAfter(own.getNotAfter().toInstant())
-                || now.isBefore(own.getNotBefore().toInstant())) {
+        if (now.isAfter(certificate.getNotAfter().toInstant())
+                || now.isBefore(certificate.getNotBefore().toInstant())) {
             throw new IOException(files.certificate() + " (tls.certificate) is valid from "
-                    + own.getNotBefore().toInstant() + " to "
-                    + own.getNotAfter().toInstant() + ", not now");
+                    + certificate.getNotBefore().toInstant() + " to "
+                    + certificate.getNotAfter().toInstant()
+                    + ", which excludes the current time; renew it or check the clock");
         }
         List<X509Certificate> trusted = Pem.certificates(files.trust());
-        List<X509Certificate> ofPeers = Pem.certificates(files.peerTrust());
-        X509TrustManager peers = Tls.trustManager(ofPeers);
+        List<X509Certificate> peerAuthorities = Pem.certificates(files.peerTrust());
+        X509TrustManager peerTrustManager = Tls.trustManager(peerAuthorities);
         try {
-            // As the other nodes will look at it, be it as the one who dials or the one who is dialled.
-            X509Certificate[] shown = chain.toArray(X509Certificate[]::new);
-            peers.checkServerTrusted(shown, ANY_KEY_EXCHANGE);
-            peers.checkClientTrusted(shown, ANY_KEY_EXCHANGE);
+            // Validate the chain as peers will, in both the server and the client role.
+            X509Certificate[] presented = chain.toArray(X509Certificate[]::new);
+            peerTrustManager.checkServerTrusted(presented, ANY_KEY_EXCHANGE);
+            peerTrustManager.checkClientTrusted(presented, ANY_KEY_EXCHANGE);
         } catch (CertificateException e) {
             throw new IOException(
-                    files.certificate() + " (tls.certificate) would be refused by the other nodes, going by "
+                    files.certificate() + " (tls.certificate) would be rejected by the other nodes, which trust "
                             + files.peerTrust() + ": " + e.getMessage(),
                     e);
         }
         Tls.Identity identity = new Tls.Identity(key, chain);
         Set<X509Certificate> accepted = new LinkedHashSet<>(trusted);
-        accepted.addAll(ofPeers);
+        accepted.addAll(peerAuthorities);
         try {
-            SslContext listening = Tls.listening(identity)
+            SslContext serverContext = Tls.serverContextBuilder(identity)
                     .trustManager(accepted)
                     .clientAuth(ClientAuth.OPTIONAL)
                     .build();
-            return new Certificates(own, listening, Tls.dialling(ofPeers, identity), peers);
+            return new Certificates(
+                    certificate, serverContext, Tls.clientContext(peerAuthorities, identity), peerTrustManager);
         } catch (SSLException e) {
             throw new IOException("TLS cannot be set up with " + files.certificate() + ": " + e.getMessage(), e);
         }
     }
 
-    private static boolean isPair(PrivateKey mine, PublicKey theirs) {
-        String algorithm = switch (mine.getAlgorithm()) {
+    private static boolean isPair(PrivateKey privateKey, PublicKey publicKey) {
+        String algorithm = switch (privateKey.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
             case "EC" -> "SHA256withECDSA";
-            default -> mine.getAlgorithm();
+            default -> privateKey.getAlgorithm();
         };
         try {
             Signature signing = Signature.getInstance(algorithm);
-            signing.initSign(mine);
+            signing.initSign(privateKey);
             signing.update(PROBE);
             byte[] signature = signing.sign();
-            signing.initVerify(theirs);
+            signing.initVerify(publicKey);
             signing.update(PROBE);
             return signing.verify(signature);
         } catch (GeneralSecurityException e) {
-            // Of another kind, as RSA and EC.
+            // The keys use different algorithms, such as RSA and EC.
             return false;
         }
     }

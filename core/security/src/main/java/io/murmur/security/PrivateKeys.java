@@ -38,7 +38,7 @@ final class PrivateKeys {
                 throw new IOException(file + ": " + e.getMessage(), e);
             }
         }
-        throw new IOException(file + " holds a key that is none of " + String.join(", ", ALGORITHMS));
+        throw new IOException(file + " contains an unsupported key; use one of " + String.join(", ", ALGORITHMS));
     }
 
     private static PKCS8EncodedKeySpec encodedKey(Path file) throws IOException {

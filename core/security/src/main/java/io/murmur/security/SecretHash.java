@@ -13,37 +13,39 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * Hash that the file of users holds in the place of a secret. A password, which people choose, is hashed slowly (PBKDF2, RFC 8018) and with salt, so
- * that who has stolen the file does not soon have the passwords. A token is long and random, and one round of SHA-256 is enough.
+ * The hash of a password or token, as stored in the users file. Passwords use salted PBKDF2 (RFC 8018) to resist
+ * offline guessing. Tokens are long and random, so one round of SHA-256 is enough.
  */
 public sealed interface SecretHash {
 
-    /** As it stands in the file. */
+    /** Returns the hash in the format of the users file. */
     String text();
 
-    /**
-     * Of a password.
-     *
-     * @param iterations how slow it is
-     */
+    /** A salted PBKDF2 password hash. */
     record OfPassword(int iterations, byte[] salt, byte[] hash) implements SecretHash {
 
         private static final String SCHEME = "pbkdf2-sha256";
 
-        /** As OWASP's Password Storage Cheat Sheet has it for PBKDF2 with HMAC-SHA-256: half a second of a slow core. */
+        /**
+         * OWASP's Password Storage Cheat Sheet recommends this count for PBKDF2-HMAC-SHA256. It takes about 0.5 s on a
+         * slow core.
+         */
         private static final int ITERATIONS = 600_000;
 
-        private static final int FEWEST = 1_000;
-        private static final int MOST = 5_000_000;
+        private static final int MIN_ITERATIONS = 1_000;
+        private static final int MAX_ITERATIONS = 5_000_000;
         private static final int SALT_BYTES = 16;
         private static final int HASH_BYTES = 32;
 
-        /** Hashes a password, with fresh salt. Slow. */
-        public static OfPassword make(String password) {
-            return make(password, ITERATIONS);
+        /** Hashes a password with a random salt. Deliberately slow. */
+        public static OfPassword create(String password) {
+            return create(password, ITERATIONS);
         }
 
-        /** Returns a hash that no known password matches, and that takes as long to check as the slowest of {@code secrets}. */
+        /**
+         * Returns a hash that no known password matches, and that takes as long to check as the slowest of
+         * {@code secrets}.
+         */
         static OfPassword unmatchable(List<SecretHash> secrets) {
             int iterations = secrets.stream()
                     .filter(OfPassword.class::isInstance)
@@ -53,31 +55,34 @@ public sealed interface SecretHash {
             return new OfPassword(iterations, new byte[SALT_BYTES], new byte[HASH_BYTES]);
         }
 
-        /** Hashes a password as slowly as is asked for. */
-        public static OfPassword make(String password, int iterations) {
+        /** Hashes a password with a random salt and the given number of iterations. */
+        public static OfPassword create(String password, int iterations) {
             byte[] salt = new byte[SALT_BYTES];
             new SecureRandom().nextBytes(salt);
             return new OfPassword(iterations, salt, derive(password, salt, iterations, HASH_BYTES));
         }
 
         /**
-         * @throws IllegalArgumentException when it is none, with the reason
+         * Parses the output of {@link #text}.
+         *
+         * @throws IllegalArgumentException if the text is not a valid password hash
          */
         static OfPassword parse(String text) {
             String[] parts = text.split("\\$", -1);
             if (parts.length != 4 || !parts[0].equals(SCHEME) || !parts[1].matches("\\d{1,7}")) {
                 throw new IllegalArgumentException(
-                        "a password is " + SCHEME + "$iterations$salt$hash, as './murmur user' prints it");
+                        "password must be " + SCHEME + "$iterations$salt$hash, as './murmur user' prints it");
             }
             int iterations = Integer.parseInt(parts[1]);
-            if (iterations < FEWEST || iterations > MOST) {
-                throw new IllegalArgumentException("iterations are from " + FEWEST + " to " + MOST);
+            if (iterations < MIN_ITERATIONS || iterations > MAX_ITERATIONS) {
+                throw new IllegalArgumentException(
+                        "iterations must be from " + MIN_ITERATIONS + " to " + MAX_ITERATIONS);
             }
             byte[] salt = base64(parts[2]);
             byte[] hash = base64(parts[3]);
             if (salt.length < SALT_BYTES || hash.length != HASH_BYTES) {
-                throw new IllegalArgumentException(
-                        "the salt has at least " + SALT_BYTES + " bytes and the hash " + HASH_BYTES + ", in Base64");
+                throw new IllegalArgumentException("the salt must have at least " + SALT_BYTES + " bytes and the hash "
+                        + HASH_BYTES + ", in Base64");
             }
             return new OfPassword(iterations, salt, hash);
         }
@@ -86,7 +91,7 @@ public sealed interface SecretHash {
             return Base64.getDecoder().decode(text);
         }
 
-        /** Whether this is the password. Slow. */
+        /** Returns whether the password matches this hash. Deliberately slow. */
         boolean matches(String password) {
             return MessageDigest.isEqual(hash, derive(password, salt, iterations, hash.length));
         }
@@ -98,7 +103,7 @@ public sealed interface SecretHash {
                         .generateSecret(key)
                         .getEncoded();
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("every JDK has PBKDF2WithHmacSHA256", e);
+                throw new IllegalStateException("this JDK does not support PBKDF2WithHmacSHA256", e);
             }
         }
 
@@ -128,9 +133,9 @@ public sealed interface SecretHash {
     }
 
     /**
-     * Of a token.
+     * The SHA-256 hash of a token.
      *
-     * @param hex 64 digits
+     * @param hex 64 hexadecimal digits
      */
     record OfToken(String hex) implements SecretHash {
 
@@ -142,11 +147,11 @@ public sealed interface SecretHash {
                 byte[] hash = MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
                 return new OfToken(HexFormat.of().formatHex(hash));
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("every JDK has SHA-256", e);
+                throw new IllegalStateException("this JDK does not support SHA-256", e);
             }
         }
 
-        /** A new token, which nobody can guess. */
+        /** Generates a cryptographically random token. */
         public static String newToken() {
             byte[] token = new byte[TOKEN_BYTES];
             new SecureRandom().nextBytes(token);
@@ -154,12 +159,14 @@ public sealed interface SecretHash {
         }
 
         /**
-         * @throws IllegalArgumentException when it is none, with the reason
+         * Parses the output of {@link #text}.
+         *
+         * @throws IllegalArgumentException if the text is not a valid token hash
          */
         static OfToken parse(String text) {
             if (!text.matches("sha256\\$[0-9a-f]{64}")) {
-                throw new IllegalArgumentException(
-                        "a token is " + SCHEME + "$ and 64 hexadecimal digits, as './murmur user --token' prints it");
+                throw new IllegalArgumentException("token must be " + SCHEME
+                        + "$ and 64 hexadecimal digits, as './murmur user --token' prints it");
             }
             return new OfToken(text.substring(SCHEME.length() + 1));
         }

@@ -23,54 +23,54 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's security: who may come in and what they may do, by files that are looked at again every few seconds. There is one of it where
- * security is on, and none where it is off. From any thread.
+ * Provides TLS, authentication and permissions for a node. Certificates and users are reloaded by {@link FileReloader},
+ * which this class polls every few seconds. A node has no instance if security is disabled. Thread-safe.
  */
 public final class Security implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Security.class);
-    private static final long LOOK_SECONDS = 3;
+    private static final long POLL_SECONDS = 3;
     private static final long WARN_DAYS = 14;
 
     private final SecuritySettings files;
     private final Clock clock;
-    private final Watched<Certificates> certificates;
-    private final Watched<Users> users;
+    private final FileReloader<Certificates> certificates;
+    private final FileReloader<Users> users;
     private final Authenticator authenticator;
-    private final Handshakes ofVisitors;
-    private final Handshakes ofHttp;
-    private final Handshakes ofPeers;
-    private final ScheduledExecutorService watching;
-    private long daysTold = Long.MAX_VALUE;
+    private final TlsHandshakeExecutor inboundHandshakes;
+    private final TlsHandshakeExecutor httpHandshakes;
+    private final TlsHandshakeExecutor peerHandshakes;
+    private final ScheduledExecutorService poller;
+    private long lastDaysLeft = Long.MAX_VALUE;
     private volatile Runnable usersChanged = () -> {};
 
     private Security(SecuritySettings files, String name, Clock clock) throws IOException {
         this.files = files;
         this.clock = clock;
-        this.certificates = new Watched<>(
+        this.certificates = new FileReloader<>(
                 "certificates",
                 List.of(files.certificate(), files.key(), files.trust(), files.peerTrust()),
                 () -> Certificates.load(files, now()));
-        this.users = new Watched<>("users", List.of(files.users()), () -> Users.read(files.users()));
+        this.users = new FileReloader<>("users", List.of(files.users()), () -> Users.read(files.users()));
         this.authenticator = new Authenticator(users::current, clock::monotonicNanos, name + "-passwords");
-        this.ofVisitors = new Handshakes(name + "-handshakes");
-        this.ofHttp = new Handshakes(name + "-http-handshakes");
-        this.ofPeers = new Handshakes(name + "-peer-handshakes");
-        this.watching = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory(name + "-security", true));
+        this.inboundHandshakes = new TlsHandshakeExecutor(name + "-handshakes");
+        this.httpHandshakes = new TlsHandshakeExecutor(name + "-http-handshakes");
+        this.peerHandshakes = new TlsHandshakeExecutor(name + "-peer-handshakes");
+        this.poller = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory(name + "-security", true));
     }
 
     /**
-     * Reads and checks the files.
+     * Loads and validates the certificate and users files.
      *
-     * @param name of the node
-     * @throws IOException when one of them cannot be used, in one line with the remedy
+     * @param name the node's name, used in thread names
+     * @throws IOException if a file is unusable; the message states the remedy
      */
     public static Security open(SecuritySettings files, String name, Clock clock) throws IOException {
         Security security = new Security(files, name, clock);
         LOG.info(
                 "security is on: {} users, a certificate that is valid until {}",
                 security.users().count(),
-                security.certificates.current().own().getNotAfter().toInstant());
+                security.certificates.current().certificate().getNotAfter().toInstant());
         security.warnOfExpiry();
         return security;
     }
@@ -80,21 +80,21 @@ public final class Security implements AutoCloseable {
     }
 
     /**
-     * Begins to look at the files.
+     * Starts polling the files for changes.
      *
-     * @param whenUsersChanged run on the watching thread whenever there are other users, or others rights
+     * @param onUsersChanged runs on the polling thread after each reload of the users file
      */
-    public void start(Runnable whenUsersChanged) {
-        usersChanged = whenUsersChanged;
-        watching.scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+    public void start(Runnable onUsersChanged) {
+        usersChanged = onUsersChanged;
+        poller.scheduleWithFixedDelay(this::reloadChangedFiles, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Checks the files once, without waiting for the next periodic check. */
     public CompletableFuture<Void> checkFilesNow() {
-        return CompletableFuture.runAsync(this::look, watching);
+        return CompletableFuture.runAsync(this::reloadChangedFiles, poller);
     }
 
-    private void look() {
+    private void reloadChangedFiles() {
         try {
             certificates.refresh();
             warnOfExpiry();
@@ -102,56 +102,64 @@ public final class Security implements AutoCloseable {
                 usersChanged.run();
             }
         } catch (RuntimeException e) {
-            // The next look must come.
-            LOG.error("the files of security could not be looked at", e);
+            // An uncaught exception would cancel the periodic task.
+            LOG.error("failed to check the certificate and users files for changes", e);
         }
     }
 
     private void warnOfExpiry() {
-        Instant end = certificates.current().own().getNotAfter().toInstant();
+        Instant end = certificates.current().certificate().getNotAfter().toInstant();
         long days = ChronoUnit.DAYS.between(now(), end);
-        if (days < WARN_DAYS && days != daysTold) {
+        if (days < WARN_DAYS && days != lastDaysLeft) {
             LOG.warn(
-                    "this node's certificate {} at {}; renew it, and it will be taken without a restart",
-                    days < 0 ? "ended, so that others refuse it," : "ends",
+                    "this node's certificate {} at {}; renew it, and it will be reloaded without a restart",
+                    days < 0 ? "is rejected by peers because it expired" : "expires",
                     end);
         }
-        daysTold = days;
+        lastDaysLeft = days;
     }
 
-    /** What stands first in the pipeline of a connection that is opened to this node; with the newest certificates each time. */
-    public TlsEntrance entrance() {
-        return entrance(ofVisitors);
+    /** Returns the first pipeline handler for an inbound connection. It uses the current certificates. */
+    public TlsDetector newTlsDetector() {
+        return newTlsDetector(inboundHandshakes);
     }
 
-    /** The same for HTTP, so that neither of the ports keeps visitors of the other waiting. */
-    public TlsEntrance httpEntrance() {
-        return entrance(ofHttp);
+    /**
+     * Returns the first pipeline handler for an HTTP connection. HTTP has a separate handshake thread, so that it and
+     * the other ports cannot delay each other.
+     */
+    public TlsDetector newHttpTlsDetector() {
+        return newTlsDetector(httpHandshakes);
     }
 
-    private TlsEntrance entrance(Handshakes handshakes) {
-        return new TlsEntrance(() -> certificates.current().listening(), handshakes);
+    private TlsDetector newTlsDetector(TlsHandshakeExecutor handshakes) {
+        return new TlsDetector(() -> certificates.current().serverContext(), handshakes);
     }
 
-    /** For a connection to another node, which waits for no stranger's; with the newest certificates each time. */
-    public SslHandler dialling(Channel channel, String host, int port) {
-        return certificates.current().dialling().newHandler(channel.alloc(), host, port, ofPeers.of(channel));
+    /**
+     * Returns the TLS handler for an outbound connection to another node. It uses the current certificates, and a
+     * handshake thread that inbound connections cannot delay.
+     */
+    public SslHandler newPeerTlsHandler(Channel channel, String host, int port) {
+        return certificates
+                .current()
+                .clientContext()
+                .newHandler(channel.alloc(), host, port, peerHandshakes.forChannel(channel));
     }
 
-    /** Who may do what at the moment. */
+    /** Returns the current users and their permissions. */
     public Users users() {
         return users.current();
     }
 
-    /** The file that users are in. */
     public Path usersFile() {
         return files.users();
     }
 
     /**
-     * Reads the file of users now, though nobody has looked yet whether it has changed. Completes on the watching thread.
+     * Reloads the users file immediately, even if it is unchanged. Completes on the polling thread.
      *
-     * @return why it cannot be used, and the former users stay; empty when it can
+     * @return an empty string on success; otherwise the error message, and the previous users remain in effect
      */
     public CompletableFuture<String> loadUsers() {
         return CompletableFuture.supplyAsync(
@@ -164,38 +172,41 @@ public final class Security implements AutoCloseable {
                     usersChanged.run();
                     return "";
                 },
-                watching);
+                poller);
     }
 
     public Authenticator authenticator() {
         return authenticator;
     }
 
-    /** Why whoever opened this connection is no node of this cluster, or null when it has shown that it is. */
-    public @Nullable String objectionToPeer(Channel channel) {
+    /**
+     * Verifies that the remote side presented a cluster node's certificate. Returns null if so, or else the reason for
+     * rejecting it.
+     */
+    public @Nullable String peerRejectionReason(Channel channel) {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls == null) {
-            return "a node speaks TLS";
+            return "nodes must connect with TLS";
         }
         try {
-            Certificate[] shown = tls.engine().getSession().getPeerCertificates();
-            X509Certificate[] chain = Arrays.copyOf(shown, shown.length, X509Certificate[].class);
-            certificates.current().peers().checkClientTrusted(chain, Certificates.ANY_KEY_EXCHANGE);
+            Certificate[] presented = tls.engine().getSession().getPeerCertificates();
+            X509Certificate[] chain = Arrays.copyOf(presented, presented.length, X509Certificate[].class);
+            certificates.current().peerTrustManager().checkClientTrusted(chain, Certificates.ANY_KEY_EXCHANGE);
             return null;
         } catch (SSLPeerUnverifiedException e) {
-            return "a node shows a certificate of an authority in 'tls.peer-trust', and this one has shown none";
+            return "nodes need a certificate from a CA in 'tls.peer-trust', but none was presented";
         } catch (CertificateException e) {
-            return "a node shows a certificate of an authority in 'tls.peer-trust', and this one's is not: "
+            return "nodes need a certificate from a CA in 'tls.peer-trust', but this one is not trusted: "
                     + e.getMessage();
         }
     }
 
     @Override
     public void close() {
-        watching.shutdownNow();
+        poller.shutdownNow();
         authenticator.close();
-        ofVisitors.close();
-        ofHttp.close();
-        ofPeers.close();
+        inboundHandshakes.close();
+        httpHandshakes.close();
+        peerHandshakes.close();
     }
 }

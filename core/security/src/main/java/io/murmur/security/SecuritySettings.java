@@ -2,5 +2,5 @@ package io.murmur.security;
 
 import java.nio.file.Path;
 
-/** The files that security goes by; none of them has been looked at. */
+/** The paths of the TLS and users files, which have not been validated yet. */
 public record SecuritySettings(Path certificate, Path key, Path trust, Path peerTrust, Path users) {}

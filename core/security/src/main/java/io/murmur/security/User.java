@@ -5,24 +5,26 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * User who may do something.
+ * A user account.
  *
- * @param rights by cache; those under {@link #ANY_CACHE} hold for every cache, in addition to its own
+ * @param permissions the permissions by cache name; those under {@link #ANY_CACHE} also apply to every cache
  */
-public record User(String name, SecretHash secret, Map<String, Set<Right>> rights) {
+public record User(String name, SecretHash secret, Map<String, Set<Permission>> permissions) {
 
-    /** In the place of a cache's name, which it could not be. */
+    /** The wildcard that matches all caches. It is not a valid cache name. */
     public static final String ANY_CACHE = "*";
 
-    /** Returns whether this user has a right on a cache. Rights on a cache extend to its numbered databases. */
-    public boolean may(Right right, String cache) {
-        return has(right, cache)
-                || has(right, ANY_CACHE)
-                || has(right, Database.of(cache).parent());
+    /**
+     * Returns whether this user has a permission on a cache. Permissions on a cache extend to its numbered databases.
+     */
+    public boolean hasPermission(Permission permission, String cache) {
+        return has(permission, cache)
+                || has(permission, ANY_CACHE)
+                || has(permission, Database.of(cache).parent());
     }
 
-    private boolean has(Right right, String cache) {
-        Set<Right> own = rights.get(cache);
-        return own != null && (own.contains(right) || own.contains(Right.ADMIN));
+    private boolean has(Permission permission, String cache) {
+        Set<Permission> granted = permissions.get(cache);
+        return granted != null && (granted.contains(permission) || granted.contains(Permission.ADMIN));
     }
 }

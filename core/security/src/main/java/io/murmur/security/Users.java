@@ -24,10 +24,10 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Users who may do something, as a file says. Immutable. */
+/** The parsed users file. Immutable. */
 public final class Users {
 
-    /** A key that stands twice in a file would otherwise win over itself in silence. */
+    /** Rejects duplicate YAML keys, which would otherwise silently override each other. */
     private static final YAMLMapper YAML = YAMLMapper.builder(YAMLFactory.builder()
                     .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                     .build())
@@ -46,7 +46,9 @@ public final class Users {
     }
 
     /**
-     * @throws IllegalArgumentException when two have one name or one token
+     * Indexes the users by name and token.
+     *
+     * @throws IllegalArgumentException if two users have the same name or token
      */
     static Users of(List<User> all) {
         return new Users(all);
@@ -54,19 +56,19 @@ public final class Users {
 
     private void add(User user) {
         if (byName.put(user.name(), user) != null) {
-            throw new IllegalArgumentException("user '" + user.name() + "' stands there twice");
+            throw new IllegalArgumentException("user '" + user.name() + "' is defined twice");
         }
         if (user.secret() instanceof SecretHash.OfToken token && byToken.put(token, user) != null) {
-            throw new IllegalArgumentException("user '" + user.name() + "' has another's token");
+            throw new IllegalArgumentException("user '" + user.name() + "' has the same token as another user");
         }
     }
 
-    /** The user of this name. */
+    /** Returns the user with this name, or null. */
     public @Nullable User named(String name) {
         return byName.get(name);
     }
 
-    /** The user whose token this is. */
+    /** Returns the user with this token, or null. */
     @Nullable
     User ofToken(String token) {
         return byToken.get(SecretHash.OfToken.of(token));
@@ -77,7 +79,7 @@ public final class Users {
         return dummyHash;
     }
 
-    /** All of them, by name. */
+    /** Returns all users, sorted by name. */
     public List<User> all() {
         return byName.values().stream().sorted(Comparator.comparing(User::name)).toList();
     }
@@ -87,9 +89,9 @@ public final class Users {
     }
 
     /**
-     * Reads a file of users.
+     * Parses a users file.
      *
-     * @throws IOException when anything in it is wrong, in one line that names file, user and remedy
+     * @throws IOException if the file is unreadable or invalid; the message names the file, the user and the remedy
      */
     public static Users read(Path file) throws IOException {
         try {
@@ -103,9 +105,9 @@ public final class Users {
         } catch (NoSuchFileException e) {
             throw new IOException(file + " cannot be read: there is no such file", e);
         } catch (JacksonException e) {
-            // What the parser quotes of the file may be a secret's hash.
+            // Omit the parser's message, which may quote a password hash.
             int line = e.getLocation() == null ? 0 : e.getLocation().getLineNr();
-            throw new IOException(file + " is no YAML as it should be, near line " + line, e);
+            throw new IOException(file + " is not valid YAML, near line " + line, e);
         } catch (IllegalArgumentException e) {
             throw new IOException(file + ": " + e.getMessage(), e);
         } catch (IOException e) {
@@ -114,15 +116,15 @@ public final class Users {
     }
 
     /**
-     * This name, which a user may have.
+     * Validates and returns a user name.
      *
-     * @throws IllegalArgumentException when none may
+     * @throws IllegalArgumentException if the name is empty, too long, or contains a colon or control character
      */
     public static String checkedName(String name) {
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
         if (bytes < 1 || bytes > Credentials.MAX_USER_BYTES || !name.matches("[^\\p{Cc}:]+")) {
-            throw new IllegalArgumentException("every user has a name of 1 to " + Credentials.MAX_USER_BYTES
-                    + " bytes without colon; one has '" + name.replaceAll("\\p{Cc}", "?") + "'");
+            throw new IllegalArgumentException("every user needs a name of 1 to " + Credentials.MAX_USER_BYTES
+                    + " bytes without colons or control characters; found '" + name.replaceAll("\\p{Cc}", "?") + "'");
         }
         return name;
     }
@@ -132,10 +134,10 @@ public final class Users {
         try {
             entry.fieldNames().forEachRemaining(key -> {
                 if (!KEYS.contains(key)) {
-                    throw new IllegalArgumentException("'" + key + "' is none of name, password, token, rights");
+                    throw new IllegalArgumentException("'" + key + "' is not one of name, password, token, rights");
                 }
             });
-            return new User(name, secret(entry), rights(entry.path("rights")));
+            return new User(name, secret(entry), permissions(entry.path("rights")));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("user '" + name + "': " + e.getMessage(), e);
         }
@@ -150,31 +152,33 @@ public final class Users {
         return password.isEmpty() ? SecretHash.OfToken.parse(token) : SecretHash.OfPassword.parse(password);
     }
 
-    private static Map<String, Set<Right>> rights(JsonNode node) {
-        Map<String, Set<Right>> rights = new HashMap<>();
+    private static Map<String, Set<Permission>> permissions(JsonNode node) {
+        Map<String, Set<Permission>> permissions = new HashMap<>();
         if (!node.isObject()) {
-            throw new IllegalArgumentException("rights are needed, as { \"*\": [read], orders: [read, write] }");
+            throw new IllegalArgumentException(
+                    "'rights' is required, for example { \"*\": [read], orders: [read, write] }");
         }
         for (Map.Entry<String, JsonNode> field : node.properties()) {
             String cache = field.getKey();
             if (!cache.equals(User.ANY_CACHE) && !CacheSettings.isValidName(cache)) {
-                throw new IllegalArgumentException("no cache can be called '" + cache + "'");
+                throw new IllegalArgumentException("invalid cache name '" + cache + "'");
             }
-            Set<Right> own = EnumSet.noneOf(Right.class);
+            Set<Permission> granted = EnumSet.noneOf(Permission.class);
             if (!field.getValue().isArray()) {
-                throw new IllegalArgumentException("the rights on '" + cache + "' are no list, as [read, write]");
+                throw new IllegalArgumentException(
+                        "the rights on '" + cache + "' must be a list, such as [read, write]");
             }
-            field.getValue().forEach(right -> own.add(right(right.asText(""))));
-            rights.put(cache, own);
+            field.getValue().forEach(permission -> granted.add(permission(permission.asText(""))));
+            permissions.put(cache, granted);
         }
-        return rights;
+        return permissions;
     }
 
-    private static Right right(String text) {
-        Function<Right, String> named = right -> right.name().toLowerCase(Locale.ROOT);
-        return Arrays.stream(Right.values())
-                .filter(right -> named.apply(right).equals(text))
+    private static Permission permission(String text) {
+        Function<Permission, String> named = permission -> permission.name().toLowerCase(Locale.ROOT);
+        return Arrays.stream(Permission.values())
+                .filter(permission -> named.apply(permission).equals(text))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is none of read, write, admin"));
+                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not one of read, write, admin"));
     }
 }

@@ -4,15 +4,15 @@
  *
  * <ul>
  *   <li>{@link io.murmur.security.Security} is the entry point. It loads the files named in
- *       {@link io.murmur.security.SecuritySettings}, and {@link io.murmur.security.Watched} reloads them when they
+ *       {@link io.murmur.security.SecuritySettings}, and {@link io.murmur.security.FileReloader} reloads them when they
  *       change.
  *   <li>{@link io.murmur.security.Users} is the parsed users file. Each {@link io.murmur.security.User} has a
- *       {@link io.murmur.security.SecretHash} and a set of {@link io.murmur.security.Right}s for each cache.
+ *       {@link io.murmur.security.SecretHash} and a set of {@link io.murmur.security.Permission}s for each cache.
  *       {@link io.murmur.security.Authenticator} verifies credentials.
- *   <li>{@link io.murmur.security.Listening} sets up a server socket. {@link io.murmur.security.TlsEntrance} detects
- *       plain text on a TLS port, {@link io.murmur.security.Certificates} holds the key material, and
- *       {@link io.murmur.security.Handshakes} bounds the CPU time spent on TLS handshakes.
- *   <li>{@link io.murmur.security.RefusalLog} logs rejected connections at a limited rate.
+ *   <li>{@link io.murmur.security.ServerBootstraps} sets up a server socket. {@link io.murmur.security.TlsDetector}
+ *       detects plain text on a TLS port, {@link io.murmur.security.Certificates} holds the key material, and
+ *       {@link io.murmur.security.TlsHandshakeExecutor} bounds the CPU time spent on TLS handshakes.
+ *   <li>{@link io.murmur.security.RejectionLog} logs rejected connections at a limited rate.
  * </ul>
  */
 @NullMarked

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class AuthenticatorTest {
 
-    private static final Map<String, Set<Right>> ALL = Map.of(User.ANY_CACHE, Set.of(Right.ADMIN));
-    private static final User ALICE = new User("alice", SecretHash.OfPassword.make("secret", 1000), ALL);
+    private static final Map<String, Set<Permission>> ALL = Map.of(User.ANY_CACHE, Set.of(Permission.ADMIN));
+    private static final User ALICE = new User("alice", SecretHash.OfPassword.create("secret", 1000), ALL);
     private static final User ROBOT = new User("robot", SecretHash.OfToken.of("token"), ALL);
 
     private final AtomicLong nanos = new AtomicLong();
@@ -35,8 +35,8 @@ class AuthenticatorTest {
         authenticator.close();
     }
 
-    private Verdict verdict(Credentials shown, String address) throws InterruptedException {
-        authenticator.check(shown, address, verdicts::add);
+    private Verdict verdict(Credentials credentials, String address) throws InterruptedException {
+        authenticator.check(credentials, address, verdicts::add);
         Verdict verdict = verdicts.poll(20, TimeUnit.SECONDS);
         if (verdict == null) {
             throw new AssertionError("no verdict");
@@ -48,8 +48,8 @@ class AuthenticatorTest {
         return new Credentials.Password("alice", password);
     }
 
-    /** Keeps the thread that checks passwords until it is let go. */
-    private CountDownLatch occupy() throws InterruptedException {
+    /** Blocks the password-hashing thread until the returned latch is released. */
+    private CountDownLatch blockHashingThread() throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch end = new CountDownLatch(1);
         Consumer<Verdict> slow = verdict -> {
@@ -66,9 +66,9 @@ class AuthenticatorTest {
     }
 
     @Test
-    void whoShowsTheRightPasswordOrTokenIsKnown() throws Exception {
-        assertThat(verdict(alice("secret"), "10.0.0.1")).isEqualTo(new Verdict.Known(ALICE));
-        assertThat(verdict(new Credentials.Token("token"), "10.0.0.1")).isEqualTo(new Verdict.Known(ROBOT));
+    void acceptsOnlyCorrectPasswordOrToken() throws Exception {
+        assertThat(verdict(alice("secret"), "10.0.0.1")).isEqualTo(new Verdict.Authenticated(ALICE));
+        assertThat(verdict(new Credentials.Token("token"), "10.0.0.1")).isEqualTo(new Verdict.Authenticated(ROBOT));
         assertThat(verdict(alice("other"), "10.0.0.1")).isInstanceOf(Verdict.Refused.class);
         assertThat(verdict(new Credentials.Token("other"), "10.0.0.1")).isInstanceOf(Verdict.Refused.class);
         assertThat(verdict(new Credentials.Password("robot", "token"), "10.0.0.1"))
@@ -78,7 +78,7 @@ class AuthenticatorTest {
 
     @Test
     void dummyHashHasAsManyIterationsAsTheSlowestPassword() {
-        User bob = new User("bob", SecretHash.OfPassword.make("secret", 2000), ALL);
+        User bob = new User("bob", SecretHash.OfPassword.create("secret", 2000), ALL);
 
         assertThat(Users.of(List.of(ALICE, bob, ROBOT)).dummyHash().iterations())
                 .isEqualTo(2000);
@@ -86,32 +86,32 @@ class AuthenticatorTest {
     }
 
     @Test
-    void aPasswordThatWasRightIsKnownAtOnceForAWhile() throws Exception {
+    void cachesSuccessfulCheckUntilExpiry() throws Exception {
         verdict(alice("secret"), "10.0.0.1");
-        CountDownLatch occupied = occupy();
+        CountDownLatch occupied = blockHashingThread();
 
-        assertThat(verdict(alice("secret"), "10.0.0.2")).isEqualTo(new Verdict.Known(ALICE));
+        assertThat(verdict(alice("secret"), "10.0.0.2")).isEqualTo(new Verdict.Authenticated(ALICE));
 
-        nanos.addAndGet(Authenticator.REMEMBERED_NANOS);
+        nanos.addAndGet(Authenticator.SUCCESS_TTL_NANOS);
         authenticator.check(alice("secret"), "10.0.0.1", verdicts::add);
-        assertThat(verdicts).as("checked again, which takes its time").isEmpty();
+        assertThat(verdicts).as("an expired result is checked again").isEmpty();
         occupied.countDown();
-        assertThat(verdicts.poll(20, TimeUnit.SECONDS)).isEqualTo(new Verdict.Known(ALICE));
+        assertThat(verdicts.poll(20, TimeUnit.SECONDS)).isEqualTo(new Verdict.Authenticated(ALICE));
     }
 
     @Test
-    void aPasswordThatWasRightIsOfNoUseOnceTheFileHasAnother() throws Exception {
+    void rejectsCachedPasswordAfterChange() throws Exception {
         verdict(alice("secret"), "10.0.0.1");
 
-        users = Users.of(List.of(new User("alice", SecretHash.OfPassword.make("changed", 1000), ALL)));
+        users = Users.of(List.of(new User("alice", SecretHash.OfPassword.create("changed", 1000), ALL)));
 
         assertThat(verdict(alice("secret"), "10.0.0.1")).isInstanceOf(Verdict.Refused.class);
     }
 
     @Test
-    void anAddressThatWasWrongTooOftenIsNotCheckedForAWhileAndOthersAre() throws Exception {
+    void rateLimitsFailuresPerAddress() throws Exception {
         verdict(alice("secret"), "10.0.0.1");
-        for (int i = 0; i < Authenticator.MAX_WRONG; i++) {
+        for (int i = 0; i < Authenticator.MAX_FAILURES; i++) {
             assertThat(verdict(alice("guess " + i), "10.0.0.1"))
                     .isEqualTo(new Verdict.Refused("wrong user or password", true));
         }
@@ -119,34 +119,34 @@ class AuthenticatorTest {
         assertThat(verdict(alice("one more guess"), "10.0.0.1"))
                 .isInstanceOfSatisfying(Verdict.Refused.class, refused -> {
                     assertThat(refused.reason()).contains("too many wrong passwords from 10.0.0.1");
-                    assertThat(refused.lasts()).isFalse();
+                    assertThat(refused.isPermanent()).isFalse();
                 });
         assertThat(verdict(alice("a guess"), "10.0.0.2"))
                 .isEqualTo(new Verdict.Refused("wrong user or password", true));
         assertThat(verdict(alice("secret"), "10.0.0.1"))
-                .as("whoever was right is let in from there as well")
-                .isEqualTo(new Verdict.Known(ALICE));
+                .as("a cached success bypasses the rate limit")
+                .isEqualTo(new Verdict.Authenticated(ALICE));
         nanos.addAndGet(Authenticator.WINDOW_NANOS + 1);
         assertThat(verdict(alice("later"), "10.0.0.1")).isEqualTo(new Verdict.Refused("wrong user or password", true));
     }
 
     @Test
-    void whatIsRightDoesNotCountAgainstAnAddress() throws Exception {
+    void doesNotRateLimitSuccessfulLogins() throws Exception {
         List<User> many = new ArrayList<>();
-        for (int i = 0; i < 2 * Authenticator.MAX_WRONG; i++) {
-            many.add(new User("user" + i, SecretHash.OfPassword.make("secret" + i, 1000), ALL));
+        for (int i = 0; i < 2 * Authenticator.MAX_FAILURES; i++) {
+            many.add(new User("user" + i, SecretHash.OfPassword.create("secret" + i, 1000), ALL));
         }
         users = Users.of(many);
 
         for (int i = 0; i < many.size(); i++) {
             assertThat(verdict(new Credentials.Password("user" + i, "secret" + i), "10.0.0.1"))
-                    .isEqualTo(new Verdict.Known(many.get(i)));
+                    .isEqualTo(new Verdict.Authenticated(many.get(i)));
         }
     }
 
     @Test
-    void manyWhoShowTheSameAreCheckedOnce() throws Exception {
-        CountDownLatch occupied = occupy();
+    void coalescesChecksOfIdenticalCredentials() throws Exception {
+        CountDownLatch occupied = blockHashingThread();
         for (int i = 0; i < 500; i++) {
             authenticator.check(alice("secret"), "10.0.0.1", verdicts::add);
         }
@@ -155,13 +155,13 @@ class AuthenticatorTest {
         occupied.countDown();
 
         for (int i = 0; i < 500; i++) {
-            assertThat(verdicts.poll(20, TimeUnit.SECONDS)).isEqualTo(new Verdict.Known(ALICE));
+            assertThat(verdicts.poll(20, TimeUnit.SECONDS)).isEqualTo(new Verdict.Authenticated(ALICE));
         }
     }
 
     @Test
-    void aUserWhoIsTakenOutDuringTheCheckIsNotLetIn() throws Exception {
-        CountDownLatch occupied = occupy();
+    void rejectsUserRemovedDuringCheck() throws Exception {
+        CountDownLatch occupied = blockHashingThread();
         authenticator.check(alice("secret"), "10.0.0.1", verdicts::add);
 
         users = Users.of(List.of(ROBOT));
@@ -171,13 +171,13 @@ class AuthenticatorTest {
     }
 
     @Test
-    void whoeverIsStillBeingCheckedIsNotTakenForWrong() throws Exception {
+    void pendingChecksDoNotCountAsFailures() throws Exception {
         List<User> many = new ArrayList<>();
-        for (int i = 0; i < 2 * Authenticator.MAX_WRONG; i++) {
-            many.add(new User("user" + i, SecretHash.OfPassword.make("secret" + i, 1000), ALL));
+        for (int i = 0; i < 2 * Authenticator.MAX_FAILURES; i++) {
+            many.add(new User("user" + i, SecretHash.OfPassword.create("secret" + i, 1000), ALL));
         }
         users = Users.of(many);
-        CountDownLatch occupied = occupy();
+        CountDownLatch occupied = blockHashingThread();
 
         for (int i = 0; i < many.size(); i++) {
             authenticator.check(new Credentials.Password("user" + i, "secret" + i), "10.0.0.1", verdicts::add);
@@ -188,51 +188,51 @@ class AuthenticatorTest {
                 .allSatisfy(verdict -> assertThat(verdict)
                         .isInstanceOfSatisfying(
                                 Verdict.Refused.class,
-                                told -> assertThat(told.reason()).startsWith("busy")));
+                                rejection -> assertThat(rejection.reason()).startsWith("busy")));
         verdicts.clear();
         occupied.countDown();
         for (int i = 0; i < Authenticator.MAX_IN_FLIGHT; i++) {
-            assertThat(verdicts.poll(20, TimeUnit.SECONDS)).isInstanceOf(Verdict.Known.class);
+            assertThat(verdicts.poll(20, TimeUnit.SECONDS)).isInstanceOf(Verdict.Authenticated.class);
         }
         assertThat(verdict(new Credentials.Password("user19", "secret19"), "10.0.0.1"))
-                .as("those that were checked take up no room any more")
-                .isInstanceOf(Verdict.Known.class);
+                .as("completed checks no longer count as in flight")
+                .isInstanceOf(Verdict.Authenticated.class);
     }
 
     @Test
-    void whatWasWrongIsRefusedAtOnceForAWhileUnlessTheFileHasAnotherHash() throws Exception {
-        for (int i = 0; i < 2 * Authenticator.MAX_WRONG; i++) {
+    void cachesFailedCheckUntilPasswordChanges() throws Exception {
+        for (int i = 0; i < 2 * Authenticator.MAX_FAILURES; i++) {
             assertThat(verdict(alice("changed"), "10.0.0.1"))
-                    .as("showing the same again is no guess")
+                    .as("a repeated password does not count towards the rate limit")
                     .isEqualTo(new Verdict.Refused("wrong user or password", true));
         }
-        CountDownLatch occupied = occupy();
+        CountDownLatch occupied = blockHashingThread();
         assertThat(verdict(alice("changed"), "10.0.0.2")).isInstanceOf(Verdict.Refused.class);
 
-        User changed = new User("alice", SecretHash.OfPassword.make("changed", 1000), ALL);
+        User changed = new User("alice", SecretHash.OfPassword.create("changed", 1000), ALL);
         users = Users.of(List.of(changed));
         occupied.countDown();
 
-        assertThat(verdict(alice("changed"), "10.0.0.1")).isEqualTo(new Verdict.Known(changed));
+        assertThat(verdict(alice("changed"), "10.0.0.1")).isEqualTo(new Verdict.Authenticated(changed));
     }
 
     @Test
-    void noMoreThanAFewChecksWaitAndWhoComesThenIsToldAtOnce() throws Exception {
-        CountDownLatch occupied = occupy();
+    void rejectsImmediatelyWhenQueueIsFull() throws Exception {
+        CountDownLatch occupied = blockHashingThread();
         int refused = 0;
         for (int i = 0; i < 100; i++) {
             authenticator.check(alice("guess " + i), "10.0.1." + i, verdicts::add);
         }
 
         for (Verdict verdict = verdicts.poll(); verdict != null; verdict = verdicts.poll()) {
-            assertThat(verdict).isInstanceOfSatisfying(Verdict.Refused.class, told -> {
-                assertThat(told.reason()).contains("busy");
-                assertThat(told.lasts()).isFalse();
+            assertThat(verdict).isInstanceOfSatisfying(Verdict.Refused.class, rejection -> {
+                assertThat(rejection.reason()).contains("busy");
+                assertThat(rejection.isPermanent()).isFalse();
             });
             refused++;
         }
         assertThat(refused).isEqualTo(84);
-        assertThat(verdict(new Credentials.Token("token"), "10.0.0.1")).isEqualTo(new Verdict.Known(ROBOT));
+        assertThat(verdict(new Credentials.Token("token"), "10.0.0.1")).isEqualTo(new Verdict.Authenticated(ROBOT));
         occupied.countDown();
     }
 }

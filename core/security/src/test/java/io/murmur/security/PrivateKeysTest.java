@@ -44,7 +44,7 @@ class PrivateKeysTest {
         "RSA PRIVATE KEY, AAAA, openssl pkcs8 -topk8 -nocrypt",
         "CERTIFICATE, AAAA, holds no unencrypted PKCS#8 key",
         "PRIVATE KEY, A?!A, is not valid PEM",
-        "PRIVATE KEY, AAAA, holds a key that is none of"
+        "PRIVATE KEY, AAAA, contains an unsupported key; use one of"
     })
     void explainsWhyKeyIsUnusable(String type, String base64, String reason, @TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("a.key"), block(type, base64));

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Flush of large memtables when nothing has been written for a while. Their cells are in the row cache as well, so a node that has been filled would hold them twice for
- * as long as it is only read; and a start replays less.
+ * Flushes large memtables when writes pause. Their cells are also in the row cache, so a read-only workload would
+ * otherwise keep them in memory twice. It also shortens log replay at startup.
  */
 final class IdleFlush {
 
-    /** A smaller memtable is not worth a table. */
+    /** A smaller memtable is not worth an SSTable. */
     static final long MIN_BYTES = 4 << 20;
 
-    static final Duration QUIET = Duration.ofSeconds(5);
+    static final Duration IDLE_TIME = Duration.ofSeconds(5);
 
     private final List<ShardStore> shards;
     private final StoreThreads threads;
@@ -28,20 +28,20 @@ final class IdleFlush {
         this.counters = counters;
     }
 
-    /** Takes note that a shard has been written to. From any thread. */
-    void written(ShardStore shard) {
-        if (shard.memoryBytes() >= MIN_BYTES && !isWaiting.getAndSet(true)) {
-            threads.toShard(0, this::awaitQuiet);
+    /** Records a write to a shard. Thread-safe. */
+    void onWrite(ShardStore shard) {
+        if (shard.memtableBytes() >= MIN_BYTES && !isWaiting.getAndSet(true)) {
+            threads.runOnShard(0, this::awaitIdle);
         }
     }
 
-    private void awaitQuiet() {
+    private void awaitIdle() {
         long writes = counters.writes();
-        threads.timers().after(QUIET, () -> {
+        threads.timers().after(IDLE_TIME, () -> {
             if (counters.writes() == writes) {
                 flush();
             } else {
-                awaitQuiet();
+                awaitIdle();
             }
         });
     }
@@ -50,8 +50,8 @@ final class IdleFlush {
         isWaiting.set(false);
         for (int index = 0; index < shards.size(); index++) {
             ShardStore shard = shards.get(index);
-            if (shard.memoryBytes() >= MIN_BYTES) {
-                threads.toShard(index, () -> shard.flushOlderThan(Long.MAX_VALUE, () -> {}));
+            if (shard.memtableBytes() >= MIN_BYTES) {
+                threads.runOnShard(index, () -> shard.flushOlderThan(Long.MAX_VALUE, () -> {}));
             }
         }
     }

@@ -10,33 +10,37 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Writes of cells that are older than their slot's purge boundary: whether they are taken is decided by what is held, so it has to be looked up
- * first. One at a time for each key, so that each is decided by what became of the one before. On the shard's thread.
+ * Orders late writes, whose cells are older than their slot's purge boundary. Accepting one depends on the stored cell,
+ * which must be read first. Late writes of a key therefore run one at a time, so that each sees the result of the
+ * previous one. Confined to the shard's thread.
  */
 final class LateWrites {
 
-    private final Executor thread;
+    private final Executor executor;
     private final Map<Key, Deque<Runnable>> queues = new HashMap<>();
     private final TreeSet<Long> undecided = new TreeSet<>();
-    private final Deque<Waiting> waiting = new ArrayDeque<>();
-    private long last;
+    private final Deque<Waiter> waiters = new ArrayDeque<>();
+    private long lastTicket;
 
-    /** One that has begun. */
+    /** Identifies a submitted late write. */
     record Ticket(Key key, long number) {}
 
-    private record Waiting(long number, Runnable then) {}
+    private record Waiter(long number, Runnable callback) {}
 
-    LateWrites(Executor thread) {
-        this.thread = thread;
+    LateWrites(Executor executor) {
+        this.executor = executor;
     }
 
     int undecided() {
         return undecided.size();
     }
 
-    /** Runs this when none before it of the same key is left. It must come to {@link #decided} and to {@link #end}, once each. */
-    void begin(Key key, Consumer<Ticket> task) {
-        Ticket ticket = new Ticket(key, ++last);
+    /**
+     * Runs a task after all earlier late writes of the key. The task must call {@link #decided} and {@link #finish}
+     * once each.
+     */
+    void submit(Key key, Consumer<Ticket> task) {
+        Ticket ticket = new Ticket(key, ++lastTicket);
         undecided.add(ticket.number);
         Deque<Runnable> queue = queues.get(key);
         if (queue == null) {
@@ -47,48 +51,48 @@ final class LateWrites {
         }
     }
 
-    /** It has been handed to the log, or answered. */
+    /** Records that a write has been passed to the commit log or rejected. */
     void decided(Ticket ticket) {
         undecided.remove(ticket.number);
-        while (!waiting.isEmpty() && (undecided.isEmpty() || undecided.first() > waiting.getFirst().number)) {
-            waiting.removeFirst().then.run();
+        while (!waiters.isEmpty() && (undecided.isEmpty() || undecided.first() > waiters.getFirst().number)) {
+            waiters.removeFirst().callback.run();
         }
     }
 
-    /** It has taken effect, or has been answered. */
-    void end(Ticket ticket) {
+    /** Records that a write has been applied or rejected, and starts the key's next one. */
+    void finish(Ticket ticket) {
         Deque<Runnable> queue = queues.get(ticket.key);
         if (queue == null || queue.isEmpty()) {
             queues.remove(ticket.key);
         } else {
-            thread.execute(queue.removeFirst());
+            executor.execute(queue.removeFirst());
         }
     }
 
-    /** Whether one of this key has not ended. */
-    boolean isUnderWay(Key key) {
+    /** Returns whether the key has an unfinished late write. */
+    boolean isInFlight(Key key) {
         return !queues.isEmpty() && queues.containsKey(key);
     }
 
-    /** Runs this once all of this key that have begun before have ended. */
-    void whenEnded(Key key, Runnable then) {
-        if (isUnderWay(key)) {
-            begin(key, ticket -> {
+    /** Calls back once all earlier late writes of the key have finished. */
+    void whenFinished(Key key, Runnable callback) {
+        if (isInFlight(key)) {
+            submit(key, ticket -> {
                 decided(ticket);
-                end(ticket);
-                then.run();
+                finish(ticket);
+                callback.run();
             });
         } else {
-            then.run();
+            callback.run();
         }
     }
 
-    /** Runs this once all that have begun before are decided. */
-    void whenDecided(Runnable then) {
+    /** Calls back once all earlier late writes have been logged or rejected. */
+    void whenDecided(Runnable callback) {
         if (undecided.isEmpty()) {
-            then.run();
+            callback.run();
         } else {
-            waiting.addLast(new Waiting(last, then));
+            waiters.addLast(new Waiter(lastTicket, callback));
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.murmur.storage;
 
 import io.murmur.cluster.Timers;
-import io.murmur.storage.compaction.Purge;
+import io.murmur.storage.compaction.TombstonePurge;
 import io.murmur.storage.log.CommitLog;
 import io.murmur.storage.runtime.BackgroundJobs;
 import io.murmur.storage.runtime.StoreThreads;
@@ -12,21 +12,22 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cycle that brings raised purge boundaries to where they count for compactions. A round begins some time after a purge boundary was raised, for all that have been
- * by then:
- *
+ * Makes raised purge boundaries safe for compaction to use. A round starts one interval after a boundary was raised,
+ * and covers all boundaries raised by then:
  * <ol>
- *   <li>Each shard notes its purge boundaries, and lets the writes settle that were called before.
- *   <li>The log begins a new segment. What is logged from then on was judged by the noted purge boundaries, or taken from another
- *       owner, however old ({@link io.murmur.cluster.Rebuild#write}). What is in memory of before is flushed.
- *   <li>Once all segments before are deleted, which is when all of their writes are in tables, the noted purge boundaries count.
+ *   <li>Each shard takes a snapshot of its purge boundaries, and waits for earlier writes to be applied.
+ *   <li>The commit log starts a new segment, and memtables with earlier writes are flushed. Every later write was
+ *       checked against the snapshot, or copied from another replica regardless of age
+ *       ({@link io.murmur.cluster.Rebuild#write}).
+ *   <li>Once all earlier segments are deleted, and thus all their writes are in SSTables, compaction may use the
+ *       snapshot.
  * </ol>
  *
- * <p>So there is one more flush of each shard for each interval at most. Runs on shard 0's thread.
+ * <p>This costs at most one extra flush per shard and interval. Runs on shard 0's thread.
  */
 final class PurgeCycle {
 
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final List<ShardStore> shards;
     private final StoreThreads threads;
@@ -34,19 +35,19 @@ final class PurgeCycle {
     private final Duration interval;
     private final CommitLog log;
     private final SsTableSet tables;
-    private final Purge purge;
-    private final Runnable begun;
+    private final TombstonePurge purge;
+    private final Runnable onPurgeAllowed;
     private boolean due;
     private boolean scheduled;
-    private int preparing;
-    private int allowing;
+    private int shardsPreparing;
+    private int shardsAllowing;
     private boolean running;
-    /** Segments up to this one have to go. */
-    private long lastBefore;
-    /** While they have not gone. */
-    private Timers.@Nullable Timer again;
+    /** The round waits until all segments up to this one are deleted. */
+    private long lastOldSegment;
+    /** Non-null while the round waits for segments to be deleted. */
+    private Timers.@Nullable Timer retryTimer;
 
-    /** @param begun called when compactions may drop more */
+    /** @param onPurgeAllowed called when compaction may use the new boundaries */
     PurgeCycle(
             List<ShardStore> shards,
             StoreThreads threads,
@@ -54,8 +55,8 @@ final class PurgeCycle {
             Duration interval,
             CommitLog log,
             SsTableSet tables,
-            Purge purge,
-            Runnable begun) {
+            TombstonePurge purge,
+            Runnable onPurgeAllowed) {
         this.shards = shards;
         this.threads = threads;
         this.jobs = jobs;
@@ -63,12 +64,12 @@ final class PurgeCycle {
         this.log = log;
         this.tables = tables;
         this.purge = purge;
-        this.begun = begun;
+        this.onPurgeAllowed = onPurgeAllowed;
     }
 
-    /** A purge boundary has been raised, or was found at start. From any thread. */
-    void raisedSoon() {
-        threads.toShard(0, () -> {
+    /** Schedules a round because a purge boundary was raised or loaded at startup. Thread-safe. */
+    void onBoundaryRaised() {
+        threads.runOnShard(0, () -> {
             due = true;
             schedule();
         });
@@ -77,86 +78,86 @@ final class PurgeCycle {
     private void schedule() {
         if (due && !scheduled && !running) {
             scheduled = true;
-            threads.timers().after(interval, this::begin);
+            threads.timers().after(interval, this::startRound);
         }
     }
 
-    private void begin() {
+    private void startRound() {
         scheduled = false;
         due = false;
         running = true;
-        preparing = shards.size();
+        shardsPreparing = shards.size();
         for (int index = 0; index < shards.size(); index++) {
             ShardStore shard = shards.get(index);
-            threads.toShard(index, () -> shard.prepareToPurge(() -> threads.toShard(0, this::prepared)));
+            threads.runOnShard(index, () -> shard.prepareToPurge(() -> threads.runOnShard(0, this::prepared)));
         }
     }
 
     private void prepared() {
-        if (--preparing == 0) {
+        if (--shardsPreparing == 0) {
             roll();
         }
     }
 
     private void roll() {
-        if (!jobs.areClosing()) {
-            log.rollSoon(segment -> threads.toShard(0, () -> rolled(segment)));
+        if (!jobs.isClosing()) {
+            log.rollSoon(segment -> threads.runOnShard(0, () -> rolled(segment)));
         }
     }
 
-    private void rolled(OptionalLong lastOfBefore) {
-        if (lastOfBefore.isPresent()) {
-            lastBefore = lastOfBefore.getAsLong();
-            letSegmentsGo();
+    private void rolled(OptionalLong previousSegment) {
+        if (previousSegment.isPresent()) {
+            lastOldSegment = previousSegment.getAsLong();
+            releaseOldSegments();
         } else {
-            threads.timers().after(PAUSE, this::roll);
+            threads.timers().after(RETRY_DELAY, this::roll);
         }
     }
 
     /**
-     * Again and again until they have gone: a flush may have failed, a shard may not have had the last of its writes from the log yet, or
-     * a file could not be deleted.
+     * Flushes memtables and deletes the old segments. Retries until they are gone, because a flush or a deletion may
+     * fail, or a shard may not have applied its last logged writes yet.
      */
-    private void letSegmentsGo() {
-        if (jobs.areClosing()) {
+    private void releaseOldSegments() {
+        if (jobs.isClosing()) {
             return;
         }
-        long segment = lastBefore + 1;
+        long segment = lastOldSegment + 1;
         for (int index = 0; index < shards.size(); index++) {
             ShardStore shard = shards.get(index);
-            threads.toShard(index, () -> shard.flushOlderThan(segment, () -> {}));
+            threads.runOnShard(index, () -> shard.flushOlderThan(segment, () -> {}));
         }
         log.deleteUnneededSoon();
-        again = threads.timers().after(PAUSE, this::letSegmentsGo);
+        retryTimer = threads.timers().after(RETRY_DELAY, this::releaseOldSegments);
     }
 
-    /** This is the oldest segment left; greater than any when there is none. From any thread. */
-    void deletedSoon(long oldestSegment) {
-        threads.toShard(0, () -> {
-            if (again != null && oldestSegment > lastBefore) {
-                again.cancel();
-                again = null;
+    /** Receives the oldest remaining segment, or {@code Long.MAX_VALUE} if there is none. Thread-safe. */
+    void onSegmentsDeleted(long oldestSegment) {
+        threads.runOnShard(0, () -> {
+            if (retryTimer != null && oldestSegment > lastOldSegment) {
+                retryTimer.cancel();
+                retryTimer = null;
                 allow();
             }
         });
     }
 
     private void allow() {
-        allowing = shards.size();
+        shardsAllowing = shards.size();
         for (int index = 0; index < shards.size(); index++) {
             ShardStore shard = shards.get(index);
-            threads.toShard(index, () -> {
+            threads.runOnShard(index, () -> {
                 shard.allowPurge();
-                threads.toShard(0, this::allowed);
+                threads.runOnShard(0, this::allowed);
             });
         }
     }
 
     private void allowed() {
-        if (--allowing == 0) {
+        if (--shardsAllowing == 0) {
             running = false;
-            purge.begin(tables.tables());
-            begun.run();
+            purge.startRound(tables.tables());
+            onPurgeAllowed.run();
             schedule();
         }
     }

@@ -9,9 +9,9 @@ import io.murmur.cluster.Storage;
 import io.murmur.model.Clock;
 import io.murmur.model.Slots;
 import io.murmur.storage.cell.Timestamps;
-import io.murmur.storage.compaction.Clears;
-import io.murmur.storage.compaction.CompactionSchedule;
-import io.murmur.storage.compaction.Purge;
+import io.murmur.storage.compaction.ClearMarkIndex;
+import io.murmur.storage.compaction.CompactionStrategy;
+import io.murmur.storage.compaction.TombstonePurge;
 import io.murmur.storage.log.CommitLog;
 import io.murmur.storage.log.LogBatch;
 import io.murmur.storage.log.LogReplay;
@@ -39,20 +39,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All shards' data in one folder: a log-structured store of a commit log, memtables, and write-once MapDB tables.
+ * Stores the data of all shards in one directory, as a log-structured merge store with a commit log, memtables and
+ * immutable MapDB SSTables.
  *
- * <p>Durability rests on the log; MapDB holds what is at rest. A memtable becomes a table when it is large; log segments go when all
- * their writes are in tables; tables are merged in the background. Reads never wait for any of it.
+ * <p>The commit log provides durability. A full memtable is flushed to an SSTable, a log segment is deleted once all
+ * its writes are in SSTables, and SSTables are compacted in the background. None of this blocks reads.
  */
 public final class ReplicaStore implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaStore.class);
 
-    /** So long after a clear its cells begin to leave the tables; further clears until then are one with it. */
-    private static final Duration CLEAR_PAUSE = Duration.ofSeconds(1);
+    /** Delay before cleared cells are compacted away. Further clears within it share the compaction. */
+    private static final Duration COMPACTION_DELAY_AFTER_CLEAR = Duration.ofSeconds(1);
 
-    /** The same after an eviction, which the next one follows soon. */
-    private static final Duration EVICTION_PAUSE = Duration.ofSeconds(30);
+    /** Delay before evicted cells are compacted away. Longer, because evictions are frequent. */
+    private static final Duration COMPACTION_DELAY_AFTER_EVICTION = Duration.ofSeconds(30);
 
     private final StoreSettings settings;
     private final StoreThreads threads;
@@ -61,12 +62,12 @@ public final class ReplicaStore implements AutoCloseable {
     private final List<ShardStore> shards = new ArrayList<>();
     private final StoreCounters counters = new StoreCounters();
     private final SlotMetadata slotMetadata;
-    private final Clears clears = new Clears();
-    private final Purge purge = new Purge(clears);
-    private final PurgeCycle purges;
+    private final ClearMarkIndex clears = new ClearMarkIndex();
+    private final TombstonePurge purge = new TombstonePurge(clears);
+    private final PurgeCycle purgeCycle;
     private final IdleFlush idleFlush;
     private final BackgroundJobs jobs = new BackgroundJobs();
-    private final CompactionSchedule compactions;
+    private final CompactionStrategy compactions;
     private final long greatestTimestamp;
     private final long greatestPromise;
     private boolean intervalSyncIsDue;
@@ -81,7 +82,7 @@ public final class ReplicaStore implements AutoCloseable {
         Manifest manifest = new Manifest(disk, fatal);
         this.slotMetadata = SlotMetadata.open(disk, fatal, manifest.checkVersion());
         this.tables = SsTableSet.open(disk, manifest, counters, slotMetadata);
-        DamageHandler losses = new DamageHandler(tables, slotMetadata, threads, jobs, counters, this::tableLost);
+        DamageHandler damageHandler = new DamageHandler(tables, slotMetadata, threads, jobs, counters, this::tableLost);
         SlotMetadataWriter metadataWriter = new SlotMetadataWriter(slotMetadata, threads, jobs);
         for (int index = 0; index < settings.shards(); index++) {
             shards.add(new ShardStore(
@@ -92,14 +93,14 @@ public final class ReplicaStore implements AutoCloseable {
                     jobs,
                     slotMetadata,
                     metadataWriter,
-                    losses,
+                    damageHandler,
                     purge,
                     clears,
                     counters));
         }
-        // Before the log is replayed, whose memtables may be flushed on the way.
+        // Load clear marks first, because log replay may flush memtables.
         for (SsTable table : tables.tables()) {
-            table.facts().caches().marks().forEach(mark -> clears.take(mark.key(), mark.cell()));
+            table.stats().caches().marks().forEach(mark -> clears.add(mark.key(), mark.cell()));
         }
         LogReplay.Replayed replayed = LogReplay.replay(
                 disk,
@@ -107,12 +108,12 @@ public final class ReplicaStore implements AutoCloseable {
                                 settings.shardOfSlot().applyAsInt(write.key().slot()))
                         .replay(segment, write));
         if (!replayed.damage().isEmpty()) {
-            replayed = setLogAside(disk, replayed);
+            replayed = quarantineLog(disk, replayed);
         }
-        // Nobody has begun to rebuild anything yet.
-        slotMetadata.beginAnew();
+        // No rebuild has started yet.
+        slotMetadata.resetRebuildState();
         CommitLog.Callbacks callbacks = new CommitLog.Callbacks(
-                this::giveBack, this::oldestNeeded, this::flushOldMemoryTables, this::segmentsDeleted);
+                this::onBatchDone, this::oldestNeededSegment, this::flushOldMemtables, this::segmentsDeleted);
         this.log = new CommitLog(
                 disk,
                 settings.logSegmentBytes(),
@@ -123,24 +124,24 @@ public final class ReplicaStore implements AutoCloseable {
                 counters,
                 replayed,
                 callbacks);
-        this.compactions = new CompactionSchedule(tables, threads.background(), jobs, losses, purge, counters);
-        this.purges = new PurgeCycle(
-                shards, threads, jobs, settings.purgeInterval(), log, tables, purge, compactions::beginIfDue);
+        this.compactions = new CompactionStrategy(tables, threads.background(), jobs, damageHandler, purge, counters);
+        this.purgeCycle = new PurgeCycle(
+                shards, threads, jobs, settings.purgeInterval(), log, tables, purge, compactions::startIfNeeded);
         this.greatestPromise = replayed.promised();
         long greatest = greatestPromise;
         for (SsTable table : tables.tables()) {
-            greatest = Timestamps.max(greatest, table.facts().greatestTimestamp());
+            greatest = Timestamps.max(greatest, table.stats().greatestTimestamp());
         }
         for (ShardStore shard : shards) {
             greatest = Timestamps.max(greatest, shard.greatestReplayedTimestamp());
-            shard.begin(log, this::hasFlushed, purges::raisedSoon, this::hasCleared);
+            shard.start(log, this::onFlushed, purgeCycle::onBoundaryRaised, this::onCleared);
         }
         this.greatestTimestamp = greatest;
-        // A process that dies again and again before its first flush must not pile up tables.
-        compactions.beginIfDue();
-        new Scrub(tables, threads, jobs, counters, losses).begin();
+        // A process that repeatedly crashes before its first flush must not accumulate SSTables.
+        compactions.startIfNeeded();
+        new Scrub(tables, threads, jobs, counters, damageHandler).start();
         if (hasPurgeBoundaries()) {
-            purges.raisedSoon();
+            purgeCycle.onBoundaryRaised();
         }
     }
 
@@ -148,7 +149,7 @@ public final class ReplicaStore implements AutoCloseable {
     private void tableLost(int firstSlot, int lastSlot) {
         for (int index = 0; index < shards.size(); index++) {
             ShardStore shard = shards.get(index);
-            threads.toShard(index, () -> shard.lost(firstSlot, lastSlot));
+            threads.runOnShard(index, () -> shard.onSsTableLost(firstSlot, lastSlot));
         }
     }
 
@@ -162,81 +163,81 @@ public final class ReplicaStore implements AutoCloseable {
     }
 
     /**
-     * Which keys a broken record held cannot be told from what is left of it: any. What could be read goes into tables, so that the log can
-     * begin anew behind the damage.
+     * Recovers from a damaged commit log. A corrupt record could have contained any key, so all slots are marked
+     * damaged. Readable writes are flushed to SSTables, so that the log can restart empty.
      */
-    private LogReplay.Replayed setLogAside(Disk disk, LogReplay.Replayed replayed) throws IOException {
+    private LogReplay.Replayed quarantineLog(Disk disk, LogReplay.Replayed replayed) throws IOException {
         for (String line : replayed.damage()) {
             LOG.error("{}", line);
-            slotMetadata.lose(0, Slots.COUNT - 1, line);
+            slotMetadata.markDamaged(0, Slots.COUNT - 1, line);
         }
         slotMetadata.write();
         for (ShardStore shard : shards) {
             if (!shard.flushReplayed()) {
                 throw new IOException(
                         "the commit log is damaged (" + replayed.damage().get(0)
-                                + "), and what is left of it could not be put into tables; make room on the disk");
+                                + "), and its readable writes could not be flushed; free disk space and restart");
             }
         }
-        return LogReplay.setAside(disk, replayed);
+        return LogReplay.discardSegments(disk, replayed);
     }
 
     /**
-     * Recovers what the disk holds. Blocks; nothing else may use the disk from now on.
+     * Opens the store and recovers its data. Performs blocking I/O. The store needs exclusive use of the disk.
      *
-     * @throws IOException when the disk cannot be read, or it is not known what counts on it; damage to the data itself does not throw, it
-     *     makes the replica refuse the slots that may have lost some until they are rebuilt
+     * @throws IOException if the disk cannot be read, or the manifest or slot metadata is unusable. Damaged data does
+     *     not throw: the store rejects requests for the affected slots until they are rebuilt.
      */
     public static ReplicaStore open(StoreSettings settings, Disk disk, Clock clock, StoreThreads threads, Fatal fatal)
             throws IOException {
         return new ReplicaStore(settings, disk, clock, threads, fatal);
     }
 
-    /** One shard's view, for use on its own thread. */
+    /** Returns a shard's storage, for use on that shard's thread. */
     public Storage shard(int index) {
         return shards.get(index);
     }
 
-    /** From now on the observer is told of each change to what a shard holds. Once at most, before that shard's first call. */
+    /** Registers the observer of a shard's changes. Call it at most once, before the shard's first operation. */
     public void observe(int shard, CellObserver observer) {
         shards.get(shard).observe(observer);
     }
 
-    /** The greatest timestamp of a ballot ever promised, as of opening; 0 when there was none. */
+    /** Returns the highest ballot timestamp promised before the store was opened, or 0 if none. */
     public long greatestPromise() {
         return greatestPromise;
     }
 
-    /** The greatest timestamp ever held or promised, as of opening; 0 when there was none. */
+    /** Returns the highest timestamp stored or promised before the store was opened, or 0 if none. */
     public long greatestTimestamp() {
         return greatestTimestamp;
     }
 
-    /** One shard's purge boundaries, for use on its own thread. */
+    /** Returns a shard's purge boundaries, for use on that shard's thread. */
     public PurgeBoundaries purgeBoundaries(int shard) {
         return shards.get(shard).purgeBoundaries();
     }
 
-    /** One shard's slots that have lost cells, for use on its own thread. */
+    /** Returns the interface for rebuilding a shard's damaged slots, for use on that shard's thread. */
     public Rebuild rebuild(int shard) {
         return shards.get(shard).rebuild();
     }
 
     /**
-     * Puts all that has been written into tables, and links the files of all tables into a folder: they stay there as they are, whatever becomes of the
-     * tables. From any thread.
+     * Takes a snapshot: flushes all memtables, and hard-links all SSTable files into a directory, where compaction does
+     * not affect them. Thread-safe.
      *
-     * @param folder an empty one of the same file system as the data
+     * @param folder an empty directory on the same file system as the data
      */
-    public CompletableFuture<List<SavedFile>> save(Path folder) {
+    public CompletableFuture<List<SavedFile>> snapshot(Path folder) {
         CompletableFuture<List<SavedFile>> saved = new CompletableFuture<>();
-        AtomicInteger missing = new AtomicInteger(shards.size());
+        AtomicInteger pendingShards = new AtomicInteger(shards.size());
         for (int index = 0; index < shards.size(); index++) {
             ShardStore shard = shards.get(index);
-            threads.toShard(
+            threads.runOnShard(
                     index,
                     () -> shard.flushOlderThan(Long.MAX_VALUE, () -> {
-                        if (missing.decrementAndGet() == 0) {
+                        if (pendingShards.decrementAndGet() == 0) {
                             threads.background().execute(() -> link(folder, saved));
                         }
                     }));
@@ -245,8 +246,8 @@ public final class ReplicaStore implements AutoCloseable {
     }
 
     private void link(Path folder, CompletableFuture<List<SavedFile>> saved) {
-        if (!jobs.begin()) {
-            saved.completeExceptionally(new IOException("the node stops"));
+        if (!jobs.tryStart()) {
+            saved.completeExceptionally(new IOException("the node is shutting down"));
             return;
         }
         try {
@@ -254,44 +255,44 @@ public final class ReplicaStore implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             saved.completeExceptionally(e);
         } finally {
-            jobs.end();
+            jobs.finish();
         }
     }
 
-    /** What was found damaged and is not yet rebuilt, one line each; empty when all is well. From any thread. */
+    /** Returns one message for each data loss that has not been rebuilt yet. Thread-safe. */
     public List<String> damage() {
-        return slotMetadata.lines();
+        return slotMetadata.damageMessages();
     }
 
-    /** Whether writes come faster to a shard than its memtables are flushed. From any thread. */
+    /** Returns whether any shard receives writes faster than it can flush them. Thread-safe. */
     public boolean isBehind() {
         return shards.stream().anyMatch(ShardStore::isBehind);
     }
 
-    /** What the store has done. From any thread. */
+    /** Returns the store's metrics. Thread-safe. */
     public StoreCounters counters() {
         long bytes = 0;
         for (ShardStore shard : shards) {
-            bytes += shard.memoryBytes();
+            bytes += shard.memtableBytes();
         }
         counters.updateMemtableBytes(bytes);
         return counters;
     }
 
-    /** On the log's thread. */
-    private void giveBack(LogBatch batch) {
+    /** Hands a finished batch back to its shard. Runs on the log thread. */
+    private void onBatchDone(LogBatch batch) {
         boolean syncLater = batch.needsLaterSync();
         ShardStore shard = shards.get(batch.shard());
-        threads.toShard(batch.shard(), () -> {
+        threads.runOnShard(batch.shard(), () -> {
             shard.done(batch);
-            idleFlush.written(shard);
+            idleFlush.onWrite(shard);
         });
         if (syncLater) {
-            threads.toShard(0, this::syncAfterInterval);
+            threads.runOnShard(0, this::syncAfterInterval);
         }
     }
 
-    /** On shard 0's thread, which owns the timers. */
+    /** Schedules the periodic fsync. Runs on shard 0's thread, which owns the timers. */
     private void syncAfterInterval() {
         if (!intervalSyncIsDue) {
             intervalSyncIsDue = true;
@@ -302,49 +303,54 @@ public final class ReplicaStore implements AutoCloseable {
         }
     }
 
-    /** Something has been cleared: all partitions of a cache, mostly, one after the other. From any thread. */
-    private void hasCleared(boolean isEviction) {
+    /**
+     * Schedules a compaction after a clear, with a delay because the marks of other partitions usually follow.
+     * Thread-safe.
+     */
+    private void onCleared(boolean isEviction) {
         AtomicBoolean isDue = isEviction ? evictionIsDue : clearIsDue;
         if (isDue.compareAndSet(false, true)) {
-            threads.toShard(
+            threads.runOnShard(
                     0,
-                    () -> threads.timers().after(isEviction ? EVICTION_PAUSE : CLEAR_PAUSE, () -> {
-                        isDue.set(false);
-                        purge.begin(tables.tables());
-                        compactions.beginIfDue();
-                    }));
+                    () -> threads.timers()
+                            .after(isEviction ? COMPACTION_DELAY_AFTER_EVICTION : COMPACTION_DELAY_AFTER_CLEAR, () -> {
+                                isDue.set(false);
+                                purge.startRound(tables.tables());
+                                compactions.startIfNeeded();
+                            }));
         }
     }
 
-    private long oldestNeeded() {
+    private long oldestNeededSegment() {
         long oldest = Long.MAX_VALUE;
         for (ShardStore shard : shards) {
-            oldest = Math.min(oldest, shard.oldestNeeded());
+            oldest = Math.min(oldest, shard.oldestNeededSegment());
         }
         return oldest;
     }
 
-    /** A shard that is written seldom would hold on to log segments for long. */
-    private void flushOldMemoryTables() {
+    /** Flushes memtables with old writes, so that a rarely written shard does not pin log segments. */
+    private void flushOldMemtables() {
         long segment = log.segment() - settings.maxLogSegments();
         for (int index = 0; index < shards.size(); index++) {
             ShardStore shard = shards.get(index);
-            threads.toShard(index, () -> shard.flushOlderThan(segment, () -> {}));
+            threads.runOnShard(index, () -> shard.flushOlderThan(segment, () -> {}));
         }
     }
 
     private void segmentsDeleted(long oldestSegment) {
-        purges.deletedSoon(oldestSegment);
+        purgeCycle.onSegmentsDeleted(oldestSegment);
     }
 
-    private void hasFlushed() {
+    private void onFlushed() {
         log.deleteUnneededSoon();
-        compactions.beginIfDue();
+        compactions.startIfNeeded();
     }
 
     /**
-     * Waits for what is under way in the background, syncs the log and closes the files. To be called after the last call of every shard;
-     * blocks, so not on any of the store's threads. Nothing need be flushed: the log has it.
+     * Waits for background jobs, syncs the commit log and closes all files. Memtables need no flush, because the log
+     * has their writes. Call it after every shard's last operation. Blocks, so never call it on one of the store's
+     * threads.
      */
     @Override
     public void close() {

@@ -1,55 +1,63 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.Uses;
+import io.murmur.cluster.AccessCounters;
 import io.murmur.model.Key;
-import io.murmur.storage.compaction.Clears;
+import io.murmur.storage.compaction.ClearMarkIndex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Uses of the cells in a shard's row cache, which is searched a part at a time, so that calls get their turn between. On the shard's thread. */
-final class RowCacheUses implements Uses {
+/**
+ * Exposes the access counts in a shard's row cache to eviction. Searches incrementally, so that requests can run in
+ * between. Confined to the shard's thread.
+ */
+final class RowCacheUses implements AccessCounters {
 
-    /** Parts of the index in one turn: at most 16,384 records, which takes 0.1 ms. */
-    private static final int PARTS = 8;
+    /** Index segments searched per event-loop task: at most 16,384 records, which takes 0.1 ms. */
+    private static final int SEGMENTS_PER_STEP = 8;
 
-    private final WholeCells cells;
-    private final Clears clears;
+    private final CellLookup cells;
+    private final ClearMarkIndex clears;
     private final Executor shardThread;
 
-    RowCacheUses(WholeCells cells, Clears clears, Executor shardThread) {
+    RowCacheUses(CellLookup cells, ClearMarkIndex clears, Executor shardThread) {
         this.clears = clears;
         this.cells = cells;
         this.shardThread = shardThread;
     }
 
     @Override
-    public void find(String cache, long upToTimestamp, int most, Consumer<List<Used>> then) {
-        find(0, cache, upToTimestamp, most, new ArrayList<>(), then);
+    public void find(String cache, long upToTimestamp, int limit, Consumer<List<AccessCount>> callback) {
+        find(0, cache, upToTimestamp, limit, new ArrayList<>(), callback);
     }
 
     private void find(
-            long from, String cache, long upToTimestamp, int most, List<Used> found, Consumer<List<Used>> then) {
+            long from,
+            String cache,
+            long upToTimestamp,
+            int limit,
+            List<AccessCount> found,
+            Consumer<List<AccessCount>> callback) {
         long next = from;
-        for (int part = 0; part < PARTS; part++) {
+        for (int part = 0; part < SEGMENTS_PER_STEP; part++) {
             next = cells.rowCache().findUsed(next, cache, upToTimestamp, clears::hides, found);
-            if (next == 0 || found.size() >= most) {
-                then.accept(found);
+            if (next == 0 || found.size() >= limit) {
+                callback.accept(found);
                 return;
             }
         }
-        long rest = next;
-        shardThread.execute(() -> find(rest, cache, upToTimestamp, most, found, then));
+        long cursor = next;
+        shardThread.execute(() -> find(cursor, cache, upToTimestamp, limit, found, callback));
     }
 
     @Override
-    public Used of(Key key) {
+    public AccessCount of(Key key) {
         return cells.rowCache().uses(key);
     }
 
     @Override
-    public void set(Used used) {
+    public void set(AccessCount used) {
         cells.rowCache().setUses(used);
     }
 }

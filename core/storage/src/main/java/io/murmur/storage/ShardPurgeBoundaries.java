@@ -3,37 +3,38 @@ package io.murmur.storage;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.model.Cell;
 import io.murmur.model.Slots;
-import io.murmur.storage.compaction.Purge;
+import io.murmur.storage.compaction.TombstonePurge;
 import io.murmur.storage.runtime.StoreThreads;
 import io.murmur.storage.slot.SlotMetadata;
 import io.murmur.storage.slot.SlotMetadataWriter;
 import java.util.function.IntPredicate;
 
 /**
- * Purge boundaries of a shard's own slots: since when nobody remembers what was deleted (invariant 5). Those that count for reads and writes, and those that
- * compactions go by, which come later.
+ * Holds the purge boundaries of a shard's slots: the times before which tombstones may be dropped (invariant 5). A
+ * raised boundary applies to reads and writes once it is durable, and to compaction only after a {@link PurgeCycle}
+ * round.
  */
 final class ShardPurgeBoundaries implements PurgeBoundaries {
 
     private final int index;
     private final SlotMetadata slotMetadata;
     private final SlotMetadataWriter metadataWriter;
-    private final Purge purge;
+    private final TombstonePurge purge;
     private final StoreThreads threads;
     private final IntPredicate owns;
     private final Host host;
-    private final long[] counting = new long[Slots.COUNT];
-    private final long[] noted = new long[Slots.COUNT];
+    private final long[] effective = new long[Slots.COUNT];
+    private final long[] snapshot = new long[Slots.COUNT];
 
-    /** None that counts is higher. Most cells are judged by this alone, and so without waiting for memory. */
+    /** Upper bound on all effective boundaries. Most cells need only this check, which avoids a CPU cache miss. */
     private long highestEver = NONE;
 
-    /** Whose purge boundaries they are. */
+    /** Callbacks into the shard's store. */
     interface Host {
-        /** Calls back when all that came before has its effect, and is durable. */
-        void whenAllDurable(Runnable then);
+        /** Calls back once all earlier writes are applied and durable. */
+        void whenAllDurable(Runnable callback);
 
-        /** Hears that purge boundaries have been raised, the highest of them to this. */
+        /** Called after boundaries were raised, with the highest new boundary. */
         void raised(int firstSlot, int lastSlot, long highest);
     }
 
@@ -41,7 +42,7 @@ final class ShardPurgeBoundaries implements PurgeBoundaries {
             int index,
             SlotMetadata slotMetadata,
             SlotMetadataWriter metadataWriter,
-            Purge purge,
+            TombstonePurge purge,
             StoreThreads threads,
             IntPredicate owns,
             Host host) {
@@ -54,59 +55,55 @@ final class ShardPurgeBoundaries implements PurgeBoundaries {
         this.host = host;
     }
 
-    /** Takes the purge boundaries that are on disk. */
-    void begin() {
+    /** Loads the durable purge boundaries. */
+    void load() {
         for (int slot = 0; slot < Slots.COUNT; slot++) {
-            counting[slot] = owns.test(slot) ? slotMetadata.purgeBoundary(slot) : NONE;
-            highestEver = Math.max(highestEver, counting[slot]);
+            effective[slot] = owns.test(slot) ? slotMetadata.purgeBoundary(slot) : NONE;
+            highestEver = Math.max(highestEver, effective[slot]);
         }
     }
 
     @Override
     public long of(int slot) {
-        return slotMetadata.isDamaged(slot) ? NONE : counting[slot];
+        return slotMetadata.isDamaged(slot) ? NONE : effective[slot];
     }
 
-    /** As {@link PurgeBoundaries#isPast}, of a cell of a slot. */
+    /** Applies {@link PurgeBoundaries#isPurgeable} with the slot's boundary. */
     boolean isPast(int slot, Cell cell) {
-        return PurgeBoundaries.isPast(cell, highestEver) && PurgeBoundaries.isPast(cell, of(slot));
+        return PurgeBoundaries.isPurgeable(cell, highestEver) && PurgeBoundaries.isPurgeable(cell, of(slot));
     }
 
-    /** As {@link PurgeBoundaries#isOlder}, of a cell of a slot. */
+    /** Applies {@link PurgeBoundaries#isOlder} with the slot's boundary. */
     boolean isOlder(int slot, Cell cell) {
         return PurgeBoundaries.isOlder(cell, highestEver) && PurgeBoundaries.isOlder(cell, of(slot));
     }
 
     @Override
-    public void raise(int firstSlot, int lastSlot, long wallMillis, Runnable then) {
-        // What was written before and waits for the log has its effect first: nobody has to ask which purge boundary it
-        // was
-        // judged by. And it is durable
-        // first, whatever its cache's durability: were a deletion lost by a power cut that the purge boundary survives,
-        // the
-        // value before it would live
-        // again here, and nobody else could tell (invariant 5).
+    public void raise(int firstSlot, int lastSlot, long wallMillis, Runnable callback) {
+        // Apply earlier writes first, so that it is clear which boundary they were checked against. Also sync them,
+        // regardless of their cache's durability: if a power failure lost a tombstone but kept the boundary, the
+        // deleted value would reappear here, and no other replica could correct it (invariant 5).
         host.whenAllDurable(() -> {
             slotMetadata.raise(
                     firstSlot,
                     lastSlot,
                     owns,
                     wallMillis,
-                    () -> threads.toShard(index, () -> {
-                        count(firstSlot, lastSlot);
-                        then.run();
+                    () -> threads.runOnShard(index, () -> {
+                        activate(firstSlot, lastSlot);
+                        callback.run();
                     }));
             metadataWriter.writeSoon();
         });
     }
 
-    /** Purge boundaries that are durable count from now on. */
-    private void count(int firstSlot, int lastSlot) {
+    /** Puts the durable boundaries of these slots into effect. */
+    private void activate(int firstSlot, int lastSlot) {
         long highest = NONE;
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
             long durable = owns.test(slot) ? slotMetadata.purgeBoundary(slot) : NONE;
-            if (durable > counting[slot]) {
-                counting[slot] = durable;
+            if (durable > effective[slot]) {
+                effective[slot] = durable;
                 highest = Math.max(highest, durable);
             }
         }
@@ -116,26 +113,26 @@ final class ShardPurgeBoundaries implements PurgeBoundaries {
         }
     }
 
-    /** Notes the purge boundaries of now, which compactions are to go by when {@link #allowPurge} is called. */
-    void note() {
+    /** Takes a snapshot of the current boundaries for {@link #allowPurge}. */
+    void takeSnapshot() {
         for (int slot = 0; slot < Slots.COUNT; slot++) {
-            noted[slot] = of(slot);
+            snapshot[slot] = of(slot);
         }
     }
 
-    /** What was noted counts for compactions. */
+    /** Lets compaction use the boundaries in the snapshot. */
     void allowPurge() {
         for (int slot = 0; slot < Slots.COUNT; slot++) {
             if (owns.test(slot)) {
-                purge.allow(slot, noted[slot]);
+                purge.allow(slot, snapshot[slot]);
             }
         }
     }
 
-    /** Forgets the purge boundary of a slot of which something has been lost. */
-    void forget(int slot) {
-        counting[slot] = NONE;
-        noted[slot] = NONE;
+    /** Resets the boundary of a slot that has lost data. */
+    void reset(int slot) {
+        effective[slot] = NONE;
+        snapshot[slot] = NONE;
         purge.allow(slot, NONE);
     }
 }

@@ -20,58 +20,69 @@ import org.jspecify.annotations.Nullable;
 /** Runs the scans of one shard: merges a page of the SSTables with the memtables, and omits hidden cells. */
 final class ShardScans {
 
-    private final Memtables memory;
+    private final Memtables memtables;
     private final SsTableReads reads;
     private final Visibility visibility;
     private final SlotMetadata slotMetadata;
     private final IntPredicate owns;
-    /** Scans that have passed over hidden cells and go on behind them. */
-    private final List<Scan> passing = new ArrayList<>();
+    /** Running scans that have skipped hidden cells. */
+    private final List<Scan> skippingScans = new ArrayList<>();
 
     ShardScans(
-            Memtables memory, SsTableReads reads, Visibility visibility, SlotMetadata slotMetadata, IntPredicate owns) {
-        this.memory = memory;
+            Memtables memtables,
+            SsTableReads reads,
+            Visibility visibility,
+            SlotMetadata slotMetadata,
+            IntPredicate owns) {
+        this.memtables = memtables;
         this.reads = reads;
         this.visibility = visibility;
         this.slotMetadata = slotMetadata;
         this.owns = owns;
     }
 
-    /** A key has changed, perhaps in what a scan has passed over. */
-    void hasChanged(Key key) {
-        if (!passing.isEmpty()) {
-            passing.forEach(scan -> scan.hasChanged(key));
+    /** Restarts any scan that has already skipped the changed key. */
+    void onKeyChanged(Key key) {
+        if (!skippingScans.isEmpty()) {
+            skippingScans.forEach(scan -> scan.onKeyChanged(key));
         }
     }
 
-    /** Scans some slots, as {@link io.murmur.cluster.Storage#scan} has it. */
-    void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> then) {
+    /** Implements {@link io.murmur.cluster.Storage#scan}. */
+    void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
         if (firstSlot < 0 || lastSlot >= Slots.COUNT || firstSlot > lastSlot || limit < 1) {
-            throw new IllegalArgumentException("scan of slots " + firstSlot + ".." + lastSlot + ", limit " + limit);
+            throw new IllegalArgumentException(
+                    "invalid scan: slots " + firstSlot + ".." + lastSlot + ", limit " + limit);
         }
-        ScanOutcome.@Nullable Refused refused = refusedScan(firstSlot, lastSlot);
+        ScanOutcome.@Nullable Refused refused = checkDamage(firstSlot, lastSlot);
         if (refused != null) {
-            then.accept(refused);
+            callback.accept(refused);
             return;
         }
-        scanAll(firstSlot, lastSlot, after, limit, outcome -> then.accept(asSeen(firstSlot, lastSlot, outcome)));
+        scanIncludingDamaged(
+                firstSlot,
+                lastSlot,
+                after,
+                limit,
+                outcome -> callback.accept(rejectIfDamaged(firstSlot, lastSlot, outcome)));
     }
 
-    /** Scans damaged slots as well. */
-    void scanAll(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> then) {
-        new Scan(firstSlot, lastSlot, after, limit, then).step();
+    /** Scans a range of slots, including damaged ones. */
+    void scanIncludingDamaged(
+            int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+        new Scan(firstSlot, lastSlot, after, limit, callback).step();
     }
 
-    /** As of a read: what has been lost meanwhile may be missing from a page. */
-    private ScanOutcome asSeen(int firstSlot, int lastSlot, ScanOutcome outcome) {
-        ScanOutcome.@Nullable Refused refused = refusedScan(firstSlot, lastSlot);
+    /** Rejects a page if one of its slots became damaged during the scan, since cells may be missing. */
+    private ScanOutcome rejectIfDamaged(int firstSlot, int lastSlot, ScanOutcome outcome) {
+        ScanOutcome.@Nullable Refused refused = checkDamage(firstSlot, lastSlot);
         return refused == null ? outcome : refused;
     }
 
-    private ScanOutcome.@Nullable Refused refusedScan(int firstSlot, int lastSlot) {
+    private ScanOutcome.@Nullable Refused checkDamage(int firstSlot, int lastSlot) {
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
             if (slotMetadata.isDamaged(slot) && owns.test(slot)) {
-                return new ScanOutcome.Refused(StorageFault.DAMAGED, slotMetadata.lineOf(slot));
+                return new ScanOutcome.Refused(StorageFault.DAMAGED, slotMetadata.damageMessage(slot));
             }
         }
         return null;
@@ -88,26 +99,26 @@ final class ShardScans {
         private final int lastSlot;
         private final @Nullable Key after;
         private final int limit;
-        private final Consumer<ScanOutcome> then;
-        private @Nullable Key passed;
+        private final Consumer<ScanOutcome> callback;
+        private @Nullable Key cursor;
         private long restarts;
 
-        Scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> then) {
+        Scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
             this.firstSlot = firstSlot;
             this.lastSlot = lastSlot;
             this.after = after;
             this.limit = limit;
-            this.then = then;
-            this.passed = after;
+            this.callback = callback;
+            this.cursor = after;
         }
 
         void step() {
             if (reads.isFull(0)) {
-                answer(new ScanOutcome.Refused(StorageFault.OVERLOADED, reads.backlog()));
+                complete(new ScanOutcome.Refused(StorageFault.OVERLOADED, reads.backlog()));
                 return;
             }
-            Key from = passed;
-            long dropsBefore = memory.drops();
+            Key from = cursor;
+            long flushesBefore = memtables.flushCount();
             long lostBefore = reads.lostTables();
             long restartsBefore = restarts;
             reads.submit(
@@ -115,61 +126,61 @@ final class ShardScans {
                     tables -> tables.scan(firstSlot, lastSlot, owns, from, limit),
                     inTables -> {
                         if (reads.lostTables() != lostBefore) {
-                            passed = after;
+                            cursor = after;
                             step();
-                        } else if (memory.drops() != dropsBefore || restarts != restartsBefore) {
+                        } else if (memtables.flushCount() != flushesBefore || restarts != restartsBefore) {
                             step();
                         } else {
-                            stepped(mergeWithMemtables(inTables, from), inTables.isCut());
+                            onEntries(mergeWithMemtables(inTables, from), inTables.isTruncated());
                         }
                     },
-                    (fault, detail) -> answer(new ScanOutcome.Refused(fault, detail)));
+                    (fault, detail) -> complete(new ScanOutcome.Refused(fault, detail)));
         }
 
         private TreeMap<Key, Cell> mergeWithMemtables(SsTableSet.Page inTables, @Nullable Key from) {
             TreeMap<Key, Cell> found = new TreeMap<>();
             inTables.entries().forEach(entry -> found.merge(entry.key(), entry.cell(), Cell::mergePresent));
-            memory.joinFirst(found, firstSlot, lastSlot, from, limit);
-            if (inTables.isCut()) {
+            memtables.scanInto(found, firstSlot, lastSlot, from, limit);
+            if (inTables.isTruncated()) {
                 // After the last key read, the SSTables may hold cells that are not in memory.
                 found.tailMap(inTables.entries().getLast().key(), false).clear();
             }
             return found;
         }
 
-        /** The first entries of all there is, of which some may be hidden. */
-        private void stepped(TreeMap<Key, Cell> found, boolean isCut) {
-            List<Entry> seen = new ArrayList<>();
+        /** Completes the scan with the visible entries, or continues it if all entries found are hidden. */
+        private void onEntries(TreeMap<Key, Cell> found, boolean isTruncated) {
+            List<Entry> visible = new ArrayList<>();
             int count = 0;
             for (var entry : found.entrySet()) {
                 if (count == limit) {
                     break;
                 }
                 count++;
-                passed = entry.getKey();
+                cursor = entry.getKey();
                 if (!visibility.isHidden(entry.getKey(), entry.getValue())) {
-                    seen.add(new Entry(entry.getKey(), entry.getValue()));
+                    visible.add(new Entry(entry.getKey(), entry.getValue()));
                 }
             }
-            boolean mayBeMore = isCut || count == limit;
-            if (!seen.isEmpty() || !mayBeMore) {
-                answer(new ScanOutcome.Page(seen, mayBeMore));
+            boolean mayBeMore = isTruncated || count == limit;
+            if (!visible.isEmpty() || !mayBeMore) {
+                complete(new ScanOutcome.Page(visible, mayBeMore));
             } else {
-                if (!passing.contains(this)) {
-                    passing.add(this);
+                if (!skippingScans.contains(this)) {
+                    skippingScans.add(this);
                 }
                 step();
             }
         }
 
-        private void answer(ScanOutcome outcome) {
-            passing.remove(this);
-            then.accept(outcome);
+        private void complete(ScanOutcome outcome) {
+            skippingScans.remove(this);
+            callback.accept(outcome);
         }
 
-        void hasChanged(Key key) {
-            if (passed != null && key.compareTo(passed) <= 0 && (after == null || key.compareTo(after) > 0)) {
-                passed = after;
+        void onKeyChanged(Key key) {
+            if (cursor != null && key.compareTo(cursor) <= 0 && (after == null || key.compareTo(after) > 0)) {
+                cursor = after;
                 restarts++;
             }
         }

@@ -1,10 +1,10 @@
 package io.murmur.storage;
 
+import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Rebuild;
 import io.murmur.cluster.Storage;
-import io.murmur.cluster.Uses;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Durability;
@@ -13,9 +13,9 @@ import io.murmur.model.Slots;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.storage.cell.PackedCells;
 import io.murmur.storage.cell.Timestamps;
-import io.murmur.storage.compaction.Clears;
+import io.murmur.storage.compaction.ClearMarkIndex;
 import io.murmur.storage.compaction.Flush;
-import io.murmur.storage.compaction.Purge;
+import io.murmur.storage.compaction.TombstonePurge;
 import io.murmur.storage.log.CommitLog;
 import io.murmur.storage.log.LogBatch;
 import io.murmur.storage.log.ShardLog;
@@ -36,39 +36,40 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shard's reads and writes. On the shard's thread alone, but for what it hands to the log and to the background, and takes back.
+ * Serves one shard's reads and writes. Confined to the shard's thread, and delegates disk I/O to other threads.
  *
- * <p>A write goes to the log first and is applied, hence seen, when its batch is back; a read of its key waits for that. A read looks into the row cache, then the memory
- * tables, then, in the background, those tables that may know more ({@link WholeCells}).
+ * <p>A write goes to the commit log first, and becomes visible when its batch returns. Reads of its key wait for that.
+ * A read checks the row cache, then the memtables, then, in the background, the SSTables that may have a newer cell
+ * ({@link CellLookup}).
  *
- * <p>Dead cells past their slot's purge boundary are here until a compaction drops them, but nobody sees them (invariant 5). That is judged by the
- * write of all there is for a key, never by what one table holds, which may be older.
+ * <p>Tombstones and expired cells older than their slot's purge boundary are hidden until compaction drops them
+ * (invariant 5). Visibility is decided on a key's merged cell, never on the possibly older cell of one SSTable.
  */
 final class ShardStore implements Storage {
 
-    /** So many memtables may wait for their flush; then writes are refused until one is done. */
-    private static final int MAX_FROZEN = 6;
+    /** Writes are rejected while this many memtables are waiting to be flushed. */
+    private static final int MAX_FROZEN_MEMTABLES = 6;
 
-    /** From here on a cell is long: when the log or the flushes fall behind it is refused first, so that short ones still find room. */
-    private static final int LONG_CELL_BYTES = WireWriter.LONG_VALUE_BYTES;
+    /** Cells of at least this size are rejected first under backpressure, which leaves capacity for small ones. */
+    private static final int LARGE_CELL_BYTES = WireWriter.LARGE_VALUE_BYTES;
 
-    private static final int MAX_FROZEN_FOR_LONG = 4;
+    private static final int MAX_FROZEN_FOR_LARGE_CELLS = 4;
 
     private final int index;
     private final StoreSettings settings;
     private final StoreThreads threads;
-    private final Executor ownThread;
+    private final Executor shardExecutor;
     private final SsTableSet tables;
     private final SsTableReads reads;
     private final SlotMetadataWriter metadataWriter;
     private final SlotMetadata slotMetadata;
-    private final Clears clears;
+    private final ClearMarkIndex clears;
     private final StoreCounters counters;
-    private final Memtables memory;
-    private final WholeCells cells;
+    private final Memtables memtables;
+    private final CellLookup cells;
     private final Flush flush;
     private final ShardLog log;
-    private final LateWrites late;
+    private final LateWrites lateWrites;
     private final ShardPurgeBoundaries purgeBoundaries;
     private final Visibility visibility;
     private final ShardScans scans;
@@ -79,8 +80,8 @@ final class ShardStore implements Storage {
     private Consumer<Boolean> whenCleared = isEviction -> {};
 
     private long greatestReplayedTimestamp;
-    private volatile long oldestNeeded = Long.MAX_VALUE;
-    private volatile long memoryBytes;
+    private volatile long oldestNeededSegment = Long.MAX_VALUE;
+    private volatile long memtableBytes;
 
     ShardStore(
             int index,
@@ -90,107 +91,113 @@ final class ShardStore implements Storage {
             BackgroundJobs jobs,
             SlotMetadata slotMetadata,
             SlotMetadataWriter metadataWriter,
-            DamageHandler losses,
-            Purge purge,
-            Clears clears,
+            DamageHandler damageHandler,
+            TombstonePurge purge,
+            ClearMarkIndex clears,
             StoreCounters counters) {
         this.index = index;
         this.settings = settings;
         this.threads = threads;
-        this.ownThread = task -> threads.toShard(index, task);
+        this.shardExecutor = task -> threads.runOnShard(index, task);
         this.tables = tables;
-        this.reads = new SsTableReads(index, tables, threads, jobs, losses);
+        this.reads = new SsTableReads(index, tables, threads, jobs, damageHandler);
         this.metadataWriter = metadataWriter;
         this.slotMetadata = slotMetadata;
         this.clears = clears;
         this.counters = counters;
         PackedCells records = new PackedCells();
-        this.memory = new Memtables(records);
-        this.cells = new WholeCells(
-                settings.rowCacheBytes() / settings.shards(), records, memory, tables, reads, slotMetadata, counters);
-        this.flush = new Flush(index, memory, tables, clears, threads, jobs, counters);
+        this.memtables = new Memtables(records);
+        this.cells = new CellLookup(
+                settings.rowCacheBytes() / settings.shards(),
+                records,
+                memtables,
+                tables,
+                reads,
+                slotMetadata,
+                counters);
+        this.flush = new Flush(index, memtables, tables, clears, threads, jobs, counters);
         this.log = new ShardLog(index, threads, settings.maxPendingBytes(), this::updateOldestNeeded);
-        this.late = new LateWrites(ownThread);
+        this.lateWrites = new LateWrites(shardExecutor);
         this.purgeBoundaries = new ShardPurgeBoundaries(
-                index, slotMetadata, metadataWriter, purge, threads, this::owns, new PurgeBoundariesOfStore());
+                index, slotMetadata, metadataWriter, purge, threads, this::owns, new PurgeBoundaryHost());
         this.visibility = new Visibility(purgeBoundaries, clears);
-        this.scans = new ShardScans(memory, reads, visibility, slotMetadata, this::owns);
+        this.scans = new ShardScans(memtables, reads, visibility, slotMetadata, this::owns);
     }
 
-    // ---- recovery, before the first call
+    // ---- recovery
 
-    /** A write found in the log. Blocks when a memtable is full. */
+    /** Applies a write from the commit log. Blocks to flush a full memtable. */
     void replay(long segment, Entry write) {
         greatestReplayedTimestamp =
                 Timestamps.max(greatestReplayedTimestamp, write.cell().version().timestamp());
-        memory.write(write.key(), write.cell(), segment);
+        memtables.write(write.key(), write.cell(), segment);
         if (ClearMark.isKey(write.key())) {
-            clears.take(write.key(), write.cell());
+            clears.add(write.key(), write.cell());
         }
-        if (memory.activeBytes() >= settings.memtableBytes()) {
-            memory.freeze();
+        if (memtables.activeBytes() >= settings.memtableBytes()) {
+            memtables.freeze();
             flush.flushBlocking();
         }
     }
 
-    /** Puts all that was replayed into tables; false when the disk did not take it. */
+    /** Flushes all replayed writes, and returns whether that succeeded. */
     boolean flushReplayed() {
-        if (memory.activeBytes() > 0) {
-            memory.freeze();
+        if (memtables.activeBytes() > 0) {
+            memtables.freeze();
         }
-        for (int frozen = memory.frozen(); frozen > 0; frozen--) {
+        for (int frozen = memtables.frozen(); frozen > 0; frozen--) {
             flush.flushBlocking();
         }
-        return memory.frozen() == 0;
+        return memtables.frozen() == 0;
     }
 
     long greatestReplayedTimestamp() {
         return greatestReplayedTimestamp;
     }
 
-    /** Ready to be called. */
-    void begin(CommitLog commitLog, Runnable flushed, Runnable raised, Consumer<Boolean> cleared) {
-        log.begin(commitLog);
+    /** Ends recovery and starts serving requests. */
+    void start(CommitLog commitLog, Runnable flushed, Runnable raised, Consumer<Boolean> cleared) {
+        log.start(commitLog);
         whenFlushed = flushed;
         whenRaised = raised;
         whenCleared = cleared;
-        purgeBoundaries.begin();
+        purgeBoundaries.load();
         updateOldestNeeded();
     }
 
-    /** Before the first call. */
-    void observe(CellObserver cells) {
-        observer = cells;
+    /** Registers the observer. Call it before the first operation. */
+    void observe(CellObserver newObserver) {
+        observer = newObserver;
     }
 
     // ---- reads
 
     @Override
-    public void read(Key key, Consumer<ReadOutcome> then) {
-        if (log.isUnderWay(key) || late.isUnderWay(key)) {
-            late.whenEnded(key, () -> log.whenApplied(key, () -> readApplied(key, then)));
+    public void read(Key key, Consumer<ReadOutcome> callback) {
+        if (log.isInFlight(key) || lateWrites.isInFlight(key)) {
+            lateWrites.whenFinished(key, () -> log.whenApplied(key, () -> readApplied(key, callback)));
         } else {
-            readApplied(key, then);
+            readApplied(key, callback);
         }
     }
 
-    private void readApplied(Key key, Consumer<ReadOutcome> then) {
+    private void readApplied(Key key, Consumer<ReadOutcome> callback) {
         if (slotMetadata.isDamaged(key.slot())) {
-            then.accept(new ReadOutcome.Refused(StorageFault.DAMAGED, slotMetadata.lineOf(key.slot())));
+            callback.accept(new ReadOutcome.Refused(StorageFault.DAMAGED, slotMetadata.damageMessage(key.slot())));
             return;
         }
-        Cell cell = cells.hot(key);
+        Cell cell = cells.cached(key);
         if (cell != null) {
             counters.recordRowCacheHit();
-            then.accept(visibility.found(key, cell));
+            callback.accept(visibility.found(key, cell));
         } else {
-            cells.find(key, outcome -> then.accept(asSeen(key, outcome)));
+            cells.find(key, outcome -> callback.accept(visibleOutcome(key, outcome)));
         }
     }
 
     @Override
-    public ReadOutcome.@Nullable Found readAtOnce(Key key) {
-        Cell cell = log.isUnderWay(key) || late.isUnderWay(key) ? null : cells.hot(key);
+    public ReadOutcome.@Nullable Found readFromMemory(Key key) {
+        Cell cell = log.isInFlight(key) || lateWrites.isInFlight(key) ? null : cells.cached(key);
         if (cell == null) {
             return null;
         }
@@ -199,246 +206,252 @@ final class ShardStore implements Storage {
     }
 
     @Override
-    public void expect(List<Key> keys) {
-        cells.expect(keys);
+    public void prefetch(List<Key> keys) {
+        cells.prefetch(keys);
     }
 
     @Override
-    public Uses uses() {
-        return new RowCacheUses(cells, clears, ownThread);
+    public AccessCounters uses() {
+        return new RowCacheUses(cells, clears, shardExecutor);
     }
 
     /**
-     * A table that was asked for may have been set aside meanwhile: then nothing was found where there may have been something. Its slots
-     * are refused before it leaves the set, so that whoever has missed it finds them damaged here (invariant 8).
+     * Applies the visibility rules to a lookup result, and rechecks for damage. The lookup may have missed an SSTable
+     * that was quarantined meanwhile. Slots are marked damaged before their SSTable is removed, so this check catches
+     * that (invariant 8).
      */
-    private ReadOutcome asSeen(Key key, ReadOutcome outcome) {
+    private ReadOutcome visibleOutcome(Key key, ReadOutcome outcome) {
         if (slotMetadata.isDamaged(key.slot())) {
-            return new ReadOutcome.Refused(StorageFault.DAMAGED, slotMetadata.lineOf(key.slot()));
+            return new ReadOutcome.Refused(StorageFault.DAMAGED, slotMetadata.damageMessage(key.slot()));
         }
         return switch (outcome) {
             case ReadOutcome.Refused refused -> refused;
             case ReadOutcome.Found found ->
-                found.cell() == null ? visibility.nothing(key) : visibility.found(key, found.cell());
+                found.cell() == null ? visibility.absent(key) : visibility.found(key, found.cell());
         };
     }
 
     // ---- writes
 
     @Override
-    public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
+    public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
         if (slotMetadata.isDamaged(key.slot())) {
-            refuse(then, StorageFault.DAMAGED, slotMetadata.lineOf(key.slot()));
-        } else if (hasRoom(cell, then)) {
+            reject(callback, StorageFault.DAMAGED, slotMetadata.damageMessage(key.slot()));
+        } else if (admit(cell, callback)) {
             if (purgeBoundaries.isOlder(key.slot(), cell) && !ClearMark.isKey(key)) {
-                late.begin(key, ticket -> cells.find(key, held -> decide(ticket, held, cell, durability, then)));
+                lateWrites.submit(
+                        key,
+                        ticket -> cells.find(key, held -> decideLateWrite(ticket, held, cell, durability, callback)));
             } else {
-                log(key, cell, durability, then);
+                log(key, cell, durability, callback);
             }
         }
     }
 
-    /** Refuses a write if too much is waiting already. */
-    private boolean hasRoom(Cell cell, Consumer<WriteOutcome> then) {
-        boolean isLong = cell.weightBytes() >= LONG_CELL_BYTES;
-        if (log.isFull(isLong)) {
-            refuse(then, StorageFault.OVERLOADED, log.waiting());
+    /** Applies backpressure: rejects the write and returns false if too much work is queued. */
+    private boolean admit(Cell cell, Consumer<WriteOutcome> callback) {
+        boolean isLarge = cell.weightBytes() >= LARGE_CELL_BYTES;
+        if (log.isFull(isLarge)) {
+            reject(callback, StorageFault.OVERLOADED, log.backlog());
             return false;
         }
-        if (memory.frozen() >= (isLong ? MAX_FROZEN_FOR_LONG : MAX_FROZEN)) {
-            flush.beginIfDue(this::hasFlushed);
-            refuse(then, StorageFault.OVERLOADED, memory.frozen() + " memtables wait for their flush");
+        if (memtables.frozen() >= (isLarge ? MAX_FROZEN_FOR_LARGE_CELLS : MAX_FROZEN_MEMTABLES)) {
+            flush.startIfNeeded(this::onFlushed);
+            reject(callback, StorageFault.OVERLOADED, memtables.frozen() + " memtables are waiting to be flushed");
             return false;
         }
-        if (reads.isFull(late.undecided())) {
-            refuse(then, StorageFault.OVERLOADED, reads.backlog());
+        if (reads.isFull(lateWrites.undecided())) {
+            reject(callback, StorageFault.OVERLOADED, reads.backlog());
             return false;
         }
         counters.recordWrite();
         return true;
     }
 
-    private void log(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
-        log.add(key, cell, durability, then);
+    private void log(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+        log.add(key, cell, durability, callback);
     }
 
     /**
-     * A cell from before the purge boundary is taken only into a key that is held: it may have lost against a deletion that has been forgotten
-     * (invariant 5). Decided before it is logged, and no purge boundary can rise between the two, so that whatever is in the log was taken, and a
-     * replay need not judge.
+     * Accepts a cell older than the purge boundary only if its key is stored, because a purged tombstone may have
+     * superseded it (invariant 5). The boundary cannot rise between this check and logging, so log replay need not
+     * repeat the check.
      */
-    private void decide(
+    private void decideLateWrite(
             LateWrites.Ticket ticket,
             ReadOutcome outcome,
             Cell cell,
             Durability durability,
-            Consumer<WriteOutcome> then) {
+            Consumer<WriteOutcome> callback) {
         switch (outcome) {
             case ReadOutcome.Refused refused -> {
-                refuse(then, refused.fault(), refused.detail());
-                late.decided(ticket);
-                late.end(ticket);
+                reject(callback, refused.fault(), refused.detail());
+                lateWrites.decided(ticket);
+                lateWrites.finish(ticket);
             }
             case ReadOutcome.Found found -> {
                 Key key = ticket.key();
                 long purgeBoundary = purgeBoundaries.of(key.slot());
-                boolean isHeld = found.cell() != null && !visibility.isHidden(key, found.cell());
-                if (isHeld || !PurgeBoundaries.isOlder(cell, purgeBoundary)) {
+                boolean isStored = found.cell() != null && !visibility.isHidden(key, found.cell());
+                if (isStored || !PurgeBoundaries.isOlder(cell, purgeBoundary)) {
                     log(key, cell, durability, merged -> {
-                        late.end(ticket);
-                        then.accept(merged);
+                        lateWrites.finish(ticket);
+                        callback.accept(merged);
                     });
-                    late.decided(ticket);
+                    lateWrites.decided(ticket);
                 } else {
-                    then.accept(new WriteOutcome.Held(PurgeBoundaries.tombstone(purgeBoundary)));
-                    late.decided(ticket);
-                    late.end(ticket);
+                    callback.accept(new WriteOutcome.Stored(PurgeBoundaries.tombstone(purgeBoundary)));
+                    lateWrites.decided(ticket);
+                    lateWrites.finish(ticket);
                 }
             }
         }
     }
 
     @Override
-    public void settled(Runnable then) {
-        late.whenDecided(() -> log.whenAllApplied(then));
+    public void afterPendingWrites(Runnable callback) {
+        lateWrites.whenDecided(() -> log.whenAllApplied(callback));
     }
 
     @Override
-    public void promise(long timestamp, Consumer<PromiseOutcome> then) {
-        // What is undecided may yet be logged, and has to be before the promise.
-        late.whenDecided(() -> {
+    public void promise(long timestamp, Consumer<PromiseOutcome> callback) {
+        // Undecided late writes may still be logged, and must precede the promise.
+        lateWrites.whenDecided(() -> {
             if (log.isFull(false)) {
-                then.accept(new PromiseOutcome.Refused(StorageFault.OVERLOADED, log.waiting()));
+                callback.accept(new PromiseOutcome.Refused(StorageFault.OVERLOADED, log.backlog()));
             } else {
-                log.promise(timestamp, then);
+                log.promise(timestamp, callback);
             }
         });
     }
 
-    private void refuse(Consumer<WriteOutcome> then, StorageFault fault, String detail) {
-        counters.recordRefusedWrite();
-        then.accept(new WriteOutcome.Refused(fault, detail));
+    private void reject(Consumer<WriteOutcome> callback, StorageFault fault, String detail) {
+        counters.recordRejectedWrite();
+        callback.accept(new WriteOutcome.Refused(fault, detail));
     }
 
-    /** The log is done with a batch: durable now, hence visible now; or not kept. */
+    /** Applies a batch that the commit log has stored, or rejects its writes if logging failed. */
     void done(LogBatch batch) {
-        log.done(batch, () -> apply(batch));
-        if (memory.activeBytes() >= settings.memtableBytes()) {
-            memory.freeze();
+        log.onBatchDone(batch, () -> apply(batch));
+        if (memtables.activeBytes() >= settings.memtableBytes()) {
+            memtables.freeze();
         }
-        flush.beginIfDue(this::hasFlushed);
+        flush.startIfNeeded(this::onFlushed);
         updateOldestNeeded();
     }
 
     private void apply(LogBatch batch) {
         StorageFault fault = batch.fault();
-        cells.forEachExpected(batch.writes(), waiting -> {
+        cells.forEachPrefetched(batch.writes(), waiting -> {
             if (fault == null) {
                 apply(waiting, batch.segment());
             } else {
-                refuse(waiting.then(), fault, batch.faultDetail());
+                reject(waiting.callback(), fault, batch.faultDetail());
             }
         });
     }
 
-    private void apply(LogBatch.Waiting write, long segment) {
+    private void apply(LogBatch.QueuedWrite write, long segment) {
         Key key = write.key();
-        Cell whole = cells.hot(key);
-        if (whole != null && Cell.compare(whole, write.cell()) >= 0) {
-            write.then().accept(held(key, whole));
+        Cell cached = cells.cached(key);
+        if (cached != null && Cell.compare(cached, write.cell()) >= 0) {
+            write.callback().accept(held(key, cached));
             return;
         }
-        Cell former = whole == null && observer != null ? memory.get(key) : whole;
-        Cell merged = memory.write(key, write.cell(), segment);
-        if (ClearMark.isKey(key) && clears.take(key, merged)) {
-            hasCleared(key, ClearMark.isEviction(key, merged.version()));
+        Cell previous = cached == null && observer != null ? memtables.get(key) : cached;
+        Cell merged = memtables.write(key, write.cell(), segment);
+        if (ClearMark.isKey(key) && clears.add(key, merged)) {
+            onCleared(key, ClearMark.isEviction(key, merged.version()));
         }
-        // A table that may know more than the written cell may know more than the former one: so they are all among
-        // these.
-        List<SsTable> suspects = whole == null
-                ? tables.suspects(key, WholeCells.leastTimestamp(observer == null ? merged : former))
+        // The candidates for the previous cell include every SSTable that may have a cell newer than the written one.
+        List<SsTable> candidates = cached == null
+                ? tables.candidates(key, CellLookup.minTimestamp(observer == null ? merged : previous))
                 : List.of();
-        scans.hasChanged(key);
-        boolean isGreatest = whole != null || WholeCells.noneReaches(suspects, WholeCells.leastTimestamp(merged));
-        if (observer != null && (former == null || Cell.compare(former, merged) < 0)) {
-            boolean isSound = !slotMetadata.isDamaged(key.slot());
-            if (isSound && suspects.isEmpty()) {
-                visibility.tell(observer, key, former, merged);
+        scans.onKeyChanged(key);
+        boolean isNewest = cached != null || CellLookup.areAllOlderThan(candidates, CellLookup.minTimestamp(merged));
+        if (observer != null && (previous == null || Cell.compare(previous, merged) < 0)) {
+            boolean isIntact = !slotMetadata.isDamaged(key.slot());
+            if (isIntact && candidates.isEmpty()) {
+                visibility.notifyObserver(observer, key, previous, merged);
             } else {
-                // No table is asked what was held: that would take a read for each write.
-                observer.overwritten(key, merged, isSound && isGreatest && !visibility.isHidden(key, merged));
+                // Do not look up the previous cell in the SSTables: that would cost a read per write.
+                observer.overwritten(key, merged, isIntact && isNewest && !visibility.isHidden(key, merged));
             }
         }
-        if (isGreatest) {
-            cells.makeHot(key, merged);
-            if (whole != null && clears.hides(key, whole)) {
-                cells.rowCache().setUses(Uses.Used.never(key));
+        if (isNewest) {
+            cells.cache(key, merged);
+            if (cached != null && clears.hides(key, cached)) {
+                cells.rowCache().setUses(AccessCounters.AccessCount.never(key));
             }
-            write.then().accept(held(key, merged));
+            write.callback().accept(held(key, merged));
         } else {
-            cells.lookUp(key, merged, outcome -> write.then().accept(visibility.held(key, merged, outcome)));
+            cells.readSsTables(
+                    key, merged, outcome -> write.callback().accept(visibility.writeOutcome(key, merged, outcome)));
         }
     }
 
-    /** What has been cleared counts from this moment on, for reads and scans alike. */
-    private void hasCleared(Key mark, boolean isEviction) {
+    /** Notifies the store and the observer that a clear mark has taken effect. */
+    private void onCleared(Key mark, boolean isEviction) {
         whenCleared.accept(isEviction);
-        tellOfChange(mark.slot(), ClearMark.lastSlot(mark));
+        notifySlotsChanged(mark.slot(), ClearMark.lastSlot(mark));
     }
 
-    /** What is read of these slots may be something else from now on. */
-    private void tellOfChange(int firstSlot, int lastSlot) {
+    /** Notifies the observer that any key in these slots may have changed. */
+    private void notifySlotsChanged(int firstSlot, int lastSlot) {
         if (observer != null) {
             observer.changed(firstSlot, lastSlot);
         }
     }
 
-    /** What is past the purge boundary, or has been cleared, is not held; what stands for it is as great. */
-    private WriteOutcome held(Key key, Cell whole) {
-        return new WriteOutcome.Held(visibility.shown(key, whole));
+    /** Returns the outcome of a write. A purged or cleared cell is reported as a tombstone that is at least as new. */
+    private WriteOutcome held(Key key, Cell merged) {
+        return new WriteOutcome.Stored(visibility.visibleCell(key, merged));
     }
 
     // ---- flushes
 
-    /** Flushes what holds on to log segments older than this, and runs something once that and all before it is in tables. */
-    void flushOlderThan(long segment, Runnable then) {
-        if (memory.activeIsOlderThan(segment)) {
-            memory.freeze();
+    /**
+     * Flushes the memtables with writes from log segments older than {@code segment}, and calls back once all frozen
+     * memtables are in SSTables.
+     */
+    void flushOlderThan(long segment, Runnable callback) {
+        if (memtables.activeIsOlderThan(segment)) {
+            memtables.freeze();
         }
-        flush.whenFlushed(then);
-        flush.beginIfDue(this::hasFlushed);
+        flush.whenFlushed(callback);
+        flush.startIfNeeded(this::onFlushed);
     }
 
-    private void hasFlushed() {
+    private void onFlushed() {
         updateOldestNeeded();
         whenFlushed.run();
     }
 
     private void updateOldestNeeded() {
-        oldestNeeded = Math.min(memory.oldestSegment(), log.oldestUnapplied());
-        memoryBytes = memory.bytes();
+        oldestNeededSegment = Math.min(memtables.oldestSegment(), log.oldestUnapplied());
+        memtableBytes = memtables.bytes();
     }
 
-    /** The oldest log segment this shard would need after a crash. From any thread. */
-    long oldestNeeded() {
-        return oldestNeeded;
+    /** Returns the oldest log segment that this shard needs for crash recovery. Thread-safe. */
+    long oldestNeededSegment() {
+        return oldestNeededSegment;
     }
 
-    /** Whether memtables wait for their flush: a good moment for long values to wait as well. From any thread. */
+    /** Returns whether flushes are lagging, so that writes of large values should be delayed. Thread-safe. */
     boolean isBehind() {
-        return memoryBytes > 2 * settings.memtableBytes();
+        return memtableBytes > 2 * settings.memtableBytes();
     }
 
-    /** Bytes in memtables. From any thread. */
-    long memoryBytes() {
-        return memoryBytes;
+    /** Returns the total size of the memtables. Thread-safe. */
+    long memtableBytes() {
+        return memtableBytes;
     }
 
     // ---- scans
 
     @Override
-    public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> then) {
-        scans.scan(firstSlot, lastSlot, after, limit, then);
+    public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+        scans.scan(firstSlot, lastSlot, after, limit, callback);
     }
 
     // ---- purge boundaries
@@ -447,35 +460,38 @@ final class ShardStore implements Storage {
         return purgeBoundaries;
     }
 
-    private final class PurgeBoundariesOfStore implements ShardPurgeBoundaries.Host {
+    private final class PurgeBoundaryHost implements ShardPurgeBoundaries.Host {
 
         @Override
-        public void whenAllDurable(Runnable then) {
-            settled(() -> log.syncSoon(then));
+        public void whenAllDurable(Runnable callback) {
+            afterPendingWrites(() -> log.syncSoon(callback));
         }
 
         @Override
         public void raised(int firstSlot, int lastSlot, long highest) {
             whenRaised.run();
-            if (observer != null && mayBePast(highest)) {
+            if (observer != null && mayHavePurgeableCells(highest)) {
                 observer.changed(firstSlot, lastSlot);
             }
         }
     }
 
-    private boolean mayBePast(long purgeBoundary) {
-        return memory.oldestDeath() < purgeBoundary
+    private boolean mayHavePurgeableCells(long purgeBoundary) {
+        return memtables.minDeletionTime() < purgeBoundary
                 || tables.tables().stream()
-                        .anyMatch(table -> table.facts().deaths().oldest() < purgeBoundary);
+                        .anyMatch(table -> table.stats().tombstoneTimes().oldest() < purgeBoundary);
     }
 
-    /** Notes the purge boundaries; calls back when every write that may have been judged by former ones is applied. */
-    void prepareToPurge(Runnable then) {
-        purgeBoundaries.note();
-        settled(then);
+    /**
+     * Takes a snapshot of the purge boundaries, and calls back once all writes checked against earlier boundaries are
+     * applied.
+     */
+    void prepareToPurge(Runnable callback) {
+        purgeBoundaries.takeSnapshot();
+        afterPendingWrites(callback);
     }
 
-    /** What was noted counts for compactions. */
+    /** Lets compaction use the boundaries captured by {@link #prepareToPurge}. */
     void allowPurge() {
         purgeBoundaries.allowPurge();
     }
@@ -486,23 +502,23 @@ final class ShardStore implements Storage {
         return rebuild;
     }
 
-    /** A table that held cells of these slots has been set aside; the slots are refused already. */
-    void lost(int firstSlot, int lastSlot) {
+    /** Handles the quarantine of an SSTable that covered these slots, which are already marked damaged. */
+    void onSsTableLost(int firstSlot, int lastSlot) {
         reads.tableLost();
-        slotMetadata.hasLeft(firstSlot, lastSlot, this::owns);
-        boolean isMine = false;
+        slotMetadata.onQuarantined(firstSlot, lastSlot, this::owns);
+        boolean isAffected = false;
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
             if (owns(slot)) {
-                isMine = true;
-                purgeBoundaries.forget(slot);
+                isAffected = true;
+                purgeBoundaries.reset(slot);
             }
         }
-        if (!isMine) {
+        if (!isAffected) {
             return;
         }
-        cells.forgetHot();
-        tellOfChange(firstSlot, lastSlot);
-        rebuild.hasLost();
+        cells.clearRowCache();
+        notifySlotsChanged(firstSlot, lastSlot);
+        rebuild.onDataLost();
     }
 
     private boolean owns(int slot) {
@@ -513,79 +529,79 @@ final class ShardStore implements Storage {
     private final class ShardRebuild implements Rebuild {
 
         /** Callbacks of rebuilds that ended while the damaged table was still live, and so must be repeated. */
-        private final List<Runnable> rebuiltInVain = new ArrayList<>();
+        private final List<Runnable> prematureRebuilds = new ArrayList<>();
 
         private @Nullable Runnable whenDue;
 
-        /** A damaged table has been set aside, and with it slots of this shard. */
-        void hasLost() {
+        /** Requests a rebuild after an SSTable with slots of this shard was quarantined. */
+        void onDataLost() {
             if (whenDue != null) {
                 whenDue.run();
             }
-            List<Runnable> inVain = List.copyOf(rebuiltInVain);
-            rebuiltInVain.clear();
-            inVain.forEach(Runnable::run);
+            List<Runnable> premature = List.copyOf(prematureRebuilds);
+            prematureRebuilds.clear();
+            premature.forEach(Runnable::run);
         }
 
         @Override
-        public boolean isDue(int slot) {
+        public boolean needsRebuild(int slot) {
             return slotMetadata.isDamaged(slot);
         }
 
         @Override
-        public void whenDue(Runnable then) {
-            whenDue = then;
+        public void onRebuildNeeded(Runnable callback) {
+            whenDue = callback;
             for (int slot = 0; slot < Slots.COUNT; slot++) {
                 if (owns(slot) && slotMetadata.isDamaged(slot)) {
-                    then.run();
+                    callback.run();
                     return;
                 }
             }
         }
 
         @Override
-        public void write(Key key, Cell cell, Consumer<WriteOutcome> then) {
-            // However old: of what the other owners hold, this slot's purge boundary says nothing.
-            if (hasRoom(cell, then)) {
-                log(key, cell, Durability.FSYNC, then);
+        public void write(Key key, Cell cell, Consumer<WriteOutcome> callback) {
+            // Accept cells of any age: the local purge boundary does not apply to the data of other replicas.
+            if (admit(cell, callback)) {
+                log(key, cell, Durability.FSYNC, callback);
             }
         }
 
         @Override
-        public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> then) {
-            scans.scanAll(firstSlot, lastSlot, after, limit, then);
+        public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+            scans.scanIncludingDamaged(firstSlot, lastSlot, after, limit, callback);
         }
 
         @Override
-        public void done(int firstSlot, int lastSlot, Runnable then) {
-            settled(() -> {
-                boolean isMended = slotMetadata.mend(
+        public void markRebuilt(int firstSlot, int lastSlot, Runnable callback) {
+            afterPendingWrites(() -> {
+                boolean isRebuilt = slotMetadata.markRebuilt(
                         firstSlot,
                         lastSlot,
                         ShardStore.this::owns,
-                        () -> threads.toShard(index, () -> mended(firstSlot, lastSlot, then)));
-                if (isMended) {
+                        () -> threads.runOnShard(index, () -> onRebuilt(firstSlot, lastSlot, callback)));
+                if (isRebuilt) {
                     metadataWriter.writeSoon();
                 } else {
-                    rebuiltInVain.add(() -> dueAgain(then));
+                    prematureRebuilds.add(() -> requestAnotherRebuild(callback));
                 }
             });
         }
 
-        private void mended(int firstSlot, int lastSlot, Runnable then) {
-            boolean isDueAgain = slotMetadata.serve(firstSlot, lastSlot, ShardStore.this::owns);
-            // Scans see them again.
-            tellOfChange(firstSlot, lastSlot);
+        private void onRebuilt(int firstSlot, int lastSlot, Runnable callback) {
+            boolean isDueAgain = slotMetadata.resumeServing(firstSlot, lastSlot, ShardStore.this::owns);
+            // The slots are visible to scans again.
+            notifySlotsChanged(firstSlot, lastSlot);
             if (isDueAgain) {
-                dueAgain(then);
+                requestAnotherRebuild(callback);
             } else {
-                then.run();
+                callback.run();
             }
         }
 
-        /** First the answer, so that whoever has rebuilt is free to begin once more. */
-        private void dueAgain(Runnable then) {
-            then.run();
+        /** Completes the current rebuild before requesting another, so that the caller is free to start it. */
+        private void requestAnotherRebuild(Runnable callback) {
+            callback.run();
             if (whenDue != null) {
                 whenDue.run();
             }

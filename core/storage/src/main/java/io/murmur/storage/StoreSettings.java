@@ -4,18 +4,19 @@ import java.time.Duration;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Settings of a store.
+ * Configures a {@link ReplicaStore}.
  *
- * @param shards how many threads share the slots, at least 1; may differ from one start to the next
- * @param shardOfSlot which shard a slot belongs to
- * @param memtableBytes a shard's memtable of this size is flushed to a table
- * @param rowCacheBytes memory for recently used cells, over all shards
- * @param logSegmentBytes a log segment of this size is followed by a new one
- * @param maxLogSegments past so many segments the oldest memtables are flushed, however small, to let segments go
- * @param syncInterval how often the log is synced for caches with {@link io.murmur.model.Durability#INTERVAL}
- * @param maxPendingBytes of writes that wait for the log, for each shard; past it writes are refused
- * @param freeDiskFloor writes are refused while less than this share of the disk is free
- * @param purgeInterval how long after a purge boundary was raised its dead cells may go at the earliest; each time, all memtables are flushed
+ * @param shards number of shards, at least 1; may change between restarts
+ * @param shardOfSlot maps a slot to its shard
+ * @param memtableBytes size at which a shard's memtable is flushed
+ * @param rowCacheBytes total size of the row caches of all shards
+ * @param logSegmentBytes size at which the commit log starts a new segment
+ * @param maxLogSegments number of segments above which the oldest memtables are flushed regardless of size
+ * @param syncInterval fsync interval for caches with {@link io.murmur.model.Durability#INTERVAL}
+ * @param maxPendingBytes per-shard limit on writes queued for the commit log, above which writes are rejected
+ * @param freeDiskFloor writes are rejected while less than this fraction of the disk is free
+ * @param purgeInterval minimum delay between raising a purge boundary and dropping the tombstones before it; each such
+ *     round flushes all memtables
  */
 public record StoreSettings(
         int shards,
@@ -31,7 +32,7 @@ public record StoreSettings(
 
     private static final Duration PURGE_INTERVAL = Duration.ofMinutes(10);
 
-    /** With the usual purge interval. */
+    /** Creates settings with the default purge interval. */
     public StoreSettings(
             int shards,
             IntUnaryOperator shardOfSlot,
@@ -55,7 +56,7 @@ public record StoreSettings(
                 PURGE_INTERVAL);
     }
 
-    /** The same with another purge interval. */
+    /** Returns a copy with a different purge interval. */
     public StoreSettings withPurgeInterval(Duration other) {
         return new StoreSettings(
                 shards,
@@ -70,7 +71,7 @@ public record StoreSettings(
                 other);
     }
 
-    /** The architecture's defaults. */
+    /** Returns the default settings. */
     public static StoreSettings of(int shards, IntUnaryOperator shardOfSlot) {
         return new StoreSettings(
                 shards, shardOfSlot, 64L << 20, 256L << 20, 32 << 20, 16, Duration.ofMillis(100), 64L << 20, 0.05);

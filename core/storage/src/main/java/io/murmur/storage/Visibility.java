@@ -6,79 +6,79 @@ import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.storage.compaction.Clears;
+import io.murmur.storage.compaction.ClearMarkIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rules of what is seen of a shard's cells: nothing of what is past its slot's purge boundary, or has been cleared, though it is here until a compaction
- * drops it (invariant 5). They are for the merge of all there is for a key, never for what one table holds, which may be older.
+ * Hides purged and cleared cells until compaction drops them (invariant 5). The rules apply to a key's merged cell,
+ * never to the possibly older cell of one SSTable.
  */
 final class Visibility {
 
     private final ShardPurgeBoundaries purgeBoundaries;
-    private final Clears clears;
+    private final ClearMarkIndex clears;
 
-    Visibility(ShardPurgeBoundaries purgeBoundaries, Clears clears) {
+    Visibility(ShardPurgeBoundaries purgeBoundaries, ClearMarkIndex clears) {
         this.purgeBoundaries = purgeBoundaries;
         this.clears = clears;
     }
 
-    ReadOutcome.Found found(Key key, Cell whole) {
-        return isHidden(key, whole) ? nothing(key) : new ReadOutcome.Found(whole);
+    ReadOutcome.Found found(Key key, Cell newest) {
+        return isHidden(key, newest) ? absent(key) : new ReadOutcome.Found(newest);
     }
 
     /**
-     * What is read of a key that is not held. Where its cache has been cleared, that is what everybody is to take for newer than any cell from
-     * before: until all owners know of the clear, which a purge boundary says. Of an eviction it does not say that: its version may have been behind the
-     * boundary from the start.
+     * Returns the read result for an absent key. In a cleared cache this is a tombstone that supersedes older cells on
+     * other replicas, until the purge boundary shows that all replicas know of the clear. An eviction's tombstone is
+     * always returned, because its version may have been older than the boundary from the start.
      */
-    ReadOutcome.Found nothing(Key key) {
+    ReadOutcome.Found absent(Key key) {
         ReadOutcome.Found cleared = clears.of(key);
         return cleared.cell() == null
-                        || (!cleared.cell().version().isOfNobody()
+                        || (!cleared.cell().version().isSynthetic()
                                 && purgeBoundaries.isPast(key.slot(), cleared.cell()))
                 ? ReadOutcome.Found.NOTHING
                 : cleared;
     }
 
-    /** Returns whether nobody sees the merge of all there is for a key. */
-    boolean isHidden(Key key, Cell whole) {
-        return purgeBoundaries.isPast(key.slot(), whole) || clears.hides(key, whole);
+    /** Returns whether a key's merged cell is purged or cleared. */
+    boolean isHidden(Key key, Cell newest) {
+        return purgeBoundaries.isPast(key.slot(), newest) || clears.hides(key, newest);
     }
 
-    /** Returns what is said to be held: what stands for a hidden cell is as great. */
-    Cell shown(Key key, Cell whole) {
-        Cell seen = purgeBoundaries.isPast(key.slot(), whole)
+    /** Returns the cell to report as stored. A hidden cell is replaced by a tombstone that is at least as new. */
+    Cell visibleCell(Key key, Cell newest) {
+        Cell visible = purgeBoundaries.isPast(key.slot(), newest)
                 ? PurgeBoundaries.tombstone(purgeBoundaries.of(key.slot()))
-                : whole;
+                : newest;
         Cell cleared = clears.of(key).cell();
-        return cleared == null ? seen : Cell.mergePresent(seen, cleared);
+        return cleared == null ? visible : Cell.mergePresent(visible, cleared);
     }
 
     /**
-     * Returns what is said of a write for which tables had to be read.
+     * Returns the outcome of a write that needed an SSTable lookup.
      *
-     * @param merged what was known in memory
-     * @param outcome what the tables know
+     * @param merged the key's cell in memory
+     * @param outcome the result of the lookup
      */
-    WriteOutcome held(Key key, Cell merged, ReadOutcome outcome) {
+    WriteOutcome writeOutcome(Key key, Cell merged, ReadOutcome outcome) {
         return switch (outcome) {
             case ReadOutcome.Refused refused -> new WriteOutcome.Refused(refused.fault(), refused.detail());
             case ReadOutcome.Found found -> {
-                Cell whole = found.cell() == null ? merged : Cell.mergePresent(found.cell(), merged);
-                boolean mayBeLater = Cell.compare(whole, merged) != 0 || clears.hides(key, whole);
-                yield new WriteOutcome.Held(shown(key, whole), mayBeLater);
+                Cell newest = found.cell() == null ? merged : Cell.mergePresent(found.cell(), merged);
+                boolean mayBeLater = Cell.compare(newest, merged) != 0 || clears.hides(key, newest);
+                yield new WriteOutcome.Stored(visibleCell(key, newest), mayBeLater);
             }
         };
     }
 
-    /** Tells an observer what is seen of a change from one merge of all there is for a key to a greater one. */
-    void tell(CellObserver observer, Key key, @Nullable Cell former, Cell now) {
-        Cell seen = former == null || isHidden(key, former) ? null : former;
-        if (!isHidden(key, now)) {
-            observer.changed(key, seen, now);
-        } else if (seen != null) {
-            // The purge boundary has been raised while a deletion was on its way.
+    /** Notifies an observer of the visible effect of replacing a key's merged cell with a newer one. */
+    void notifyObserver(CellObserver observer, Key key, @Nullable Cell previous, Cell current) {
+        Cell visible = previous == null || isHidden(key, previous) ? null : previous;
+        if (!isHidden(key, current)) {
+            observer.changed(key, visible, current);
+        } else if (visible != null) {
+            // The purge boundary was raised while the deletion was in flight.
             observer.changed(key.slot(), key.slot());
         }
     }

@@ -21,17 +21,17 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a mark says is cleared is not there any more, and does not come back. */
+/** Tests that cleared cells disappear and never reappear. */
 class ClearTest {
 
     private static final NodeId NODE = new NodeId(1, 2);
     private static final int HALF = Slots.COUNT / 2;
     private static final Key MARK = ClearMark.key("cache", 0, HALF - 1);
 
-    /** The first is in the slots that are cleared, the second is not, the third is in another cache. */
+    /** A key in the cleared slots. The next two are in other slots and in another cache. */
     private static final Key CLEARED = keyIn("cache", 0, HALF - 1);
 
-    private static final Key BESIDE = keyIn("cache", HALF, Slots.COUNT - 1);
+    private static final Key NOT_CLEARED = keyIn("cache", HALF, Slots.COUNT - 1);
     private static final Key OTHER = new Key("other", CLEARED.bytes());
 
     private SeededStore bench;
@@ -50,29 +50,29 @@ class ClearTest {
         return key;
     }
 
-    private static Version version(long moment) {
-        return new Version(moment << 16, NODE);
+    private static Version version(long millis) {
+        return new Version(millis << 16, NODE);
     }
 
-    private static Cell live(long moment) {
-        return new Cell.Live(version(moment), Cell.NEVER, new byte[100]);
+    private static Cell live(long millis) {
+        return new Cell.Live(version(millis), Cell.NEVER, new byte[100]);
     }
 
-    private static Cell tombstone(long moment) {
-        return new Cell.Tombstone(version(moment));
+    private static Cell tombstone(long millis) {
+        return new Cell.Tombstone(version(millis));
     }
 
-    private void clear(long moment) {
-        Cell mark = ClearMark.cell(version(moment));
-        assertThat(bench.write(MARK, mark)).isEqualTo(new WriteOutcome.Held(mark));
+    private void clear(long millis) {
+        Cell mark = ClearMark.cell(version(millis));
+        assertThat(bench.write(MARK, mark)).isEqualTo(new WriteOutcome.Stored(mark));
     }
 
     private @Nullable Cell read(Key key) {
         return ((ReadOutcome.Found) bench.read(key)).cell();
     }
 
-    /** Of another cache, so many that all before is in tables, and merged with more. */
-    private void fillUp(int number) {
+    /** Writes enough keys to another cache to flush and compact all earlier writes. */
+    private void forceCompaction(int number) {
         for (int i = 0; i < 60; i++) {
             bench.write(Key.of("filler", "key" + (number + i)), live(1));
         }
@@ -80,79 +80,79 @@ class ClearTest {
     }
 
     @Test
-    void allThatIsNotNewerIsGoneFromReadsAndScansAndStaysSoAfterRestarts() throws IOException {
+    void hidesClearedCellsAcrossRestarts() throws IOException {
         bench.write(CLEARED, live(10));
-        bench.write(BESIDE, live(10));
+        bench.write(NOT_CLEARED, live(10));
         bench.write(OTHER, live(10));
 
         clear(20);
 
-        for (int life = 0; life < 4; life++) {
-            assertThat(read(CLEARED)).as("as deleted by the clear").isEqualTo(tombstone(20));
-            assertThat(read(BESIDE)).isEqualTo(live(10));
+        for (int run = 0; run < 4; run++) {
+            assertThat(read(CLEARED)).as("the tombstone of the clear").isEqualTo(tombstone(20));
+            assertThat(read(NOT_CLEARED)).isEqualTo(live(10));
             assertThat(read(OTHER)).isEqualTo(live(10));
             assertThat(bench.scanAll())
                     .extracting(Entry::key)
-                    .contains(MARK, BESIDE, OTHER)
+                    .contains(MARK, NOT_CLEARED, OTHER)
                     .doesNotContain(CLEARED);
-            // First the log tells of the mark, then a table, then one that it was merged into.
-            fillUp(100 * life);
+            // The mark is recovered first from the log, then from a flushed SSTable, then from a compacted one.
+            forceCompaction(100 * run);
             bench.powerCut();
         }
     }
 
     @Test
-    void whatIsNewerIsHeldAndWhatComesLateIsNot() {
+    void storesOnlyWritesNewerThanClear() {
         clear(20);
 
-        assertThat(bench.write(CLEARED, live(19))).isEqualTo(new WriteOutcome.Held(tombstone(20)));
+        assertThat(bench.write(CLEARED, live(19))).isEqualTo(new WriteOutcome.Stored(tombstone(20)));
         assertThat(read(CLEARED)).isEqualTo(tombstone(20));
         assertThat(bench.write(CLEARED, tombstone(20)))
-                .as("what others are told to hold is held")
-                .isEqualTo(new WriteOutcome.Held(tombstone(20)));
-        assertThat(bench.write(CLEARED, live(21))).isEqualTo(new WriteOutcome.Held(live(21)));
+                .as("the tombstone of the clear can be written back")
+                .isEqualTo(new WriteOutcome.Stored(tombstone(20)));
+        assertThat(bench.write(CLEARED, live(21))).isEqualTo(new WriteOutcome.Stored(live(21)));
         assertThat(read(CLEARED)).isEqualTo(live(21));
-        assertThat(bench.write(CLEARED, live(15))).isEqualTo(new WriteOutcome.Held(live(21)));
+        assertThat(bench.write(CLEARED, live(15))).isEqualTo(new WriteOutcome.Stored(live(21)));
     }
 
-    /** As it sees the writes of its own key that came before it. */
+    /** A read waits for an earlier clear just as for an earlier write of its key. */
     @Test
-    void aReadSeesTheClearThatCameBeforeItThoughThatIsNotDurableYet() {
+    void readWaitsForPendingClear() {
         bench.write(CLEARED, live(10));
-        List<ReadOutcome> answers = new ArrayList<>();
+        List<ReadOutcome> outcomes = new ArrayList<>();
 
         bench.threads.shard(0).execute(() -> {
             Storage storage = bench.store.shard(0);
             storage.write(MARK, ClearMark.cell(version(20)), Durability.FSYNC, ignored -> {});
-            assertThat(storage.readAtOnce(CLEARED)).isNull();
-            storage.read(CLEARED, answers::add);
+            assertThat(storage.readFromMemory(CLEARED)).isNull();
+            storage.read(CLEARED, outcomes::add);
         });
         bench.threads.runUntilIdle();
 
-        assertThat(answers).containsExactly(new ReadOutcome.Found(tombstone(20)));
+        assertThat(outcomes).containsExactly(new ReadOutcome.Found(tombstone(20)));
         assertThat(read(CLEARED)).isEqualTo(tombstone(20));
     }
 
     @Test
-    void aLateMarkClearsNothingThatIsNewer() {
+    void olderMarkDoesNotClearNewerCells() {
         clear(20);
         bench.write(CLEARED, live(25));
 
         Cell late = ClearMark.cell(version(15));
-        assertThat(bench.write(MARK, late)).isEqualTo(new WriteOutcome.Held(ClearMark.cell(version(20))));
+        assertThat(bench.write(MARK, late)).isEqualTo(new WriteOutcome.Stored(ClearMark.cell(version(20))));
 
         assertThat(read(CLEARED)).isEqualTo(live(25));
-        assertThat(bench.write(CLEARED, live(18))).isEqualTo(new WriteOutcome.Held(live(25)));
+        assertThat(bench.write(CLEARED, live(18))).isEqualTo(new WriteOutcome.Stored(live(25)));
     }
 
     @Test
-    void behindThePurgeBoundaryAllOwnersKnowOfTheClearAndNothingStandsForIt() throws IOException {
+    void returnsNoTombstoneForClearBeforePurgeBoundary() throws IOException {
         bench.write(CLEARED, live(10));
         clear(20);
 
         bench.raise(30);
 
-        for (int life = 0; life < 2; life++) {
+        for (int run = 0; run < 2; run++) {
             assertThat(read(CLEARED)).isNull();
             assertThat(bench.scanAll()).extracting(Entry::key).containsExactly(MARK);
             bench.powerCut();
@@ -160,24 +160,24 @@ class ClearTest {
     }
 
     @Test
-    void anEvictionCountsHoweverOldItIs() throws IOException {
+    void appliesEvictionOlderThanPurgeBoundary() throws IOException {
         bench.write(CLEARED, live(10));
-        bench.write(BESIDE, live(12));
+        bench.write(NOT_CLEARED, live(12));
         bench.raise(30);
 
         bench.write(MARK, ClearMark.evicting(version(11).timestamp()));
 
-        for (int life = 0; life < 2; life++) {
+        for (int run = 0; run < 2; run++) {
             assertThat(read(CLEARED))
-                    .as("newer than what an owner holds that has missed the mark")
+                    .as("newer than the value on a replica that missed the mark")
                     .isEqualTo(new Cell.Tombstone(new Version(version(11).timestamp(), NodeId.GREATEST)));
-            assertThat(read(BESIDE)).isEqualTo(live(12));
+            assertThat(read(NOT_CLEARED)).isEqualTo(live(12));
             bench.powerCut();
         }
     }
 
     @Test
-    void theBytesOfWhatWasClearedLeaveTheTables() {
+    void compactionReclaimsClearedCells() {
         for (int i = 0; i < 400; i++) {
             bench.write(Key.of("cache", "key" + i), live(10));
         }
@@ -188,20 +188,20 @@ class ClearTest {
         bench.write(ClearMark.key("cache", HALF, Slots.COUNT - 1), ClearMark.cell(version(20)));
         bench.purge();
 
-        // The smallest table takes a mebibyte.
+        // The smallest SSTable takes 1 MiB.
         assertThat(bench.store.counters().tableBytes()).isLessThan(before / 2);
         assertThat(bench.store.counters().purged()).isGreaterThan(300);
         assertThat(bench.scanAll()).hasSize(2);
     }
 
     @Test
-    void aMarkThatIsBuriedClearsNothing() throws IOException {
+    void deletedMarkClearsNothing() throws IOException {
         clear(20);
         bench.write(MARK, tombstone(25));
 
-        for (int life = 0; life < 2; life++) {
-            assertThat(bench.write(CLEARED, live(10 + life))).isEqualTo(new WriteOutcome.Held(live(10 + life)));
-            assertThat(read(CLEARED)).isEqualTo(live(10 + life));
+        for (int run = 0; run < 2; run++) {
+            assertThat(bench.write(CLEARED, live(10 + run))).isEqualTo(new WriteOutcome.Stored(live(10 + run)));
+            assertThat(read(CLEARED)).isEqualTo(live(10 + run));
             bench.powerCut();
         }
     }

@@ -9,36 +9,36 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Power cuts and kills at any call of the disk, in recovery as well, under many seeds. */
+/** Tests power failures and kills during any disk operation, including during recovery. */
 class CrashTest {
 
     @Test
-    void whatWasAcknowledgedOrSeenSurvivesAnyCrash() throws IOException {
-        live(0, 6);
+    void acknowledgedAndReadCellsSurviveCrashes() throws IOException {
+        runCrashScenarios(0, 6);
     }
 
     @Test
     @Tag("soak")
-    void whatWasAcknowledgedOrSeenSurvivesAnyCrashUnderManySeeds() throws IOException {
-        live(1_000, 1_000);
+    void acknowledgedAndReadCellsSurviveCrashesUnderManySeeds() throws IOException {
+        runCrashScenarios(1_000, 1_000);
     }
 
     @Test
-    void nothingThatWasDeletedReturnsAndNothingElseIsLostByForgettingTheDead() throws IOException {
-        forget(0, 2);
+    void purgingNeitherResurrectsNorLosesValues() throws IOException {
+        runPurgeScenarios(0, 2);
     }
 
     @Test
     @Tag("soak")
-    void nothingThatWasDeletedReturnsUnderManySeeds() throws IOException {
-        forget(1_000, 300);
+    void purgingResurrectsNoValueUnderManySeeds() throws IOException {
+        runPurgeScenarios(1_000, 300);
     }
 
-    private static void forget(long first, int seeds) throws IOException {
+    private static void runPurgeScenarios(long first, int seeds) throws IOException {
         int[] sums = sums(first, seeds, seed -> {
-            PurgeLives lives = new PurgeLives(seed);
-            lives.live();
-            return new int[] {lives.late(), lives.raised(), lives.purged(), lives.deletions()};
+            PurgeScenario scenario = new PurgeScenario(seed);
+            scenario.run();
+            return new int[] {scenario.late(), scenario.raised(), scenario.purged(), scenario.deletions()};
         });
 
         assertThat(sums[0]).as("late").isGreaterThan(seeds * 50);
@@ -47,26 +47,28 @@ class CrashTest {
         assertThat(sums[3]).as("deletions").isGreaterThan(seeds * 10);
     }
 
-    private static void live(long first, int seeds) throws IOException {
+    private static void runCrashScenarios(long first, int seeds) throws IOException {
         int[] sums = sums(first, seeds, seed -> {
-            CrashLives lives = new CrashLives(seed);
-            lives.live();
-            return new int[] {lives.acknowledged(), lives.merged(), lives.crashesInside(), lives.crashesInRecovery()};
+            CrashScenario scenario = new CrashScenario(seed);
+            scenario.run();
+            return new int[] {
+                scenario.acknowledged(), scenario.compactions(), scenario.crashesInside(), scenario.crashesInRecovery()
+            };
         });
 
-        // The seeds went where it hurts.
+        // Verify that the seeds covered the interesting cases.
         assertThat(sums[0]).as("acknowledged").isGreaterThan(seeds * 100);
-        assertThat(sums[1]).as("merged").isGreaterThan(seeds / 10);
-        assertThat(sums[2]).as("crashes inside a call").isGreaterThan(seeds);
+        assertThat(sums[1]).as("compactions").isGreaterThan(seeds / 10);
+        assertThat(sums[2]).as("crashes during a disk operation").isGreaterThan(seeds);
         assertThat(sums[3]).as("crashes in recovery").isGreaterThan(seeds / 10);
     }
 
-    /** What one seed has come to. */
+    /** Runs one seed and returns its coverage counts. */
     private interface Counts {
         int[] of(long seed) throws IOException;
     }
 
-    /** Each seed has a disk and threads of its own, so all processors take part. */
+    /** Runs the independent seeds in parallel, and sums their counts. */
     private static int[] sums(long first, int seeds, Counts counts) throws IOException {
         try {
             return LongStream.range(first, first + seeds)
@@ -86,7 +88,7 @@ class CrashTest {
 
     private static int[] plus(int[] one, int[] other) {
         int[] sums = new int[one.length];
-        Arrays.setAll(sums, place -> one[place] + other[place]);
+        Arrays.setAll(sums, index -> one[index] + other[index]);
         return sums;
     }
 }

@@ -28,11 +28,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A damaged file makes the store refuse the slots it may have held, and no others, until they are rebuilt (invariant 8). */
+/**
+ * Tests that the store rejects requests for exactly the slots of a damaged file until they are rebuilt (invariant 8).
+ */
 class DamageTest {
 
-    private static final int LAST = Slots.COUNT - 1;
-    private static final int MANY = 100;
+    private static final int LAST_SLOT = Slots.COUNT - 1;
+    private static final int KEYS = 100;
 
     private SeededStore bench;
 
@@ -50,45 +52,45 @@ class DamageTest {
     }
 
     private void fillAll() {
-        for (int number = 0; number < MANY; number++) {
+        for (int number = 0; number < KEYS; number++) {
             bench.write(key(number), cell(number));
         }
         bench.threads.runUntilIdle();
     }
 
-    private void breakTable(int index) throws IOException {
+    private void corruptSsTable(int index) throws IOException {
         String table = bench.files("tables", ".mapdb").get(index);
         bench.disk.flipBit(table, bench.size(table) / 2, 5);
     }
 
-    private WriteOutcome rebuildJoin(Key key, Cell cell) {
-        List<WriteOutcome> answers = new ArrayList<>();
-        bench.threads.shard(0).execute(() -> rebuild().write(key, cell, answers::add));
-        bench.threads.runUntil(() -> !answers.isEmpty());
-        return answers.get(0);
+    private WriteOutcome rebuildWrite(Key key, Cell cell) {
+        List<WriteOutcome> outcomes = new ArrayList<>();
+        bench.threads.shard(0).execute(() -> rebuild().write(key, cell, outcomes::add));
+        bench.threads.runUntil(() -> !outcomes.isEmpty());
+        return outcomes.get(0);
     }
 
     private List<Entry> rebuildScan() {
-        List<ScanOutcome> answers = new ArrayList<>();
-        bench.threads.shard(0).execute(() -> rebuild().scan(0, LAST, null, 10_000, answers::add));
-        bench.threads.runUntil(() -> !answers.isEmpty());
-        return ((ScanOutcome.Page) answers.get(0)).entries();
+        List<ScanOutcome> outcomes = new ArrayList<>();
+        bench.threads.shard(0).execute(() -> rebuild().scan(0, LAST_SLOT, null, 10_000, outcomes::add));
+        bench.threads.runUntil(() -> !outcomes.isEmpty());
+        return ((ScanOutcome.Page) outcomes.get(0)).entries();
     }
 
     private void done(int firstSlot, int lastSlot) {
         List<Boolean> done = new ArrayList<>();
-        bench.threads.shard(0).execute(() -> rebuild().done(firstSlot, lastSlot, () -> done.add(true)));
+        bench.threads.shard(0).execute(() -> rebuild().markRebuilt(firstSlot, lastSlot, () -> done.add(true)));
         bench.threads.runUntil(() -> !done.isEmpty());
     }
 
     private void rebuildAll() {
-        for (int number = 0; number < MANY; number++) {
-            assertThat(rebuildJoin(key(number), cell(number))).isEqualTo(new WriteOutcome.Held(cell(number)));
+        for (int number = 0; number < KEYS; number++) {
+            assertThat(rebuildWrite(key(number), cell(number))).isEqualTo(new WriteOutcome.Stored(cell(number)));
         }
-        done(0, LAST);
+        done(0, LAST_SLOT);
     }
 
-    private void assertRefused(Key key) {
+    private void assertRejected(Key key) {
         ReadOutcome read = bench.read(key);
         assertThat(read).isInstanceOf(ReadOutcome.Refused.class);
         assertThat(((ReadOutcome.Refused) read).fault()).isEqualTo(StorageFault.DAMAGED);
@@ -100,18 +102,18 @@ class DamageTest {
         assertThat(((ScanOutcome.Refused) scan).fault()).isEqualTo(StorageFault.DAMAGED);
     }
 
-    private void assertWhole() {
+    private void assertIntact() {
         assertThat(bench.store.damage()).isEmpty();
-        for (int number = 0; number < MANY; number++) {
+        for (int number = 0; number < KEYS; number++) {
             assertThat(bench.read(key(number))).isEqualTo(new ReadOutcome.Found(cell(number)));
         }
-        assertThat(bench.scanAll()).hasSize(MANY);
+        assertThat(bench.scanAll()).hasSize(KEYS);
     }
 
-    // ---- what is refused, and what is served
+    // ---- rejected and served slots
 
     @Test
-    void onlyTheSlotsTheTableMayHaveHeldAreRefused() throws IOException {
+    void rejectsOnlySlotsOfDamagedSsTable() throws IOException {
         List<Key> keys = new ArrayList<>();
         for (int number = 0; number < 3_000; number++) {
             Key key = key(number);
@@ -129,22 +131,22 @@ class DamageTest {
         assertThat(elsewhere.slot()).isGreaterThan(6_000);
         bench.write(elsewhere, live(50_000, 10));
 
-        breakTable(0);
+        corruptSsTable(0);
         bench.powerCut();
 
-        assertRefused(keys.get(0));
+        assertRejected(keys.get(0));
         assertThat(bench.read(elsewhere)).isEqualTo(new ReadOutcome.Found(live(50_000, 10)));
-        assertThat(bench.write(elsewhere, live(50_001, 10))).isEqualTo(new WriteOutcome.Held(live(50_001, 10)));
-        assertThat(rebuild().isDue(keys.get(0).slot())).isTrue();
-        assertThat(rebuild().isDue(elsewhere.slot())).isFalse();
+        assertThat(bench.write(elsewhere, live(50_001, 10))).isEqualTo(new WriteOutcome.Stored(live(50_001, 10)));
+        assertThat(rebuild().needsRebuild(keys.get(0).slot())).isTrue();
+        assertThat(rebuild().needsRebuild(elsewhere.slot())).isFalse();
         assertThat(bench.store.damage()).hasSize(1).first().asString().contains("being rebuilt");
     }
 
     @Test
-    void damagedFilesAreKeptForTheOperatorAndNotUsedAnyMore() throws IOException {
+    void quarantinesDamagedFiles() throws IOException {
         fillAll();
         String table = bench.files("tables", ".mapdb").get(0);
-        breakTable(0);
+        corruptSsTable(0);
 
         bench.powerCut();
 
@@ -153,24 +155,24 @@ class DamageTest {
     }
 
     @Test
-    void damageIsRememberedOverRestartsUntilItIsRebuilt() throws IOException {
+    void remembersDamageAcrossRestarts() throws IOException {
         fillAll();
-        breakTable(0);
-        for (int life = 0; life < 3; life++) {
+        corruptSsTable(0);
+        for (int run = 0; run < 3; run++) {
             bench.powerCut();
             bench.threads.runUntilIdle();
             assertThat(bench.store.damage()).hasSize(1);
-            assertRefused(key(1));
+            assertRejected(key(1));
         }
     }
 
     @Test
-    void noCrashOnTheWayMakesTheDamageForgotten() throws IOException {
+    void remembersDamageAfterCrashDuringRecovery() throws IOException {
         boolean crashed = true;
         for (int call = 1; crashed; call++) {
             open();
             fillAll();
-            breakTable(0);
+            corruptSsTable(0);
             bench.disk.crash();
             bench.disk.crashInside(call);
             try {
@@ -183,68 +185,68 @@ class DamageTest {
             bench.start();
 
             assertThat(bench.store.damage()).as("call %d", call).isNotEmpty();
-            assertRefused(key(1));
+            assertRejected(key(1));
         }
     }
 
     // ---- rebuilding
 
     @Test
-    void aRebuiltSlotIsServedAgainAndStaysSo() throws IOException {
+    void servesRebuiltSlotsAcrossRestarts() throws IOException {
         fillAll();
-        breakTable(0);
+        corruptSsTable(0);
         bench.powerCut();
         List<Entry> left = rebuildScan();
-        assertThat(left.size()).isBetween(1, MANY - 1);
+        assertThat(left.size()).isBetween(1, KEYS - 1);
 
         rebuildAll();
 
-        for (int life = 0; life < 3; life++) {
-            assertWhole();
+        for (int run = 0; run < 3; run++) {
+            assertIntact();
             bench.powerCut();
         }
     }
 
     @Test
-    void aRebuiltSlotIsServedOnlyOnceThatIsDurable() throws IOException {
+    void servesRebuiltSlotOnlyAfterMetadataIsDurable() throws IOException {
         fillAll();
-        breakTable(0);
+        corruptSsTable(0);
         bench.powerCut();
-        bench.cramped.fill("slots/");
+        bench.faults.fill("slots/");
         List<Boolean> done = new ArrayList<>();
-        bench.threads.shard(0).execute(() -> rebuild().done(0, LAST, () -> done.add(true)));
+        bench.threads.shard(0).execute(() -> rebuild().markRebuilt(0, LAST_SLOT, () -> done.add(true)));
         bench.threads.runUntilIdle();
 
         assertThat(done).isEmpty();
-        assertRefused(key(1));
-        bench.cramped.fill(null);
+        assertRejected(key(1));
+        bench.faults.fill(null);
         bench.powerCut();
-        assertRefused(key(1));
+        assertRejected(key(1));
     }
 
     @Test
     void slotsAreRebuiltOneByOne() throws IOException {
         fillAll();
-        breakTable(0);
+        corruptSsTable(0);
         bench.powerCut();
         Key low = key(1);
 
         done(low.slot(), low.slot());
 
-        assertThat(rebuild().isDue(low.slot())).isFalse();
+        assertThat(rebuild().needsRebuild(low.slot())).isFalse();
         assertThat(bench.read(low)).isInstanceOf(ReadOutcome.Found.class);
         assertThat(bench.store.damage()).hasSize(1);
         assertThat(bench.scan(null, 10)).isInstanceOf(ScanOutcome.Refused.class);
         bench.powerCut();
-        assertThat(rebuild().isDue(low.slot())).isFalse();
+        assertThat(rebuild().needsRebuild(low.slot())).isFalse();
         assertThat(bench.store.damage()).hasSize(1);
     }
 
     @Test
-    void aDamagedSlotHasNoPurgeBoundarySoThatOldCellsAreTakenFromTheOthers() throws IOException {
+    void damageResetsPurgeBoundary() throws IOException {
         fillAll();
         bench.raise(500);
-        breakTable(0);
+        corruptSsTable(0);
         bench.powerCut();
         int slot = key(1).slot();
 
@@ -252,8 +254,8 @@ class DamageTest {
         bench.raise(600);
         assertThat(bench.store.purgeBoundaries(0).of(slot)).isEqualTo(PurgeBoundaries.NONE);
         rebuildAll();
-        for (int life = 0; life < 2; life++) {
-            assertWhole();
+        for (int run = 0; run < 2; run++) {
+            assertIntact();
             assertThat(bench.store.purgeBoundaries(0).of(slot)).isEqualTo(PurgeBoundaries.NONE);
             bench.powerCut();
         }
@@ -262,41 +264,41 @@ class DamageTest {
     }
 
     @Test
-    void whatARebuildingTakesIsTakenThoughItIsOlderThanThePurgeBoundaryOfItsSlot() throws IOException {
+    void rebuildAcceptsCellsOlderThanPurgeBoundary() throws IOException {
         Cell old = live(10 << 16, 100);
         bench.raise(20);
-        assertThat(rebuild().isDue(key(1).slot())).isFalse();
-        assertThat(bench.write(key(1), old)).isEqualTo(new WriteOutcome.Held(PurgeBoundaries.tombstone(20)));
+        assertThat(rebuild().needsRebuild(key(1).slot())).isFalse();
+        assertThat(bench.write(key(1), old)).isEqualTo(new WriteOutcome.Stored(PurgeBoundaries.tombstone(20)));
         assertThat(bench.read(key(1))).isEqualTo(ReadOutcome.Found.NOTHING);
 
-        assertThat(rebuildJoin(key(1), old)).isEqualTo(new WriteOutcome.Held(old));
+        assertThat(rebuildWrite(key(1), old)).isEqualTo(new WriteOutcome.Stored(old));
 
-        for (int life = 0; life < 2; life++) {
+        for (int run = 0; run < 2; run++) {
             assertThat(bench.read(key(1))).isEqualTo(new ReadOutcome.Found(old));
-            assertThat(bench.write(key(2), old)).isEqualTo(new WriteOutcome.Held(PurgeBoundaries.tombstone(20)));
+            assertThat(bench.write(key(2), old)).isEqualTo(new WriteOutcome.Stored(PurgeBoundaries.tombstone(20)));
             bench.powerCut();
         }
     }
 
     @Test
-    void damageFoundWhileServingIsToldAndWhatWasHotIsNotTakenForHeld() throws IOException {
+    void runtimeDamageNotifiesObserverAndBypassesRowCache() throws IOException {
         fillAll();
-        List<String> told = new ArrayList<>();
+        List<String> events = new ArrayList<>();
         bench.start();
         bench.store.observe(0, new CellObserver() {
             @Override
-            public void changed(Key key, @Nullable Cell former, Cell now) {}
+            public void changed(Key key, @Nullable Cell previous, Cell now) {}
 
             @Override
             public void overwritten(Key key, Cell written, boolean isRead) {}
 
             @Override
             public void changed(int firstSlot, int lastSlot) {
-                told.add("changed");
+                events.add("changed");
             }
         });
-        bench.threads.shard(0).execute(() -> rebuild().whenDue(() -> told.add("due")));
-        for (int number = 0; number < MANY; number++) {
+        bench.threads.shard(0).execute(() -> rebuild().onRebuildNeeded(() -> events.add("due")));
+        for (int number = 0; number < KEYS; number++) {
             bench.read(key(number));
         }
         List<String> tables = bench.files("tables", ".mapdb");
@@ -306,63 +308,63 @@ class DamageTest {
         scrub();
 
         assertThat(bench.store.damage()).hasSize(tables.size());
-        assertThat(told).hasSize(2 * tables.size()).startsWith("changed", "due");
-        assertRefused(key(1));
+        assertThat(events).hasSize(2 * tables.size()).startsWith("changed", "due");
+        assertRejected(key(1));
         rebuildAll();
         rebuildAll();
-        assertWhole();
+        assertIntact();
         bench.powerCut();
-        assertWhole();
+        assertIntact();
     }
 
     private void scrub() {
-        bench.threads.pass(Duration.ofDays(1));
+        bench.threads.advance(Duration.ofDays(1));
         for (int step = 0; step < 100; step++) {
             bench.threads.runUntilIdle();
-            bench.threads.pass(Duration.ofMillis(50));
+            bench.threads.advance(Duration.ofMillis(50));
         }
     }
 
     @Test
-    void aRebuildingThatBeganBeforeFurtherDamageDoesNotEndIt() throws IOException {
+    void repeatsRebuildAfterFurtherDamage() throws IOException {
         fillAll();
-        breakTable(0);
+        corruptSsTable(0);
         bench.powerCut();
-        List<String> told = new ArrayList<>();
-        bench.threads.shard(0).execute(() -> rebuild().whenDue(() -> told.add("due")));
+        List<String> events = new ArrayList<>();
+        bench.threads.shard(0).execute(() -> rebuild().onRebuildNeeded(() -> events.add("due")));
         bench.threads.runUntilIdle();
-        assertThat(told).hasSize(1);
-        for (int number = 0; number < MANY; number++) {
-            rebuildJoin(key(number), cell(number));
+        assertThat(events).hasSize(1);
+        for (int number = 0; number < KEYS; number++) {
+            rebuildWrite(key(number), cell(number));
         }
         bench.threads.runUntilIdle();
 
         String table = bench.files("tables", ".mapdb").get(0);
         bench.disk.flipBit(table, bench.size(table) - 1, 0);
         scrub();
-        assertThat(told).hasSize(2);
-        done(0, LAST);
+        assertThat(events).hasSize(2);
+        done(0, LAST_SLOT);
 
-        assertThat(told).hasSize(3);
+        assertThat(events).hasSize(3);
         assertThat(bench.store.damage()).isNotEmpty();
-        assertRefused(key(1));
+        assertRejected(key(1));
         rebuildAll();
-        assertWhole();
+        assertIntact();
     }
 
-    /** Whatever the order of reading, finding, setting aside and answering: all there was, or refused. */
+    /** In any interleaving with damage detection and quarantine, a read is either complete or rejected. */
     @Test
-    void aReadOrAScanUnderWayWhenATableIsSetAsideAnswersAllThereWasOrIsRefused() throws IOException {
-        assertReadsAreCompleteOrRefused(8);
+    void readsDuringQuarantineAreCompleteOrRejected() throws IOException {
+        assertReadsAreCompleteOrRejected(8);
     }
 
     @Test
     @Tag("soak")
-    void readsDuringQuarantineAreCompleteOrRefusedUnderManySeeds() throws IOException {
-        assertReadsAreCompleteOrRefused(40);
+    void readsDuringQuarantineAreCompleteOrRejectedUnderManySeeds() throws IOException {
+        assertReadsAreCompleteOrRejected(40);
     }
 
-    private void assertReadsAreCompleteOrRefused(int seeds) throws IOException {
+    private void assertReadsAreCompleteOrRejected(int seeds) throws IOException {
         int refusedReads = 0;
         int refusedPages = 0;
         for (int seed = 0; seed < seeds; seed++) {
@@ -373,7 +375,7 @@ class DamageTest {
             }
             List<ReadOutcome> reads = new ArrayList<>();
             List<ScanOutcome> pages = new ArrayList<>();
-            bench.threads.pass(Duration.ofDays(1));
+            bench.threads.advance(Duration.ofDays(1));
             for (int step = 0; step < 60; step++) {
                 Key key = key(step % 20);
                 bench.threads.shard(0).execute(() -> {
@@ -381,18 +383,18 @@ class DamageTest {
                         reads.add(outcome);
                         assertThat(outcome).isNotEqualTo(ReadOutcome.Found.NOTHING);
                     });
-                    bench.store.shard(0).scan(0, LAST, null, 10_000, pages::add);
+                    bench.store.shard(0).scan(0, LAST_SLOT, null, 10_000, pages::add);
                 });
                 for (int task = 0; task < 3; task++) {
                     bench.threads.step();
                 }
-                bench.threads.pass(Duration.ofMillis(50));
+                bench.threads.advance(Duration.ofMillis(50));
             }
             bench.threads.runUntilIdle();
 
             for (ScanOutcome page : pages) {
                 if (page instanceof ScanOutcome.Page whole) {
-                    assertThat(whole.entries()).as("seed %d", seed).hasSize(MANY);
+                    assertThat(whole.entries()).as("seed %d", seed).hasSize(KEYS);
                 }
             }
             refusedReads += (int)
@@ -405,19 +407,19 @@ class DamageTest {
     }
 
     @Test
-    void onAFullDiskDamageIsRefusedAtOnceAndSetAsideWhenThereIsRoom() throws IOException {
+    void fullDiskDelaysQuarantineButNotRejection() throws IOException {
         fillAll();
         String table = bench.files("tables", ".mapdb").get(0);
         bench.disk.flipBit(table, bench.size(table) - 1, 0);
-        bench.cramped.fill("slots/");
+        bench.faults.fill("slots/");
         scrub();
 
         assertThat(bench.store.damage()).hasSize(1);
-        assertRefused(key(1));
+        assertRejected(key(1));
         assertThat(bench.files("tables", "")).contains(table);
 
-        bench.cramped.fill(null);
-        bench.threads.pass(Duration.ofSeconds(2));
+        bench.faults.fill(null);
+        bench.threads.advance(Duration.ofSeconds(2));
         bench.threads.runUntilIdle();
         assertThat(bench.files("tables", "")).doesNotContain(table);
         bench.powerCut();
@@ -425,88 +427,88 @@ class DamageTest {
     }
 
     @Test
-    void slotsAreNotWholeWhileTheDamagedTableStillCounts() throws IOException {
+    void rebuildCannotCompleteWhileDamagedSsTableIsLive() throws IOException {
         fillAll();
-        List<String> told = new ArrayList<>();
-        bench.threads.shard(0).execute(() -> rebuild().whenDue(() -> told.add("due")));
+        List<String> events = new ArrayList<>();
+        bench.threads.shard(0).execute(() -> rebuild().onRebuildNeeded(() -> events.add("due")));
         List<String> tables = bench.files("tables", ".mapdb");
         for (String table : tables) {
             bench.disk.flipBit(table, bench.size(table) - 1, 0);
         }
-        bench.cramped.fill("manifest/");
+        bench.faults.fill("manifest/");
         scrub();
         assertThat(bench.files("tables", ".mapdb")).isEqualTo(tables);
 
-        // What could be read of the tables was found equal with the other owners' cells, so nothing was written.
+        // Simulates rebuilds that write nothing, because the readable cells matched those of the other replicas.
         for (int time = 0; time < 3; time++) {
-            bench.threads.shard(0).execute(() -> rebuild().done(0, LAST, () -> told.add("done")));
+            bench.threads.shard(0).execute(() -> rebuild().markRebuilt(0, LAST_SLOT, () -> events.add("done")));
             bench.threads.runUntilIdle();
         }
-        assertThat(told).isEmpty();
-        assertRefused(key(1));
+        assertThat(events).isEmpty();
+        assertRejected(key(1));
 
-        bench.cramped.fill(null);
-        bench.threads.pass(Duration.ofSeconds(2));
+        bench.faults.fill(null);
+        bench.threads.advance(Duration.ofSeconds(2));
         bench.threads.runUntilIdle();
-        // Once for each table that leaves, and behind each answer.
-        assertThat(told)
+        // A rebuild is requested for each removed SSTable, and after each premature completion.
+        assertThat(events)
                 .startsWith("due", "done", "due", "done", "due", "done", "due")
                 .hasSize(6 + tables.size());
         assertThat(bench.files("tables", ".mapdb")).isEmpty();
-        assertRefused(key(1));
+        assertRejected(key(1));
         rebuildAll();
         rebuildAll();
-        assertWhole();
+        assertIntact();
         bench.powerCut();
-        assertWhole();
+        assertIntact();
     }
 
     @Test
-    void aRebuildingThatBeganBeforeTheFirstDamageOfASlotDoesNotEndIt() throws IOException {
+    void repeatsRebuildStartedBeforeDamage() throws IOException {
         fillAll();
-        List<String> told = new ArrayList<>();
-        bench.threads.shard(0).execute(() -> rebuild().whenDue(() -> told.add("due")));
+        List<String> events = new ArrayList<>();
+        bench.threads.shard(0).execute(() -> rebuild().onRebuildNeeded(() -> events.add("due")));
         String table = bench.files("tables", ".mapdb").get(0);
         bench.disk.flipBit(table, bench.size(table) - 1, 0);
         scrub();
 
-        bench.threads.shard(0).execute(() -> rebuild().done(0, LAST, () -> told.add("done")));
+        bench.threads.shard(0).execute(() -> rebuild().markRebuilt(0, LAST_SLOT, () -> events.add("done")));
         bench.threads.runUntilIdle();
 
-        assertThat(told).containsExactly("due", "done", "due");
-        assertRefused(key(1));
+        assertThat(events).containsExactly("due", "done", "due");
+        assertRejected(key(1));
         rebuildAll();
-        assertWhole();
+        assertIntact();
     }
 
     // ---- the log
 
     @Test
-    void ofADamagedLogWhatIsWholeIsKeptAndAllSlotsAreRebuilt() throws IOException {
+    void damagedLogKeepsValidRecordsAndRebuildsAllSlots() throws IOException {
         bench = new SeededStore(TestSettings.logOnly());
-        for (int number = 0; number < MANY; number++) {
+        for (int number = 0; number < KEYS; number++) {
             bench.write(key(number), cell(number));
         }
         String segment = bench.files("log", ".log").get(1);
         bench.disk.flipBit(segment, LogOffsets.IN_FIRST_RECORD, 3);
 
-        for (int life = 0; life < 3; life++) {
+        for (int run = 0; run < 3; run++) {
             bench.powerCut();
             assertThat(bench.store.damage()).hasSize(1).first().asString().contains("log segment 2");
-            assertRefused(key(1));
-            assertThat(rebuildScan()).hasSize(MANY - 1);
+            assertRejected(key(1));
+            assertThat(rebuildScan()).hasSize(KEYS - 1);
         }
         assertThat(bench.files("damaged", "")).containsExactly("damaged" + segment.substring("log".length()));
 
         rebuildAll();
-        assertWhole();
+        assertIntact();
         bench.powerCut();
-        assertWhole();
-        assertThat(bench.write(key(1), live(9_000, 10))).isEqualTo(new WriteOutcome.Held(live(9_000, 10)));
+        assertIntact();
+        assertThat(bench.write(key(1), live(9_000, 10))).isEqualTo(new WriteOutcome.Stored(live(9_000, 10)));
     }
 
     @Test
-    void noCrashOnTheWayMakesADamagedLogForgottenOrLosesMoreOfIt() throws IOException {
+    void recoveryOfDamagedLogIsCrashSafe() throws IOException {
         boolean crashed = true;
         for (int call = 1; crashed; call++) {
             bench = new SeededStore(TestSettings.logOnly());
@@ -525,54 +527,54 @@ class DamageTest {
             bench.start();
 
             assertThat(bench.store.damage()).as("call %d", call).isNotEmpty();
-            assertRefused(key(1));
-            assertThat(rebuildScan()).as("call %d", call).hasSize(MANY - 1);
+            assertRejected(key(1));
+            assertThat(rebuildScan()).as("call %d", call).hasSize(KEYS - 1);
         }
     }
 
     @Test
-    void aDamagedLogIsNotLetGoWhileItsRestFindsNoRoom() throws IOException {
+    void retainsDamagedLogUntilValidRecordsAreFlushed() throws IOException {
         bench = new SeededStore(TestSettings.logOnly());
         fillAll();
         String segment = bench.files("log", ".log").get(2);
         bench.disk.flipBit(segment, LogOffsets.IN_FIRST_RECORD, 3);
 
-        bench.cramped.fill("tables/");
-        assertThatThrownBy(bench::powerCut).isInstanceOf(IOException.class).hasMessageContaining("make room");
-        bench.cramped.fill(null);
+        bench.faults.fill("tables/");
+        assertThatThrownBy(bench::powerCut).isInstanceOf(IOException.class).hasMessageContaining("free disk space");
+        bench.faults.fill(null);
         bench.powerCut();
 
         assertThat(bench.store.damage()).isNotEmpty();
-        assertThat(rebuildScan()).hasSize(MANY - 1);
+        assertThat(rebuildScan()).hasSize(KEYS - 1);
     }
 
     @Test
-    void whatWasHotBeforeTheDamageIsNotReadAfterIt() throws IOException {
-        bench = new SeededStore(TestSettings.tinyWithAllHot());
+    void damageInvalidatesRowCache() throws IOException {
+        bench = new SeededStore(TestSettings.tinyWithLargeRowCache());
         fillAll();
         bench.read(key(1));
         for (String table : bench.files("tables", ".mapdb")) {
             bench.disk.flipBit(table, bench.size(table) - 1, 0);
         }
         scrub();
-        assertRefused(key(1));
+        assertRejected(key(1));
 
-        rebuildJoin(key(1), live(9_000, 10));
-        done(0, LAST);
-        done(0, LAST);
+        rebuildWrite(key(1), live(9_000, 10));
+        done(0, LAST_SLOT);
+        done(0, LAST_SLOT);
 
         assertThat(bench.read(key(1))).isEqualTo(new ReadOutcome.Found(live(9_000, 10)));
     }
 
     @Test
-    void aJoinOnItsWayWhenDamageIsFoundIsKept() throws IOException {
+    void storesWriteInFlightWhenDamageIsFound() throws IOException {
         fillAll();
         String table = bench.files("tables", ".mapdb").get(0);
         bench.disk.flipBit(table, bench.size(table) - 1, 0);
-        List<WriteOutcome> answers = bench.begin(key(1), live(9_000, 10), Durability.FSYNC);
+        List<WriteOutcome> outcomes = bench.startWrite(key(1), live(9_000, 10), Durability.FSYNC);
         scrub();
 
-        assertThat(answers).containsExactly(new WriteOutcome.Held(live(9_000, 10)));
+        assertThat(outcomes).containsExactly(new WriteOutcome.Stored(live(9_000, 10)));
         bench.powerCut();
         assertThat(rebuildScan()).contains(new Entry(key(1), live(9_000, 10)));
     }

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Full disks, failed syncs, flipped bits and missing files: the store refuses or stops with a named fault (invariant 8). */
+/**
+ * Tests that full disks, failed fsyncs, flipped bits and missing files make the store reject requests or stop with a
+ * specific fault (invariant 8).
+ */
 class FaultTest {
 
     private SeededStore bench;
@@ -41,42 +44,42 @@ class FaultTest {
         return ((ReadOutcome.Refused) outcome).fault();
     }
 
-    // ---- what is not durable is not seen
+    // ---- visibility and durability
 
     @Test
-    void aJoinIsSeenByNobodyBeforeItIsDurable() {
-        List<WriteOutcome> answer = bench.begin(key(1), live(10, 20), Durability.FSYNC);
+    void writeIsInvisibleUntilDurable() {
+        List<WriteOutcome> result = bench.startWrite(key(1), live(10, 20), Durability.FSYNC);
 
-        // Its own thread has done all it can; the log has not been let do anything.
+        // The log thread has not run yet, so the failure hits this write's fsync.
         bench.disk.failNextSync();
-        bench.threads.runUntil(() -> !answer.isEmpty());
+        bench.threads.runUntil(() -> !result.isEmpty());
 
-        assertThat(faultOf(answer.get(0))).isEqualTo(StorageFault.STOPPED);
+        assertThat(faultOf(result.get(0))).isEqualTo(StorageFault.STOPPED);
         assertThat(bench.read(key(1))).isEqualTo(ReadOutcome.Found.NOTHING);
     }
 
     @Test
-    void anIntervalJoinIsAnsweredBeforeTheSyncAndDurableAfterTheInterval() throws IOException {
-        List<WriteOutcome> answer = bench.begin(key(1), live(10, 20), Durability.INTERVAL);
-        bench.threads.runUntil(() -> !answer.isEmpty());
-        long syncsAtAnswer = bench.store.counters().logSyncs().count();
+    void intervalWriteIsAcknowledgedFirstAndSyncedLater() throws IOException {
+        List<WriteOutcome> result = bench.startWrite(key(1), live(10, 20), Durability.INTERVAL);
+        bench.threads.runUntil(() -> !result.isEmpty());
+        long syncsAtAck = bench.store.counters().logSyncs().count();
 
         bench.threads.runUntilIdle();
-        bench.threads.pass(Duration.ofMillis(100));
+        bench.threads.advance(Duration.ofMillis(100));
         bench.threads.runUntilIdle();
         bench.powerCut();
 
-        assertThat(syncsAtAnswer).isZero();
+        assertThat(syncsAtAck).isZero();
         assertThat(bench.read(key(1))).isEqualTo(new ReadOutcome.Found(live(10, 20)));
     }
 
     @Test
     void commitLogRejectsWritesWithoutFileDescriptorsAndRecovers() throws IOException {
-        bench.cramped.setOutOfDescriptors(true);
+        bench.faults.setOutOfDescriptors(true);
         assertThat(bench.write(key(1), live(10, 20)).toString()).contains("Too many open files");
         assertThat(bench.fatal).isEmpty();
 
-        bench.cramped.setOutOfDescriptors(false);
+        bench.faults.setOutOfDescriptors(false);
         bench.write(key(1), live(11, 20));
         bench.powerCut();
         assertThat(bench.read(key(1))).isEqualTo(new ReadOutcome.Found(live(11, 20)));
@@ -85,15 +88,15 @@ class FaultTest {
     // ---- full disk
 
     @Test
-    void aFullDiskRefusesJoinsServesReadsAndRecovers() throws IOException {
+    void fullDiskRejectsWritesServesReadsAndRecovers() throws IOException {
         bench.write(key(1), live(10, 20));
 
-        bench.disk.fill(true);
+        bench.disk.setFull(true);
         assertThat(faultOf(bench.write(key(1), live(11, 20)))).isEqualTo(StorageFault.DISK_FULL);
         assertThat(bench.read(key(1))).isEqualTo(new ReadOutcome.Found(live(10, 20)));
 
-        bench.disk.fill(false);
-        assertThat(bench.write(key(1), live(12, 20))).isEqualTo(new WriteOutcome.Held(live(12, 20)));
+        bench.disk.setFull(false);
+        assertThat(bench.write(key(1), live(12, 20))).isEqualTo(new WriteOutcome.Stored(live(12, 20)));
         bench.powerCut();
         assertThat(bench.store.damage()).isEmpty();
         assertThat(bench.read(key(1))).isEqualTo(new ReadOutcome.Found(live(12, 20)));
@@ -101,10 +104,10 @@ class FaultTest {
     }
 
     @Test
-    void aDiskThatFillsUpInTheMiddleOfAnAppendLosesNothingThatWasAcknowledged() throws IOException {
+    void partialAppendLosesNoAcknowledgedWrite() throws IOException {
         for (int round = 0; round < 30; round++) {
-            assertThat(bench.write(key(round), live(100 + round, 20))).isInstanceOf(WriteOutcome.Held.class);
-            bench.cramped.failNextAppend("log/");
+            assertThat(bench.write(key(round), live(100 + round, 20))).isInstanceOf(WriteOutcome.Stored.class);
+            bench.faults.failNextAppend("log/");
             assertThat(faultOf(bench.write(key(100 + round), live(200, 20)))).isEqualTo(StorageFault.DISK_FULL);
         }
 
@@ -117,29 +120,29 @@ class FaultTest {
     }
 
     @Test
-    void flushesThatFailAreMadeUpForWhenThereIsRoomAgain() {
+    void retriesFailedFlushes() {
         bench.threads.runUntilIdle();
         int refused = 0;
         for (int i = 0; refused == 0; i++) {
-            // The log has room where the larger tables find none.
-            bench.cramped.fill("tables/");
+            // The commit log has space, but SSTables do not.
+            bench.faults.fill("tables/");
             refused += bench.write(key(i), live(100 + i, 100)) instanceof WriteOutcome.Refused ? 1 : 0;
             bench.threads.runUntilIdle();
             assertThat(i).isLessThan(10_000);
         }
 
-        bench.cramped.fill(null);
-        bench.threads.pass(Duration.ofSeconds(2));
+        bench.faults.fill(null);
+        bench.threads.advance(Duration.ofSeconds(2));
         bench.threads.runUntilIdle();
 
-        assertThat(bench.write(key(1), live(60_000, 100))).isInstanceOf(WriteOutcome.Held.class);
+        assertThat(bench.write(key(1), live(60_000, 100))).isInstanceOf(WriteOutcome.Stored.class);
         assertThat(bench.store.counters().flushes()).isPositive();
     }
 
     // ---- failed sync
 
     @Test
-    void afterAFailedSyncTheNodeStopsAndNothingIsAcknowledged() throws IOException {
+    void failedFsyncStopsNode() throws IOException {
         bench.write(key(1), live(10, 20));
 
         bench.disk.failNextSync();
@@ -155,7 +158,7 @@ class FaultTest {
     // ---- damage
 
     @Test
-    void aFlippedBitBeforeTheTailOfTheLogIsReportedAndRefused() throws IOException {
+    void detectsBitFlipInSyncedLogRecord() throws IOException {
         for (int i = 0; i < 6; i++) {
             bench.write(key(i), live(100 + i, 20));
         }
@@ -170,7 +173,7 @@ class FaultTest {
     }
 
     @Test
-    void anyFlippedBitInAnEndedSegmentIsFound() throws IOException {
+    void detectsAnyBitFlipInClosedSegment() throws IOException {
         bench = new SeededStore(TestSettings.logOnly());
         bench.fill(30, 100);
         List<String> segments = bench.files("log", ".log");
@@ -189,7 +192,7 @@ class FaultTest {
     }
 
     @Test
-    void aMissingSegmentIsFound() throws IOException {
+    void detectsMissingSegment() throws IOException {
         bench = new SeededStore(TestSettings.logOnly());
         bench.fill(30, 100);
         List<String> segments = bench.files("log", ".log");
@@ -202,7 +205,7 @@ class FaultTest {
     }
 
     @Test
-    void aFlippedBitInATableIsFoundAtStart() throws IOException {
+    void detectsCorruptSsTableAtStartup() throws IOException {
         bench.fill(100, 100);
         String table = bench.files("tables", ".mapdb").get(0);
 
@@ -214,7 +217,7 @@ class FaultTest {
     }
 
     @Test
-    void aFlippedBitInWhatIsKnownOfATableIsFoundAtStart() throws IOException {
+    void detectsCorruptSsTableMetadataAtStartup() throws IOException {
         bench.fill(100, 100);
         String facts = bench.files("tables", ".facts").get(0);
 
@@ -238,17 +241,17 @@ class FaultTest {
     }
 
     @Test
-    void aBitFlippedWhileServingIsFoundByTheScrub() throws IOException {
+    void scrubDetectsBitFlip() throws IOException {
         bench.fill(100, 100);
         List<String> tables = bench.files("tables", ".mapdb");
         String table = tables.get(tables.size() - 1);
 
         bench.disk.flipBit(table, bench.size(table) - 1, 0);
         assertThat(bench.store.damage()).isEmpty();
-        bench.threads.pass(Duration.ofDays(1));
+        bench.threads.advance(Duration.ofDays(1));
         for (int step = 0; step < 100; step++) {
             bench.threads.runUntilIdle();
-            bench.threads.pass(Duration.ofMillis(50));
+            bench.threads.advance(Duration.ofMillis(50));
         }
 
         assertThat(bench.store.damage()).hasSize(1);
@@ -259,7 +262,7 @@ class FaultTest {
     }
 
     @Test
-    void aDamagedOrMissingManifestKeepsTheStoreFromOpening() throws IOException {
+    void failsToOpenWithDamagedOrMissingManifest() throws IOException {
         bench.fill(100, 100);
 
         bench.disk.flipBit("manifest/manifest", 13, 0);
@@ -287,7 +290,7 @@ class FaultTest {
     }
 
     @Test
-    void aManifestThatAKilledProcessDidNotSyncIsMadeDurableBeforeAnythingReliesOnIt() throws IOException {
+    void syncsManifestOfKilledProcess() throws IOException {
         assertManifestIsSyncedAfterKill(5);
     }
 
@@ -301,12 +304,12 @@ class FaultTest {
         for (int round = 0; round < rounds; round++) {
             bench.fill(60, 100 + 1_000L * round);
             bench.fill(60, 500 + 1_000L * round);
-            // The process dies when the manifest has its new name, before the folder is synced.
-            bench.cramped.dieInSyncOf("manifest");
-            assertThatThrownBy(() -> bench.fill(300, 5_000)).isInstanceOf(CrampedDisk.Died.class);
+            // The process dies after renaming the manifest, before syncing its directory.
+            bench.faults.dieInSyncOf("manifest");
+            assertThatThrownBy(() -> bench.fill(300, 5_000)).isInstanceOf(FaultyDisk.ProcessDeath.class);
             bench.disk.kill();
             bench.start();
-            // What the manifest no longer names is gone for good.
+            // Make the deletion of unlisted SSTables durable.
             bench.disk.syncFolder("tables");
             bench.powerCut();
             assertThat(bench.store.damage()).isEmpty();
@@ -316,24 +319,24 @@ class FaultTest {
     // ---- bounds
 
     @Test
-    void pastTheBoundOfPendingBytesJoinsAreRefusedAtOnce() {
-        List<List<WriteOutcome>> answers = new ArrayList<>();
+    void rejectsWritesAbovePendingBytesLimit() {
+        List<List<WriteOutcome>> results = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
-            answers.add(bench.begin(key(i), live(100 + i, 100_000), Durability.FSYNC));
+            results.add(bench.startWrite(key(i), live(100 + i, 100_000), Durability.FSYNC));
         }
         bench.threads.runUntilIdle();
 
         List<WriteOutcome> outcomes =
-                answers.stream().map(answer -> answer.get(0)).toList();
-        assertThat(outcomes).anyMatch(outcome -> outcome instanceof WriteOutcome.Held);
+                results.stream().map(result -> result.get(0)).toList();
+        assertThat(outcomes).anyMatch(outcome -> outcome instanceof WriteOutcome.Stored);
         assertThat(outcomes)
                 .anyMatch(outcome ->
                         outcome instanceof WriteOutcome.Refused refused && refused.fault() == StorageFault.OVERLOADED);
-        assertThat(answers).allSatisfy(answer -> assertThat(answer).hasSize(1));
+        assertThat(results).allSatisfy(result -> assertThat(result).hasSize(1));
     }
 
     @Test
-    void theLogIsBoundedHoweverMuchIsWritten() {
+    void commitLogSizeStaysBounded() {
         bench.fill(60, 100);
         for (int round = 1; round < 20; round++) {
             bench.fill(60, 100L + 1000L * round);

@@ -7,14 +7,17 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A store of one shard over real files, on real threads. A restart closes it: one process cannot leave its own files behind. */
+/**
+ * Runs a single-shard store on real files and threads. A restart closes it cleanly, because a process cannot abandon
+ * its own open files.
+ */
 final class FileBench implements StorageBench {
 
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     private final Path folder;
     private final StoreSettings settings;
-    private final MachineThreads threads = new MachineThreads(1);
+    private final RealThreads threads = new RealThreads(1);
     private FileDisk disk;
     private ReplicaStore store;
 
@@ -26,7 +29,7 @@ final class FileBench implements StorageBench {
     }
 
     private ReplicaStore openStore() throws IOException {
-        return ReplicaStore.open(settings, disk, threads, threads.threads(), TestSettings.NOT_EXPECTED);
+        return ReplicaStore.open(settings, disk, threads, threads.threads(), TestSettings.FAIL_ON_FATAL);
     }
 
     ReplicaStore store() {
@@ -34,21 +37,21 @@ final class FileBench implements StorageBench {
     }
 
     @Override
-    public <T> T answerOf(Call<T> call) {
-        return await(begin(call));
+    public <T> T execute(Call<T> call) {
+        return await(start(call));
     }
 
     @Override
-    public <T> CompletableFuture<T> begin(Call<T> call) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
+    public <T> CompletableFuture<T> start(Call<T> call) {
+        CompletableFuture<T> result = new CompletableFuture<>();
         Storage current = store.shard(0);
-        threads.shard(0).execute(() -> call.on(current, answer::complete));
-        return answer;
+        threads.shard(0).execute(() -> call.on(current, result::complete));
+        return result;
     }
 
     @Override
-    public <T> T await(CompletableFuture<T> answer) {
-        return answer.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+    public <T> T await(CompletableFuture<T> result) {
+        return result.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     }
 
     @Override
@@ -59,7 +62,7 @@ final class FileBench implements StorageBench {
     }
 
     private void closeStore() throws IOException {
-        // What the shard's thread was told before comes first.
+        // Let the tasks already queued on the shard's thread finish first.
         awaitShard();
         store.close();
         awaitShard();

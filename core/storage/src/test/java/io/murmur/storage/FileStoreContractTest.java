@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The store over real files and real threads. */
+/** Runs the storage contract on real files and threads. */
 class FileStoreContractTest extends StorageContract {
 
     @TempDir

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The store over real files, with more data than its memory. */
+/** Tests a store on real files with more data than fits in its memory. */
 class FileStoreTest {
 
     private static final int IN_FLIGHT = 1_000;
@@ -41,30 +41,31 @@ class FileStoreTest {
                 1, slot -> 0, memtableBytes, rowCacheBytes, 32 << 20, 16, Duration.ofMillis(100), 64 << 20, 0.0);
     }
 
-    /** Writes them all, and those once more that a store with too much to flush has refused. */
-    private static void joinAll(FileBench bench, int count, Cells cells) {
-        ArrayDeque<Integer> missing = new ArrayDeque<>();
-        ArrayDeque<Begun> begun = new ArrayDeque<>();
+    /** Writes all cells, and retries those rejected by backpressure. */
+    private static void writeAll(FileBench bench, int count, Cells cells) {
+        ArrayDeque<Integer> retries = new ArrayDeque<>();
+        ArrayDeque<StartedWrite> inFlight = new ArrayDeque<>();
         int next = 0;
-        while (next < count || !missing.isEmpty() || !begun.isEmpty()) {
-            boolean isMore = next < count || !missing.isEmpty();
-            if (begun.size() < IN_FLIGHT && isMore) {
-                int number = missing.isEmpty() ? next++ : missing.removeFirst();
+        while (next < count || !retries.isEmpty() || !inFlight.isEmpty()) {
+            boolean hasMore = next < count || !retries.isEmpty();
+            if (inFlight.size() < IN_FLIGHT && hasMore) {
+                int number = retries.isEmpty() ? next++ : retries.removeFirst();
                 Key key = cells.key(number);
                 Cell cell = cells.cell(number);
-                begun.add(new Begun(
-                        number, bench.begin((storage, then) -> storage.write(key, cell, Durability.FSYNC, then))));
+                inFlight.add(new StartedWrite(
+                        number,
+                        bench.start((storage, callback) -> storage.write(key, cell, Durability.FSYNC, callback))));
             } else {
-                Begun oldest = begun.removeFirst();
+                StartedWrite oldest = inFlight.removeFirst();
                 if (bench.await(oldest.outcome) instanceof WriteOutcome.Refused refused) {
                     assertThat(refused.fault()).as(refused.detail()).isEqualTo(StorageFault.OVERLOADED);
-                    missing.add(oldest.number);
+                    retries.add(oldest.number);
                 }
             }
         }
     }
 
-    private record Begun(int number, CompletableFuture<WriteOutcome> outcome) {}
+    private record StartedWrite(int number, CompletableFuture<WriteOutcome> outcome) {}
 
     private interface Cells {
         Key key(int number);
@@ -86,13 +87,13 @@ class FileStoreTest {
             }
         };
         try (FileBench bench = new FileBench(folder, settings(1 << 20, 256 << 10))) {
-            joinAll(bench, 20_000, cells);
+            writeAll(bench, 20_000, cells);
             bench.restart();
 
             Random random = new Random(3);
             for (int i = 0; i < 3_000; i++) {
                 int number = random.nextInt(20_000);
-                ReadOutcome outcome = bench.answerOf((storage, then) -> storage.read(key(number), then));
+                ReadOutcome outcome = bench.execute((storage, callback) -> storage.read(key(number), callback));
                 assertThat(outcome).isEqualTo(new ReadOutcome.Found(cells.cell(number)));
             }
 
@@ -107,26 +108,26 @@ class FileStoreTest {
             for (int i = 0; i < 12; i++) {
                 Key key = key(i);
                 Cell cell = live(1 + i, i % 3 == 0 ? 100 : 8 << 20);
-                assertThat(bench.<WriteOutcome>answerOf(
-                                (storage, then) -> storage.write(key, cell, Durability.FSYNC, then)))
-                        .isInstanceOf(WriteOutcome.Held.class);
+                assertThat(bench.<WriteOutcome>execute(
+                                (storage, callback) -> storage.write(key, cell, Durability.FSYNC, callback)))
+                        .isInstanceOf(WriteOutcome.Stored.class);
             }
             bench.restart();
 
             for (int i = 0; i < 12; i++) {
                 Key key = key(i);
-                ReadOutcome outcome = bench.answerOf((storage, then) -> storage.read(key, then));
+                ReadOutcome outcome = bench.execute((storage, callback) -> storage.read(key, callback));
                 assertThat(outcome).isEqualTo(new ReadOutcome.Found(live(1 + i, i % 3 == 0 ? 100 : 8 << 20)));
             }
             assertThat(bench.store().counters().tables()).isPositive();
         }
     }
 
-    /** Were a page bounded by its entries alone, one of long values would not fit the heap. */
+    /** A page of large values would not fit in the heap if only its entry count were limited. */
     @Test
-    void aPageOfLongValuesIsShortAndNothingIsMissingBehindIt() throws IOException {
+    void scanLimitsPageBytesWithoutSkippingKeys() throws IOException {
         int inTables = 12;
-        int inAll = 2 * inTables;
+        int total = 2 * inTables;
         Cells cells = new Cells() {
             @Override
             public Key key(int number) {
@@ -139,29 +140,29 @@ class FileStoreTest {
             }
         };
         try (FileBench bench = new FileBench(folder, settings(2 << 20, 1 << 20))) {
-            joinAll(bench, inTables, cells);
+            writeAll(bench, inTables, cells);
             bench.restart();
-            for (int i = inTables; i < inAll; i++) {
+            for (int i = inTables; i < total; i++) {
                 Key key = cells.key(i);
                 Cell cell = cells.cell(i);
-                assertThat(bench.<WriteOutcome>answerOf(
-                                (storage, then) -> storage.write(key, cell, Durability.FSYNC, then)))
-                        .isInstanceOf(WriteOutcome.Held.class);
+                assertThat(bench.<WriteOutcome>execute(
+                                (storage, callback) -> storage.write(key, cell, Durability.FSYNC, callback)))
+                        .isInstanceOf(WriteOutcome.Stored.class);
             }
 
             List<Key> found = new ArrayList<>();
             ScanOutcome.Page page;
             do {
                 Key last = found.isEmpty() ? null : found.getLast();
-                page = (ScanOutcome.Page) bench.<ScanOutcome>answerOf(
-                        (storage, then) -> storage.scan(0, Slots.COUNT - 1, last, 1_000, then));
+                page = (ScanOutcome.Page) bench.<ScanOutcome>execute(
+                        (storage, callback) -> storage.scan(0, Slots.COUNT - 1, last, 1_000, callback));
                 assertThat(page.entries().stream().filter(entry -> entry.cell().weightBytes() > 1 << 20))
                         .hasSizeLessThanOrEqualTo(2);
                 page.entries().forEach(entry -> found.add(entry.key()));
             } while (page.more());
 
             assertThat(found)
-                    .containsExactlyElementsOf(IntStream.range(0, inAll)
+                    .containsExactlyElementsOf(IntStream.range(0, total)
                             .mapToObj(StorageContract::key)
                             .sorted()
                             .toList());
@@ -170,7 +171,7 @@ class FileStoreTest {
 
     @Test
     @Tag("slow")
-    void aMillionRecordsAreThereAgainAfterARestart() throws IOException {
+    void recoversMillionRecordsAfterRestart() throws IOException {
         int records = 1_000_000;
         byte[] value = new byte[100];
         Cells cells = new Cells() {
@@ -185,12 +186,12 @@ class FileStoreTest {
             }
         };
         try (FileBench bench = new FileBench(folder, settings(64 << 20, 64 << 20))) {
-            joinAll(bench, records, cells);
+            writeAll(bench, records, cells);
             bench.restart();
 
             for (int number = 0; number < records; number += 997) {
                 Key key = cells.key(number);
-                assertThat(bench.<ReadOutcome>answerOf((storage, then) -> storage.read(key, then)))
+                assertThat(bench.<ReadOutcome>execute((storage, callback) -> storage.read(key, callback)))
                         .isEqualTo(new ReadOutcome.Found(cells.cell(number)));
             }
         }

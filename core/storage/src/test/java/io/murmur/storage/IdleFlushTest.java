@@ -12,20 +12,20 @@ import org.junit.jupiter.api.Test;
 class IdleFlushTest {
 
     @Test
-    void aLargeMemtableIsFlushedOnceNothingIsWrittenAndASmallOneStays() throws IOException {
+    void flushesOnlyLargeMemtablesWhenIdle() throws IOException {
         SeededStore bench = new SeededStore(StoreSettings.of(1, slot -> 0));
         write(bench, "small", 100);
-        pass(bench, 5);
+        advance(bench, 5);
         assertThat(bench.store.counters().flushes()).isZero();
 
         write(bench, "large", (int) IdleFlush.MIN_BYTES);
         for (int i = 0; i < 5; i++) {
-            pass(bench, 1);
+            advance(bench, 1);
             write(bench, "more-" + i, 100);
         }
         assertThat(bench.store.counters().flushes()).isZero();
 
-        pass(bench, 5);
+        advance(bench, 5);
         assertThat(bench.store.counters().memtableBytes()).isZero();
     }
 
@@ -33,9 +33,9 @@ class IdleFlushTest {
         bench.write(Key.of("cache", key), new Cell.Live(new Version(1, new NodeId(1, 1)), Cell.NEVER, new byte[bytes]));
     }
 
-    private static void pass(SeededStore bench, int halves) {
-        for (int i = 0; i < halves; i++) {
-            bench.threads.pass(IdleFlush.QUIET.dividedBy(2));
+    private static void advance(SeededStore bench, int halfIntervals) {
+        for (int i = 0; i < halfIntervals; i++) {
+            bench.threads.advance(IdleFlush.IDLE_TIME.dividedBy(2));
             bench.threads.runUntilIdle();
         }
     }

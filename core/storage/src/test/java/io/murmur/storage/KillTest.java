@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes killed with SIGKILL while they write, and while they recover. */
+/** Kills real processes with SIGKILL during writes and during recovery. */
 class KillTest {
 
     /** One in this many processes is killed while it recovers. */
@@ -63,13 +63,13 @@ class KillTest {
         if (inRecovery) {
             killer.schedule(() -> kill(process), recoveryMillis, TimeUnit.MILLISECONDS);
         }
-        boolean wasReady = follow(process, afterAcknowledgements);
+        boolean wasReady = readOutput(process, afterAcknowledgements);
         killedInRecovery += wasReady ? 0 : 1;
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(process.exitValue()).as(errors()).isEqualTo(128 + 9);
     }
 
-    /** By its handle: Process.destroyForcibly closes the stream as well, with what is still in it. */
+    /** Kills through the handle, because {@code Process.destroyForcibly} would also discard unread output. */
     private static void kill(Process process) {
         process.toHandle().destroyForcibly();
     }
@@ -97,29 +97,32 @@ class KillTest {
                 .start();
     }
 
-    /** Listens until the process ends: first to what it holds, of which nothing acknowledged may be missing, then to what it writes. */
-    private boolean follow(Process process, int killAfterAcknowledgements) throws IOException {
-        long[] held = new long[KilledProcess.KEYS];
+    /**
+     * Reads the process's output until it ends: verifies its recovered cells, then records its acknowledgements.
+     * Returns whether recovery completed.
+     */
+    private boolean readOutput(Process process, int killAfterAcknowledgements) throws IOException {
+        long[] stored = new long[KilledProcess.KEYS];
         boolean ready = false;
-        int heard = 0;
+        int received = 0;
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(process.getInputStream()))) {
             while (true) {
                 int kind = in.readByte();
                 int key = in.readInt();
                 long timestamp = in.readLong();
                 switch (kind) {
-                    case KilledProcess.HELD -> held[key] = timestamp;
+                    case KilledProcess.STORED -> stored[key] = timestamp;
                     case KilledProcess.READY -> {
                         ready = true;
-                        checkHeld(held);
+                        checkStored(stored);
                     }
                     default -> {
-                        heard++;
+                        received++;
                         acknowledgements++;
                         acknowledged[key] = Math.max(acknowledged[key], timestamp);
                     }
                 }
-                if (ready && heard == killAfterAcknowledgements) {
+                if (ready && received == killAfterAcknowledgements) {
                     kill(process);
                 }
             }
@@ -128,9 +131,9 @@ class KillTest {
         }
     }
 
-    private void checkHeld(long[] held) {
-        for (int key = 0; key < held.length; key++) {
-            assertThat(held[key])
+    private void checkStored(long[] stored) {
+        for (int key = 0; key < stored.length; key++) {
+            assertThat(stored[key])
                     .as("key %d after %d acknowledgements", key, acknowledgements)
                     .isGreaterThanOrEqualTo(acknowledged[key]);
         }

@@ -22,21 +22,21 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process with a store, to be killed. It tells what it holds, then writes as fast as it can and tells what was acknowledged: records of
- * {@code kind 1 | key 4 | timestamp 8} on its standard output.
+ * The child process of {@link KillTest}. Reports its recovered cells, then writes as fast as possible and reports each
+ * acknowledgement. Reports go to standard output as {@code kind 1 | key 4 | timestamp 8}.
  */
 final class KilledProcess {
 
     static final int KEYS = 400;
-    static final int HELD = 1;
+    static final int STORED = 1;
     static final int READY = 2;
     static final int ACKNOWLEDGED = 3;
 
     private static final int SHARDS = 2;
-    private static final int IN_FLIGHT_EACH = 32;
+    private static final int IN_FLIGHT_PER_SHARD = 32;
     private static final NodeId NODE = new NodeId(1, 2);
 
-    private final MachineThreads threads = new MachineThreads(SHARDS);
+    private final RealThreads threads = new RealThreads(SHARDS);
     private final DataOutputStream out =
             new DataOutputStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 12));
     private final ReplicaStore store;
@@ -50,54 +50,54 @@ final class KilledProcess {
                 settings, FileDisk.open(folder), threads, threads.threads(), (reason, cause) -> fail(reason));
     }
 
-    private static void fail(String what) {
-        System.err.println(what);
+    private static void fail(String message) {
+        System.err.println(message);
         Runtime.getRuntime().halt(3);
     }
 
-    /** @param arguments folder and first reading */
+    /** @param arguments the data directory and the first timestamp */
     public static void main(String[] arguments) throws Exception {
         KilledProcess process = new KilledProcess(Path.of(arguments[0]), Long.parseLong(arguments[1]));
-        process.tellWhatIsHeld();
+        process.reportStoredCells();
         for (int shard = 0; shard < SHARDS; shard++) {
             process.write(shard);
         }
-        // Should nobody come to kill it, it does not write for ever.
+        // Exit eventually if the test fails to kill this process.
         if (!new CountDownLatch(1).await(60, TimeUnit.SECONDS)) {
-            fail("nobody has killed this process");
+            fail("the process was not killed within 60 s");
         }
     }
 
-    private void tellWhatIsHeld() throws Exception {
+    private void reportStoredCells() throws Exception {
         if (!store.damage().isEmpty()) {
             fail(store.damage().toString());
         }
-        CountDownLatch told = new CountDownLatch(KEYS);
+        CountDownLatch reported = new CountDownLatch(KEYS);
         for (int number = 0; number < KEYS; number++) {
             int current = number;
             Key key = key(number);
             threads.shard(shardOf(key))
                     .execute(() -> store.shard(shardOf(key)).read(key, outcome -> {
-                        tellHeld(current, outcome);
-                        told.countDown();
+                        reportStored(current, outcome);
+                        reported.countDown();
                     }));
         }
-        if (!told.await(30, TimeUnit.SECONDS)) {
-            fail("the reads are not answered");
+        if (!reported.await(30, TimeUnit.SECONDS)) {
+            fail("the reads timed out");
         }
-        tell(READY, 0, 0);
+        report(READY, 0, 0);
     }
 
-    private void tellHeld(int number, ReadOutcome outcome) {
+    private void reportStored(int number, ReadOutcome outcome) {
         switch (outcome) {
-            case ReadOutcome.Refused refused -> fail("a read was refused: " + refused);
+            case ReadOutcome.Refused refused -> fail("a read was rejected: " + refused);
             case ReadOutcome.Found found -> {
                 if (found.cell() instanceof Cell.Live live) {
                     long timestamp = live.version().timestamp();
                     if (!Arrays.equals(live.value(), value(number, timestamp))) {
                         fail("the value of key " + number + " is not what was written");
                     }
-                    tell(HELD, number, timestamp);
+                    report(STORED, number, timestamp);
                 }
             }
         }
@@ -106,7 +106,7 @@ final class KilledProcess {
     private void write(int shard) {
         Random random = new Random(firstTimestamp + shard);
         long[] timestamp = {firstTimestamp + shard};
-        for (int i = 0; i < IN_FLIGHT_EACH; i++) {
+        for (int i = 0; i < IN_FLIGHT_PER_SHARD; i++) {
             threads.shard(shard).execute(() -> writeNext(shard, random, timestamp));
         }
     }
@@ -117,18 +117,18 @@ final class KilledProcess {
             number = random.nextInt(KEYS);
         }
         int chosen = number;
-        long mine = timestamp[0] += SHARDS;
+        long writeTimestamp = timestamp[0] += SHARDS;
         Durability durability = number % 2 == 0 ? Durability.FSYNC : Durability.INTERVAL;
-        Cell cell = new Cell.Live(new Version(mine, NODE), Cell.NEVER, value(number, mine));
+        Cell cell = new Cell.Live(new Version(writeTimestamp, NODE), Cell.NEVER, value(number, writeTimestamp));
         store.shard(shard).write(key(number), cell, durability, outcome -> {
-            if (outcome instanceof WriteOutcome.Held) {
-                tell(ACKNOWLEDGED, chosen, mine);
+            if (outcome instanceof WriteOutcome.Stored) {
+                report(ACKNOWLEDGED, chosen, writeTimestamp);
             }
             threads.shard(shard).execute(() -> writeNext(shard, random, timestamp));
         });
     }
 
-    private synchronized void tell(int kind, int number, long timestamp) {
+    private synchronized void report(int kind, int number, long timestamp) {
         try {
             out.writeByte(kind);
             out.writeInt(number);

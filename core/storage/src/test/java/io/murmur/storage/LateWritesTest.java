@@ -13,55 +13,55 @@ class LateWritesTest {
 
     private final Deque<Runnable> thread = new ArrayDeque<>();
     private final LateWrites late = new LateWrites(thread::addLast);
-    private final List<LateWrites.Ticket> begun = new ArrayList<>();
+    private final List<LateWrites.Ticket> started = new ArrayList<>();
 
-    /** Else a lesser cell could be logged behind a greater one that dies at once, and outlive it there. */
+    /** Otherwise an older cell could be logged after a newer, immediately purgeable one, and outlive it. */
     @Test
-    void ofOneKeyEachIsJudgedWhenTheOneBeforeHasTakenEffect() {
-        late.begin(key(1), begun::add);
-        late.begin(key(1), begun::add);
-        late.begin(key(2), begun::add);
-        assertThat(begun).extracting(LateWrites.Ticket::key).containsExactly(key(1), key(2));
+    void serializesWritesOfSameKey() {
+        late.submit(key(1), started::add);
+        late.submit(key(1), started::add);
+        late.submit(key(2), started::add);
+        assertThat(started).extracting(LateWrites.Ticket::key).containsExactly(key(1), key(2));
 
-        late.decided(begun.get(0));
-        assertThat(begun).hasSize(2);
-        late.end(begun.get(0));
+        late.decided(started.get(0));
+        assertThat(started).hasSize(2);
+        late.finish(started.get(0));
         thread.removeFirst().run();
 
-        assertThat(begun).extracting(LateWrites.Ticket::key).containsExactly(key(1), key(2), key(1));
+        assertThat(started).extracting(LateWrites.Ticket::key).containsExactly(key(1), key(2), key(1));
     }
 
     @Test
-    void whoWaitsForThemIsToldWhenAllFromBeforeAreDecided() {
-        List<String> told = new ArrayList<>();
-        late.begin(key(1), begun::add);
-        late.begin(key(2), begun::add);
-        late.whenDecided(() -> told.add("two"));
-        late.begin(key(3), begun::add);
+    void callsBackWhenEarlierWritesAreDecided() {
+        List<String> events = new ArrayList<>();
+        late.submit(key(1), started::add);
+        late.submit(key(2), started::add);
+        late.whenDecided(() -> events.add("two"));
+        late.submit(key(3), started::add);
 
-        late.decided(begun.get(1));
-        assertThat(told).isEmpty();
-        late.decided(begun.get(0));
+        late.decided(started.get(1));
+        assertThat(events).isEmpty();
+        late.decided(started.get(0));
 
-        assertThat(told).containsExactly("two");
+        assertThat(events).containsExactly("two");
         assertThat(late.undecided()).isEqualTo(1);
     }
 
     @Test
-    void whoAsksForAKeyIsToldWhenThoseOfThatKeyHaveEnded() {
-        List<String> told = new ArrayList<>();
-        late.begin(key(1), begun::add);
-        late.begin(key(2), begun::add);
-        late.whenEnded(key(1), () -> told.add("one"));
-        late.whenEnded(key(3), () -> told.add("three"));
-        late.decided(begun.get(0));
-        assertThat(told).containsExactly("three");
+    void callsBackWhenWritesOfKeyHaveFinished() {
+        List<String> events = new ArrayList<>();
+        late.submit(key(1), started::add);
+        late.submit(key(2), started::add);
+        late.whenFinished(key(1), () -> events.add("one"));
+        late.whenFinished(key(3), () -> events.add("three"));
+        late.decided(started.get(0));
+        assertThat(events).containsExactly("three");
 
-        late.end(begun.get(0));
+        late.finish(started.get(0));
         thread.removeFirst().run();
 
-        assertThat(told).containsExactly("three", "one");
-        assertThat(late.isUnderWay(key(1))).isFalse();
+        assertThat(events).containsExactly("three", "one");
+        assertThat(late.isInFlight(key(1))).isFalse();
         assertThat(late.undecided()).isEqualTo(1);
     }
 }

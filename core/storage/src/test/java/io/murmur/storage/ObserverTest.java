@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What an observer is told adds up to what scans see, at every moment. */
+/** Tests that observer notifications are always consistent with scans. */
 class ObserverTest {
 
-    /** Keeps the cells as they were told; a scan must show the same. */
+    /** Reconstructs the store's content from notifications, for comparison with scans. */
     private static final class Mirror implements CellObserver {
         private final TreeMap<Key, Cell> cells = new TreeMap<>();
         private final Set<Key> unknown = new HashSet<>();
@@ -36,12 +36,12 @@ class ObserverTest {
         private int ranges;
 
         @Override
-        public void changed(Key key, @Nullable Cell former, Cell now) {
+        public void changed(Key key, @Nullable Cell previous, Cell now) {
             changes++;
             if (!unknown.contains(key)) {
-                assertThat(former).isEqualTo(cells.get(key));
+                assertThat(previous).isEqualTo(cells.get(key));
             }
-            assertThat(now).isNotEqualTo(former);
+            assertThat(now).isNotEqualTo(previous);
             unknown.remove(key);
             cells.put(key, now);
         }
@@ -68,11 +68,11 @@ class ObserverTest {
         void compare(@Nullable Key after, ScanOutcome.Page page) {
             TreeMap<Key, Cell> scanned = new TreeMap<>();
             page.entries().forEach(entry -> scanned.put(entry.key(), entry.cell()));
-            var told = after == null ? cells : cells.tailMap(after, false);
+            var notified = after == null ? cells : cells.tailMap(after, false);
             if (page.more()) {
-                told = told.headMap(scanned.lastKey(), true);
+                notified = notified.headMap(scanned.lastKey(), true);
             }
-            for (Key key : List.copyOf(told.keySet())) {
+            for (Key key : List.copyOf(notified.keySet())) {
                 if (!unknown.contains(key)) {
                     assertThat(scanned.get(key)).isEqualTo(cells.get(key));
                 } else if (!scanned.containsKey(key)) {
@@ -109,7 +109,7 @@ class ObserverTest {
     }
 
     @Test
-    void whatIsToldAddsUpToWhatAScanShowsAtThatMoment() {
+    void notificationsMatchScans() {
         assertNotificationsMatchScans(3_000);
     }
 
@@ -125,18 +125,18 @@ class ObserverTest {
         Random random = new Random(5);
         for (int call = 0; call < writes; call++) {
             int number = random.nextInt(150);
-            long moment = moment(call, random);
-            Cell cell = random.nextInt(5) == 0 ? tombstone(moment << 16) : live(moment << 16, random.nextInt(60));
-            bench.begin(key(number), cell, random.nextBoolean() ? Durability.FSYNC : Durability.INTERVAL);
+            long writeTime = writeTime(call, random);
+            Cell cell = random.nextInt(5) == 0 ? tombstone(writeTime << 16) : live(writeTime << 16, random.nextInt(60));
+            bench.startWrite(key(number), cell, random.nextBoolean() ? Durability.FSYNC : Durability.INTERVAL);
             if (random.nextInt(10) == 0) {
                 scan(mirror, random.nextBoolean() ? null : key(random.nextInt(150)), 1 + random.nextInt(200));
             }
             if (random.nextInt(20) == 0) {
-                List<Object> answers = new ArrayList<>();
-                bench.threads.shard(0).execute(() -> bench.store.shard(0).read(key(number), answers::add));
+                List<Object> outcomes = new ArrayList<>();
+                bench.threads.shard(0).execute(() -> bench.store.shard(0).read(key(number), outcomes::add));
             }
             if (random.nextInt(300) == 0) {
-                long purgeBoundary = moment(call, random);
+                long purgeBoundary = writeTime(call, random);
                 int slot = random.nextInt(Slots.COUNT);
                 bench.threads
                         .shard(0)
@@ -147,7 +147,7 @@ class ObserverTest {
                 bench.threads.step();
             }
             if (random.nextInt(200) == 0) {
-                bench.threads.pass(Duration.ofSeconds(1));
+                bench.threads.advance(Duration.ofSeconds(1));
             }
         }
         bench.threads.runUntilIdle();
@@ -164,13 +164,13 @@ class ObserverTest {
         assertThat(bench.store.counters().compactions()).isPositive();
     }
 
-    /** The later, the greater on the whole; some come late. */
-    private static int moment(int call, Random random) {
+    /** Returns a time that usually grows with the operation number, but is sometimes older. */
+    private static int writeTime(int call, Random random) {
         return 1 + (random.nextInt(4) == 0 ? random.nextInt(1 + call) : call);
     }
 
     @Test
-    void theFormerCellIsToldWhenItIsKnown() {
+    void reportsPreviousCellWhenKnown() {
         Mirror mirror = new Mirror();
         bench.store.observe(0, mirror);
 
@@ -184,7 +184,7 @@ class ObserverTest {
     }
 
     @Test
-    void aTableThatIsSkippedCountsOnceForEachCall() {
+    void countsBloomSkipOncePerOperation() {
         bench.store.observe(0, new Mirror());
         bench.write(key(1), live(10, 5_000));
         bench.write(key(2), live(50, 5_000));
@@ -192,11 +192,11 @@ class ObserverTest {
         assertThat(bench.files("tables", ".mapdb")).hasSize(2);
         long skipsBefore = bench.store.counters().bloomSkips();
 
-        // Not newer than the tables: whether they know more is asked for the observer and for the answer.
+        // The cell is not newer than the SSTables, so their filters are needed for both the observer and the outcome.
         bench.write(key(3), live(5, 10));
         assertThat(bench.store.counters().bloomSkips() - skipsBefore).isEqualTo(2);
 
-        // Too large to be hot.
+        // The value is too large for the row cache.
         bench.read(key(1));
         assertThat(bench.store.counters().bloomSkips() - skipsBefore).isEqualTo(2 + 1);
     }

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The greatest timestamp promised is never forgotten, whatever becomes of the log that it was written to. */
+/** Tests that the highest promised Paxos timestamp survives crashes and the deletion of log segments. */
 class PromiseTest {
 
     private SeededStore bench;
@@ -23,14 +23,14 @@ class PromiseTest {
     }
 
     private PromiseOutcome promise(long timestamp) {
-        List<PromiseOutcome> answers = new ArrayList<>();
-        bench.threads.shard(0).execute(() -> bench.store.shard(0).promise(timestamp, answers::add));
-        bench.threads.runUntil(() -> !answers.isEmpty());
-        return answers.get(0);
+        List<PromiseOutcome> outcomes = new ArrayList<>();
+        bench.threads.shard(0).execute(() -> bench.store.shard(0).promise(timestamp, outcomes::add));
+        bench.threads.runUntil(() -> !outcomes.isEmpty());
+        return outcomes.get(0);
     }
 
     @Test
-    void withoutAnyNothingIsPromised() throws IOException {
+    void highestPromiseIsInitiallyZero() throws IOException {
         bench.write(key(1), live(1_000, 10));
         bench.powerCut();
 
@@ -39,10 +39,10 @@ class PromiseTest {
     }
 
     @Test
-    void theGreatestOutlivesAPowerCutAndNoStampWillBeBelowIt() throws IOException {
+    void highestPromiseSurvivesPowerFailure() throws IOException {
         bench.write(key(1), live(1_000, 10));
-        assertThat(promise(5_000)).isEqualTo(new PromiseOutcome.Kept());
-        assertThat(promise(3_000)).isEqualTo(new PromiseOutcome.Kept());
+        assertThat(promise(5_000)).isEqualTo(new PromiseOutcome.Recorded());
+        assertThat(promise(3_000)).isEqualTo(new PromiseOutcome.Recorded());
 
         bench.powerCut();
 
@@ -51,7 +51,7 @@ class PromiseTest {
     }
 
     @Test
-    void itOutlivesTheSegmentThatItWasWrittenTo() throws IOException {
+    void promiseSurvivesSegmentDeletion() throws IOException {
         promise(1L << 40);
         String first = bench.files("log", ".log").get(0);
         for (int number = 0; bench.files("log", ".log").contains(first); number++) {
@@ -66,26 +66,26 @@ class PromiseTest {
     }
 
     @Test
-    void noMoreWaitForTheLogThanThereIsRoomFor() {
-        List<PromiseOutcome> answers = new ArrayList<>();
-        long most = TestSettings.tiny(1).maxPendingBytes();
+    void rejectsPromisesAbovePendingBytesLimit() {
+        List<PromiseOutcome> outcomes = new ArrayList<>();
+        long limit = TestSettings.tiny(1).maxPendingBytes();
         bench.threads.shard(0).execute(() -> {
-            for (long timestamp = 1; timestamp <= most; timestamp++) {
-                bench.store.shard(0).promise(timestamp, answers::add);
+            for (long timestamp = 1; timestamp <= limit; timestamp++) {
+                bench.store.shard(0).promise(timestamp, outcomes::add);
             }
         });
-        bench.threads.runUntil(() -> answers.size() == most);
+        bench.threads.runUntil(() -> outcomes.size() == limit);
 
-        assertThat(answers).contains(new PromiseOutcome.Kept());
-        assertThat(answers)
+        assertThat(outcomes).contains(new PromiseOutcome.Recorded());
+        assertThat(outcomes)
                 .filteredOn(PromiseOutcome.Refused.class::isInstance)
-                .hasSizeGreaterThan((int) most / 2)
+                .hasSizeGreaterThan((int) limit / 2)
                 .allMatch(refused -> ((PromiseOutcome.Refused) refused).fault() == StorageFault.OVERLOADED);
     }
 
     @Test
-    void onAFullDiskNoneIsKept() throws IOException {
-        bench.disk.fill(true);
+    void rejectsPromiseWhenDiskIsFull() throws IOException {
+        bench.disk.setFull(true);
 
         assertThat(promise(5_000))
                 .isInstanceOfSatisfying(

@@ -27,11 +27,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Dead cells are forgotten only past their slot's purge boundary, and nothing returns from behind it (invariant 5). */
+/**
+ * Tests that tombstones and expired cells are dropped only if they precede the purge boundary, and that deleted values
+ * never reappear (invariant 5).
+ */
 class PurgeTest {
 
     private static final NodeId NODE = new NodeId(1, 2);
-    private static final int MANY = 150;
+    private static final int KEYS = 150;
 
     private SeededStore bench;
 
@@ -40,16 +43,16 @@ class PurgeTest {
         bench = new SeededStore(TestSettings.tiny(1).withPurgeInterval(Duration.ofSeconds(1)));
     }
 
-    private static Cell live(long moment) {
-        return expiring(moment, Cell.NEVER);
+    private static Cell live(long millis) {
+        return expiring(millis, Cell.NEVER);
     }
 
-    private static Cell expiring(long moment, long expiresAt) {
-        return new Cell.Live(new Version(moment << 16, NODE), expiresAt, new byte[100]);
+    private static Cell expiring(long millis, long expiresAt) {
+        return new Cell.Live(new Version(millis << 16, NODE), expiresAt, new byte[100]);
     }
 
-    private static Cell tombstone(long moment) {
-        return new Cell.Tombstone(new Version(moment << 16, NODE));
+    private static Cell tombstone(long millis) {
+        return new Cell.Tombstone(new Version(millis << 16, NODE));
     }
 
     private @Nullable Cell read(Key key) {
@@ -58,25 +61,25 @@ class PurgeTest {
         return ((ReadOutcome.Found) outcome).cell();
     }
 
-    /** Other keys, so many that all before is in tables, and merged with more. */
-    private void fillUp(long moment, int number) {
+    /** Writes enough other keys to flush and compact all earlier writes. */
+    private void forceCompaction(long millis, int number) {
         for (int i = 0; i < 60; i++) {
-            bench.write(key(number + i), live(moment));
+            bench.write(key(number + i), live(millis));
         }
         bench.threads.runUntilIdle();
     }
 
-    // ---- what is seen
+    // ---- visibility
 
     @Test
-    void aTombstoneAndAnExpiredValueOlderThanThePurgeBoundaryAreSeenByNobody() throws IOException {
+    void hidesTombstonesAndExpiredValuesBeforeBoundary() throws IOException {
         bench.write(key(1), tombstone(10));
         bench.write(key(2), expiring(10, 15));
         bench.write(key(3), live(10));
         bench.write(key(4), expiring(10, 30));
         bench.write(key(5), tombstone(20));
 
-        for (int life = 0; life < 2; life++) {
+        for (int run = 0; run < 2; run++) {
             bench.raise(20);
 
             assertThat(read(key(1))).isNull();
@@ -90,7 +93,7 @@ class PurgeTest {
     }
 
     @Test
-    void thePurgeBoundaryIsThereAgainAfterARestart() throws IOException {
+    void purgeBoundarySurvivesRestart() throws IOException {
         bench.write(key(1), tombstone(10));
         bench.raise(20);
 
@@ -103,16 +106,16 @@ class PurgeTest {
     }
 
     @Test
-    void whatIsPastIsJudgedByTheJoinOfAllThereIs() throws IOException {
+    void decidesVisibilityOnNewestCell() throws IOException {
         bench.write(key(1), live(5));
         bench.write(key(2), tombstone(5));
-        fillUp(1, 1000);
+        forceCompaction(1, 1000);
         bench.write(key(1), tombstone(10));
         bench.write(key(2), live(10));
-        fillUp(2, 2000);
+        forceCompaction(2, 2000);
         bench.raise(20);
 
-        for (int life = 0; life < 2; life++) {
+        for (int run = 0; run < 2; run++) {
             assertThat(read(key(1))).isNull();
             assertThat(read(key(2))).isEqualTo(live(10));
             assertThat(bench.scanAll()).extracting(Entry::key).contains(key(2)).doesNotContain(key(1));
@@ -121,8 +124,8 @@ class PurgeTest {
     }
 
     @Test
-    void aPageBehindAStretchOfHiddenCellsHasEntriesOrIsTheLast() {
-        for (int i = 0; i < MANY; i++) {
+    void onlyLastScanPageMayBeEmpty() {
+        for (int i = 0; i < KEYS; i++) {
             bench.write(key(i), i % 50 == 0 ? live(10) : tombstone(10));
         }
         bench.raise(20);
@@ -139,7 +142,7 @@ class PurgeTest {
     }
 
     @Test
-    void aPageShowsWhatWasJoinedWhileItsScanPassedOverHiddenCells() throws IOException {
+    void pageShowsConcurrentWriteToSkippedRange() throws IOException {
         assertPageShowsConcurrentWrite(3);
     }
 
@@ -150,23 +153,23 @@ class PurgeTest {
     }
 
     private void assertPageShowsConcurrentWrite(int stride) throws IOException {
-        int joinedFirst = 0;
+        int writtenFirst = 0;
         for (int steps = 2; steps < 40; steps += stride) {
             open();
             TreeSet<Key> keys = new TreeSet<>();
-            for (int i = 0; i < MANY; i++) {
+            for (int i = 0; i < KEYS; i++) {
                 keys.add(key(i));
                 bench.write(key(i), tombstone(10));
             }
             bench.raise(20);
             bench.threads.runUntilIdle();
-            List<Boolean> wasJoined = new ArrayList<>();
+            List<Boolean> wasWritten = new ArrayList<>();
             List<ScanOutcome> pages = new ArrayList<>();
-            List<WriteOutcome> answers = new ArrayList<>();
+            List<WriteOutcome> outcomes = new ArrayList<>();
             bench.threads
                     .shard(0)
                     .execute(() -> bench.store.shard(0).scan(0, Slots.COUNT - 1, null, 3, page -> {
-                        wasJoined.add(!answers.isEmpty());
+                        wasWritten.add(!outcomes.isEmpty());
                         pages.add(page);
                     }));
             for (int step = 0; step < steps; step++) {
@@ -174,28 +177,28 @@ class PurgeTest {
             }
             bench.threads
                     .shard(0)
-                    .execute(() -> bench.store.shard(0).write(keys.first(), live(30), Durability.FSYNC, answers::add));
+                    .execute(() -> bench.store.shard(0).write(keys.first(), live(30), Durability.FSYNC, outcomes::add));
             bench.threads.runUntilIdle();
 
-            List<Entry> expected = wasJoined.get(0) ? List.of(new Entry(keys.first(), live(30))) : List.of();
+            List<Entry> expected = wasWritten.get(0) ? List.of(new Entry(keys.first(), live(30))) : List.of();
             assertThat(((ScanOutcome.Page) pages.get(0)).entries()).isEqualTo(expected);
-            joinedFirst += wasJoined.get(0) ? 1 : 0;
+            writtenFirst += wasWritten.get(0) ? 1 : 0;
         }
-        assertThat(joinedFirst).isGreaterThan(10 / stride);
+        assertThat(writtenFirst).isGreaterThan(10 / stride);
     }
 
-    // ---- what comes late
+    // ---- late writes
 
     @Test
-    void aCellFromBeforeThePurgeBoundaryIsNotTakenIntoAKeyThatIsNotHeld() throws IOException {
+    void dropsLateWriteToAbsentKey() throws IOException {
         bench.write(key(1), tombstone(10));
         bench.raise(20);
 
         for (int number : List.of(1, 2)) {
             assertThat(bench.write(key(number), live(8)))
-                    .isEqualTo(new WriteOutcome.Held(PurgeBoundaries.tombstone(20)));
+                    .isEqualTo(new WriteOutcome.Stored(PurgeBoundaries.tombstone(20)));
             assertThat(bench.write(key(number), live(19)))
-                    .isEqualTo(new WriteOutcome.Held(PurgeBoundaries.tombstone(20)));
+                    .isEqualTo(new WriteOutcome.Stored(PurgeBoundaries.tombstone(20)));
             assertThat(read(key(number))).isNull();
         }
         bench.powerCut();
@@ -203,58 +206,58 @@ class PurgeTest {
         assertThat(read(key(2))).isNull();
         assertThat(bench.scanAll()).isEmpty();
 
-        assertThat(bench.write(key(1), live(20))).isEqualTo(new WriteOutcome.Held(live(20)));
+        assertThat(bench.write(key(1), live(20))).isEqualTo(new WriteOutcome.Stored(live(20)));
         assertThat(read(key(1))).isEqualTo(live(20));
     }
 
     @Test
-    void aLateCellIsJudgedByWhatTheTablesHold() throws IOException {
+    void checksLateWriteAgainstSsTables() throws IOException {
         bench.write(key(1), live(10));
         bench.write(key(2), tombstone(10));
-        fillUp(30, 1000);
+        forceCompaction(30, 1000);
         bench.raise(20);
         bench.powerCut();
 
-        assertThat(bench.write(key(1), live(15))).isEqualTo(new WriteOutcome.Held(live(15)));
-        assertThat(bench.write(key(2), live(15))).isEqualTo(new WriteOutcome.Held(PurgeBoundaries.tombstone(20)));
-        assertThat(bench.write(key(1), live(12))).isEqualTo(new WriteOutcome.Held(live(15)));
+        assertThat(bench.write(key(1), live(15))).isEqualTo(new WriteOutcome.Stored(live(15)));
+        assertThat(bench.write(key(2), live(15))).isEqualTo(new WriteOutcome.Stored(PurgeBoundaries.tombstone(20)));
+        assertThat(bench.write(key(1), live(12))).isEqualTo(new WriteOutcome.Stored(live(15)));
         assertThat(read(key(1))).isEqualTo(live(15));
     }
 
     @Test
-    void ofTwoLateCellsAtOnceTheSecondIsJudgedByWhatTheFirstLeft() {
+    void secondLateWriteSeesResultOfFirst() {
         bench.write(key(1), live(10));
         bench.raise(20);
 
-        List<WriteOutcome> deletion = bench.begin(key(1), tombstone(15), Durability.FSYNC);
-        List<WriteOutcome> value = bench.begin(key(1), live(12), Durability.FSYNC);
+        List<WriteOutcome> deletion = bench.startWrite(key(1), tombstone(15), Durability.FSYNC);
+        List<WriteOutcome> value = bench.startWrite(key(1), live(12), Durability.FSYNC);
         bench.threads.runUntilIdle();
 
-        assertThat(deletion).containsExactly(new WriteOutcome.Held(PurgeBoundaries.tombstone(20)));
-        assertThat(value).containsExactly(new WriteOutcome.Held(PurgeBoundaries.tombstone(20)));
+        assertThat(deletion).containsExactly(new WriteOutcome.Stored(PurgeBoundaries.tombstone(20)));
+        assertThat(value).containsExactly(new WriteOutcome.Stored(PurgeBoundaries.tombstone(20)));
         assertThat(read(key(1))).isNull();
     }
 
     @Test
-    void whatWaitsToBeJudgedIsNotSettled() {
+    void writeBarrierWaitsForLateWrites() {
         bench.write(key(1), live(10));
-        fillUp(31, 1000);
+        forceCompaction(31, 1000);
         bench.raise(20);
         List<ReadOutcome> read = new ArrayList<>();
         bench.threads.shard(0).execute(() -> {
             var storage = bench.store.shard(0);
             storage.write(key(1), live(15), Durability.FSYNC, outcome -> {});
-            storage.settled(() -> storage.read(key(1), read::add));
+            storage.afterPendingWrites(() -> storage.read(key(1), read::add));
         });
         bench.threads.runUntilIdle();
 
         assertThat(read).containsExactly(new ReadOutcome.Found(live(15)));
     }
 
-    // ---- raising
+    // ---- raising the boundary
 
     @Test
-    void whatWasAcknowledgedBeforeAPurgeBoundaryWasRaisedIsData() throws IOException {
+    void raisingBoundaryKeepsAcknowledgedValues() throws IOException {
         bench.write(key(1), live(10));
         bench.raise(20);
         bench.powerCut();
@@ -263,12 +266,12 @@ class PurgeTest {
     }
 
     @Test
-    void whatARaisedPurgeBoundaryReliesOnIsDurableAlsoForCachesThatAreSyncedAtIntervals() throws IOException {
+    void raisingBoundarySyncsIntervalWritesFirst() throws IOException {
         for (int seed = 0; seed < 20; seed++) {
             bench = new SeededStore(TestSettings.tiny(1), seed);
             bench.write(key(1), live(10));
-            List<WriteOutcome> answer = bench.begin(key(1), tombstone(15), Durability.INTERVAL);
-            bench.threads.runUntil(() -> !answer.isEmpty());
+            List<WriteOutcome> outcomes = bench.startWrite(key(1), tombstone(15), Durability.INTERVAL);
+            bench.threads.runUntil(() -> !outcomes.isEmpty());
             bench.raise(20);
             bench.powerCut();
 
@@ -278,9 +281,9 @@ class PurgeTest {
     }
 
     @Test
-    void aPurgeBoundaryCountsOnlyOnceItIsDurable() throws IOException {
+    void boundaryTakesEffectOnlyWhenDurable() throws IOException {
         bench.write(key(1), tombstone(10));
-        bench.cramped.fill("slots/");
+        bench.faults.fill("slots/");
         List<Boolean> raised = new ArrayList<>();
         bench.threads
                 .shard(0)
@@ -291,8 +294,8 @@ class PurgeTest {
         assertThat(bench.store.purgeBoundaries(0).of(7)).isEqualTo(PurgeBoundaries.NONE);
         assertThat(read(key(1))).isEqualTo(tombstone(10));
 
-        bench.cramped.fill(null);
-        bench.threads.pass(Duration.ofSeconds(2));
+        bench.faults.fill(null);
+        bench.threads.advance(Duration.ofSeconds(2));
         bench.threads.runUntilIdle();
         assertThat(raised).containsExactly(true);
         bench.powerCut();
@@ -300,22 +303,22 @@ class PurgeTest {
     }
 
     @Test
-    void theObserverIsToldOfARaiseOnlyWhenSomethingMayBePast() {
-        List<String> told = new ArrayList<>();
+    void notifiesObserverOnlyIfBoundaryMayHideCells() {
+        List<String> events = new ArrayList<>();
         bench.store.observe(0, new CellObserver() {
             @Override
-            public void changed(Key key, @Nullable Cell former, Cell now) {
-                told.add(former == null ? "new" : "changed");
+            public void changed(Key key, @Nullable Cell previous, Cell now) {
+                events.add(previous == null ? "new" : "changed");
             }
 
             @Override
             public void overwritten(Key key, Cell written, boolean isRead) {
-                told.add("overwritten");
+                events.add("overwritten");
             }
 
             @Override
             public void changed(int firstSlot, int lastSlot) {
-                told.add(firstSlot + ".." + lastSlot);
+                events.add(firstSlot + ".." + lastSlot);
             }
         });
         bench.write(key(1), live(10));
@@ -325,30 +328,28 @@ class PurgeTest {
         bench.raise(21);
         bench.write(key(1), live(30));
 
-        assertThat(told).containsExactly("new", "changed", "0..16383", "new");
+        assertThat(events).containsExactly("new", "changed", "0..16383", "new");
     }
 
     @Test
-    void aDamagedOrMissingLedgerKeepsTheStoreFromOpening() throws IOException {
+    void failsToOpenWithDamagedOrMissingSlotMetadata() throws IOException {
         bench.raise(20);
 
         bench.disk.flipBit("slots/slotMetadata", 20, 0);
-        assertThatThrownBy(bench::powerCut)
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("metadata of the slots");
+        assertThatThrownBy(bench::powerCut).isInstanceOf(IOException.class).hasMessageContaining("slot metadata file");
 
         bench.disk.delete("slots/slotMetadata");
         assertThatThrownBy(bench::start).isInstanceOf(IOException.class).hasMessageContaining("is missing");
     }
 
-    // ---- what compactions drop
+    // ---- compaction
 
     @Test
-    void deadCellsLeaveTheTablesSomeTimeAfterThePurgeBoundaryHasPassedThem() throws IOException {
-        for (int i = 0; i < MANY; i++) {
+    void compactionDropsPurgeableCells() throws IOException {
+        for (int i = 0; i < KEYS; i++) {
             bench.write(key(i), i % 3 == 0 ? expiring(5, 9) : live(5));
         }
-        for (int i = 0; i < MANY; i++) {
+        for (int i = 0; i < KEYS; i++) {
             if (i % 3 == 1) {
                 bench.write(key(i), tombstone(10));
             }
@@ -357,20 +358,20 @@ class PurgeTest {
         bench.purge();
         bench.purge();
 
-        assertThat(bench.store.counters().purged()).isGreaterThan(MANY / 2);
-        for (int life = 0; life < 2; life++) {
-            assertThat(bench.scanAll()).hasSize(MANY / 3);
-            for (int i = 0; i < MANY; i++) {
+        assertThat(bench.store.counters().purged()).isGreaterThan(KEYS / 2);
+        for (int run = 0; run < 2; run++) {
+            assertThat(bench.scanAll()).hasSize(KEYS / 3);
+            for (int i = 0; i < KEYS; i++) {
                 assertThat(read(key(i))).isEqualTo(i % 3 == 2 ? live(5) : null);
             }
             bench.powerCut();
         }
-        assertThat(bench.write(key(1), live(5))).isEqualTo(new WriteOutcome.Held(PurgeBoundaries.tombstone(20)));
+        assertThat(bench.write(key(1), live(5))).isEqualTo(new WriteOutcome.Stored(PurgeBoundaries.tombstone(20)));
     }
 
-    /** The older cells are in memory and in the log alone when the purge boundary is raised. */
+    /** The older cells are only in the memtable and the commit log when the boundary is raised. */
     @Test
-    void aDeletionStaysAsLongAsTheLogHoldsWhatItHides() throws IOException {
+    void keepsTombstoneWhileLogContainsShadowedValue() throws IOException {
         assertDeletionSurvivesPowerCut(7);
     }
 
@@ -388,13 +389,13 @@ class PurgeTest {
             for (int i = 0; i < 12; i++) {
                 bench.write(key(i), tombstone(10));
             }
-            fillUp(11, 1000);
+            forceCompaction(11, 1000);
             for (int i = 0; i < 12; i++) {
                 bench.write(key(i), live(5));
             }
             bench.raise(20);
             bench.threads.runUntilIdle();
-            bench.threads.pass(Duration.ofSeconds(1));
+            bench.threads.advance(Duration.ofSeconds(1));
             for (int step = 0; step < steps; step++) {
                 bench.threads.step();
             }
@@ -409,7 +410,7 @@ class PurgeTest {
     }
 
     @Test
-    void aDeletionAndWhatItHidesInAnotherTableAreMergedToLetBothGo() {
+    void compactsOverlappingSsTablesToPurgeTombstones() {
         for (int i = 0; i < 25; i++) {
             bench.write(key(i), live(5));
         }
@@ -425,20 +426,20 @@ class PurgeTest {
     }
 
     @Test
-    void aTableOfNothingButDeadCellsIsGone() {
-        for (int i = 0; i < MANY; i++) {
+    void deletesSsTableWithOnlyPurgeableCells() {
+        for (int i = 0; i < KEYS; i++) {
             bench.write(key(i), tombstone(5));
         }
         bench.raise(20);
         bench.purge();
 
-        assertThat(bench.store.counters().purged()).isEqualTo(MANY);
+        assertThat(bench.store.counters().purged()).isEqualTo(KEYS);
         assertThat(bench.files("tables", ".mapdb")).isEmpty();
         assertThat(bench.scanAll()).isEmpty();
     }
 
     @Test
-    void aCompactionThatFailsIsStillDueAtTheNextFlush() throws IOException {
+    void retriesFailedCompactionAfterNextFlush() throws IOException {
         assertFailedCompactionIsRetried(3);
     }
 
@@ -457,17 +458,17 @@ class PurgeTest {
             }
             bench.raise(20);
             bench.threads.runUntilIdle();
-            bench.threads.pass(Duration.ofSeconds(1));
+            bench.threads.advance(Duration.ofSeconds(1));
             for (int step = 0; step < steps; step++) {
                 bench.threads.step();
             }
-            bench.cramped.fill("tables/");
-            pass(Duration.ofSeconds(10));
-            bench.cramped.fill(null);
+            bench.faults.fill("tables/");
+            advance(Duration.ofSeconds(10));
+            bench.faults.fill(null);
             long flushes = bench.store.counters().flushes();
             long purged = bench.store.counters().purged();
-            pass(Duration.ofSeconds(10));
-            // The round's flush was done, and the rest was not.
+            advance(Duration.ofSeconds(10));
+            // Count the runs in which the flush succeeded but the compaction failed.
             failed += flushes == bench.store.counters().flushes() && purged == 0 ? 1 : 0;
 
             flushes = bench.store.counters().flushes();
@@ -481,68 +482,68 @@ class PurgeTest {
         assertThat(failed).isPositive();
     }
 
-    // ---- rounds
+    // ---- purge rounds
 
-    private void raiseOverDeadCells() {
-        for (int i = 0; i < MANY; i++) {
+    private void writePurgeableTombstones() {
+        for (int i = 0; i < KEYS; i++) {
             bench.write(key(i), tombstone(5));
         }
         bench.raise(20);
     }
 
-    private void pass(Duration time) {
+    private void advance(Duration time) {
         for (int step = 0; step < 10; step++) {
-            bench.threads.pass(time.dividedBy(10));
+            bench.threads.advance(time.dividedBy(10));
             bench.threads.runUntilIdle();
         }
     }
 
     @Test
-    void aRoundThatIsHeldUpByAFullOrFailingDiskGoesOnByItself() throws IOException {
-        List<BiConsumer<CrampedDisk, Boolean>> obstacles = List.of(
-                (disk, isThere) -> disk.fill(isThere ? "tables/" : null),
-                (disk, isThere) -> disk.fill(isThere ? "log/" : null),
-                (disk, isThere) -> disk.keep(isThere ? "log" : null));
-        for (BiConsumer<CrampedDisk, Boolean> obstacle : obstacles) {
+    void purgeRoundResumesAfterDiskFault() throws IOException {
+        List<BiConsumer<FaultyDisk, Boolean>> faults = List.of(
+                (disk, isActive) -> disk.fill(isActive ? "tables/" : null),
+                (disk, isActive) -> disk.fill(isActive ? "log/" : null),
+                (disk, isActive) -> disk.failDeletesIn(isActive ? "log" : null));
+        for (BiConsumer<FaultyDisk, Boolean> fault : faults) {
             open();
-            raiseOverDeadCells();
-            obstacle.accept(bench.cramped, true);
+            writePurgeableTombstones();
+            fault.accept(bench.faults, true);
             bench.purge();
-            pass(Duration.ofSeconds(10));
+            advance(Duration.ofSeconds(10));
             assertThat(bench.store.counters().purged()).isZero();
 
-            obstacle.accept(bench.cramped, false);
-            pass(Duration.ofSeconds(10));
-            assertThat(bench.store.counters().purged()).isEqualTo(MANY);
+            fault.accept(bench.faults, false);
+            advance(Duration.ofSeconds(10));
+            assertThat(bench.store.counters().purged()).isEqualTo(KEYS);
             assertThat(bench.files("tables", ".mapdb")).isEmpty();
         }
     }
 
     @Test
-    void howeverManyRoundsThereWereNoMoreTimersWait() throws IOException {
+    void purgeRoundsLeakNoTimers() throws IOException {
         bench = new SeededStore(TestSettings.tiny(1).withPurgeInterval(Duration.ofMillis(10)));
         bench.threads.runUntilIdle();
-        int before = bench.threads.waiting();
+        int before = bench.threads.pendingTimers();
         for (int round = 1; round < 20; round++) {
             bench.write(key(round), tombstone(round));
             bench.raise(round + 1);
             bench.purge();
         }
-        assertThat(bench.threads.waiting()).isEqualTo(before);
+        assertThat(bench.threads.pendingTimers()).isEqualTo(before);
     }
 
     @Test
-    void aClosedStoreIsNotKeptAliveByARoundThatIsHeldUp() throws IOException {
+    void closingStoreStopsStalledPurgeRound() throws IOException {
         for (String folder : List.of("tables/", "log/")) {
             open();
-            raiseOverDeadCells();
-            bench.cramped.fill(folder);
+            writePurgeableTombstones();
+            bench.faults.fill(folder);
             bench.purge();
 
             bench.close();
-            pass(Duration.ofSeconds(10));
-            // What is left is the scrub's, which waits for tomorrow.
-            assertThat(bench.threads.waiting()).isEqualTo(1);
+            advance(Duration.ofSeconds(10));
+            // The only remaining timer is the daily scrub.
+            assertThat(bench.threads.pendingTimers()).isEqualTo(1);
         }
     }
 }

@@ -2,8 +2,8 @@ package io.murmur.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.Storage;
-import io.murmur.cluster.Uses;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Durability;
@@ -16,17 +16,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which values count as used. */
+/** Tests which values eviction treats as used. */
 class RowCacheUsesTest {
 
     private static final NodeId NODE = new NodeId(1, 1);
     private static final long LATEST = -1;
-    private static final int MANY = 5_000;
+    private static final int KEYS = 5_000;
 
     private final SeededBench bench = new SeededBench(
             1,
             (disk, threads) -> ReplicaStore.open(
-                            TestSettings.tinyWithAllHot(), disk, threads, threads.threads(), (reason, cause) -> {
+                            TestSettings.tinyWithLargeRowCache(), disk, threads, threads.threads(), (reason, cause) -> {
                                 throw new AssertionError(reason, cause);
                             })
                     .shard(0));
@@ -40,27 +40,27 @@ class RowCacheUsesTest {
     }
 
     private void read(String key) {
-        bench.<Storage.ReadOutcome>answerOf((storage, then) -> storage.read(Key.of("cache", key), then));
+        bench.<Storage.ReadOutcome>execute((storage, callback) -> storage.read(Key.of("cache", key), callback));
     }
 
-    private List<Uses.Used> used(long upToTimestamp) {
-        return bench.answerOf((storage, then) -> storage.uses().find("cache", upToTimestamp, MANY, then));
+    private List<AccessCounters.AccessCount> used(long upToTimestamp) {
+        return bench.execute((storage, callback) -> storage.uses().find("cache", upToTimestamp, KEYS, callback));
     }
 
     @Test
-    void whatHasBeenReadSinceItCameCounts() {
+    void countsReadsSinceInsertion() {
         write("read", 10, "value");
         write("unread", 11, "value");
         read("read");
         read("read");
 
-        assertThat(used(LATEST)).containsExactly(new Uses.Used(Key.of("cache", "read"), 2, false));
+        assertThat(used(LATEST)).containsExactly(new AccessCounters.AccessCount(Key.of("cache", "read"), 2, false));
         assertThat(used(10)).hasSize(1);
         assertThat(used(9)).isEmpty();
     }
 
     @Test
-    void aValueThatIsWrittenAnewIsAsANewOne() {
+    void rewritingSameValueResetsUseCount() {
         write("key", 10, "value");
         read("key");
 
@@ -70,28 +70,29 @@ class RowCacheUsesTest {
     }
 
     @Test
-    void allAreFoundAmongMany() {
-        for (int key = 0; key < MANY; key++) {
+    void findsAllUsedValuesInLargeCache() {
+        for (int key = 0; key < KEYS; key++) {
             write("key-" + key, 10 + key, "value");
         }
         read("key-0");
-        read("key-" + (MANY - 1));
+        read("key-" + (KEYS - 1));
 
-        assertThat(used(LATEST)).extracting(one -> one.key().toString()).hasSize(2);
+        assertThat(used(LATEST)).extracting(entry -> entry.key().toString()).hasSize(2);
     }
 
     private boolean isOnProbation(String key) {
-        return bench.<Uses.Used>answerOf(
-                        (storage, then) -> then.accept(storage.uses().of(Key.of("cache", key))))
+        return bench.<AccessCounters.AccessCount>execute(
+                        (storage, callback) -> callback.accept(storage.uses().of(Key.of("cache", key))))
                 .isOnProbation();
     }
 
     private void store(Key key, Cell cell) {
-        bench.<Storage.WriteOutcome>answerOf((storage, then) -> storage.write(key, cell, Durability.INTERVAL, then));
+        bench.<Storage.WriteOutcome>execute(
+                (storage, callback) -> storage.write(key, cell, Durability.INTERVAL, callback));
     }
 
     @Test
-    void aValueIsOnProbationUntilItIsReadAndAskingIsNoRead() {
+    void valueStaysOnProbationUntilRead() {
         write("key", 10, "value");
         assertThat(isOnProbation("key")).isTrue();
         assertThat(isOnProbation("key")).isTrue();
@@ -103,7 +104,7 @@ class RowCacheUsesTest {
     }
 
     @Test
-    void aValueThatComesBackToItsGhostIsPromotedAndIsNewOnceAMarkHasTakenTheGhost() {
+    void promotesReinsertedValueOnlyWhileGhostExists() {
         for (String key : List.of("soon", "late")) {
             write(key, 10, "value".repeat(20));
             store(Key.of("cache", key), new Cell.Live(new Version(20, NODE), -1, new byte[0]));

@@ -7,56 +7,56 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/** A storage over a simulated disk, on seeded threads. */
+/** Runs a storage on a simulated disk with deterministic scheduling. */
 final class SeededBench implements StorageBench {
 
     private final RandomGenerator random;
     private final SimulatedDisk disk;
-    private final Opening opening;
+    private final StorageFactory factory;
     private SeededThreads threads;
     private Storage storage;
 
     /** Opens the storage under test. */
-    interface Opening {
+    interface StorageFactory {
         Storage open(SimulatedDisk disk, SeededThreads threads) throws IOException;
     }
 
-    SeededBench(long seed, Opening opening) throws IOException {
+    SeededBench(long seed, StorageFactory factory) throws IOException {
         this.random = new Random(seed);
         this.disk = new SimulatedDisk(random);
-        this.opening = opening;
+        this.factory = factory;
         this.threads = new SeededThreads(random, 1);
-        this.storage = opening.open(disk, threads);
+        this.storage = factory.open(disk, threads);
     }
 
     @Override
-    public <T> T answerOf(Call<T> call) {
-        return await(begin(call));
+    public <T> T execute(Call<T> call) {
+        return await(start(call));
     }
 
     @Override
-    public <T> CompletableFuture<T> begin(Call<T> call) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
+    public <T> CompletableFuture<T> start(Call<T> call) {
+        CompletableFuture<T> result = new CompletableFuture<>();
         Storage current = storage;
-        threads.shard(0).execute(() -> call.on(current, answer::complete));
-        return answer;
+        threads.shard(0).execute(() -> call.on(current, result::complete));
+        return result;
     }
 
     @Override
-    public <T> T await(CompletableFuture<T> answer) {
-        threads.runUntil(answer::isDone);
-        return answer.join();
+    public <T> T await(CompletableFuture<T> result) {
+        threads.runUntil(result::isDone);
+        return result.join();
     }
 
     @Override
     public void restart() throws IOException {
         disk.crash();
         threads = new SeededThreads(random, 1);
-        storage = opening.open(disk, threads);
+        storage = factory.open(disk, threads);
     }
 
     @Override
     public void close() {
-        // Nothing outside this process was touched.
+        // There are no real resources to release.
     }
 }

@@ -16,12 +16,12 @@ import java.util.Random;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** A store of one shard over a simulated disk on seeded threads, laid open for tests of what happens inside. */
+/** A single-shard store on a simulated disk with deterministic scheduling, which exposes its internals to tests. */
 final class SeededStore {
 
     final Random random;
     final SimulatedDisk disk;
-    final CrampedDisk cramped;
+    final FaultyDisk faults;
     final List<String> fatal = new ArrayList<>();
     SeededThreads threads;
     ReplicaStore store;
@@ -36,70 +36,70 @@ final class SeededStore {
         this.settings = settings;
         this.random = new Random(seed);
         this.disk = new SimulatedDisk(random);
-        this.cramped = new CrampedDisk(disk);
+        this.faults = new FaultyDisk(disk);
         this.threads = new SeededThreads(random, 1);
-        this.store = opened();
+        this.store = openStore();
     }
 
-    private ReplicaStore opened() throws IOException {
-        return ReplicaStore.open(settings, cramped, threads, threads.threads(), (reason, cause) -> fatal.add(reason));
+    private ReplicaStore openStore() throws IOException {
+        return ReplicaStore.open(settings, faults, threads, threads.threads(), (reason, cause) -> fatal.add(reason));
     }
 
-    /** The power goes and comes back. */
+    /** Simulates a power failure and restarts the store. */
     void powerCut() throws IOException {
         disk.crash();
         start();
     }
 
-    /** A new process over the same disk. */
+    /** Opens a new store on the same disk, as a restarted process would. */
     void start() throws IOException {
         threads = new SeededThreads(random, 1);
-        store = opened();
+        store = openStore();
     }
 
-    /** Closes the store when nothing is under way, then ends the log's thread. */
+    /** Runs all pending tasks, closes the store and shuts down the log executor. */
     void close() {
         threads.runUntilIdle();
-        threads.logBy(Runnable::run);
+        threads.setLogExecutor(Runnable::run);
         store.close();
-        threads.logBy(task -> {
+        threads.setLogExecutor(task -> {
             throw new RejectedExecutionException("closed");
         });
     }
 
-    /** Begins a write; the answer is added to the list when it comes. */
-    List<WriteOutcome> begin(Key key, Cell cell, Durability durability) {
-        List<WriteOutcome> answers = new ArrayList<>();
-        threads.shard(0).execute(() -> store.shard(0).write(key, cell, durability, answers::add));
-        return answers;
+    /** Starts a write, and returns a list that will receive its outcome. */
+    List<WriteOutcome> startWrite(Key key, Cell cell, Durability durability) {
+        List<WriteOutcome> outcomes = new ArrayList<>();
+        threads.shard(0).execute(() -> store.shard(0).write(key, cell, durability, outcomes::add));
+        return outcomes;
     }
 
     WriteOutcome write(Key key, Cell cell) {
-        List<WriteOutcome> answers = begin(key, cell, Durability.FSYNC);
-        threads.runUntil(() -> !answers.isEmpty());
-        return answers.get(0);
+        List<WriteOutcome> outcomes = startWrite(key, cell, Durability.FSYNC);
+        threads.runUntil(() -> !outcomes.isEmpty());
+        return outcomes.get(0);
     }
 
     ReadOutcome read(Key key) {
-        List<ReadOutcome> answers = new ArrayList<>();
-        threads.shard(0).execute(() -> store.shard(0).read(key, answers::add));
-        threads.runUntil(() -> !answers.isEmpty());
-        return answers.get(0);
+        List<ReadOutcome> outcomes = new ArrayList<>();
+        threads.shard(0).execute(() -> store.shard(0).read(key, outcomes::add));
+        threads.runUntil(() -> !outcomes.isEmpty());
+        return outcomes.get(0);
     }
 
     ScanOutcome scan(@Nullable Key after, int limit) {
-        List<ScanOutcome> answers = new ArrayList<>();
-        threads.shard(0).execute(() -> store.shard(0).scan(0, Slots.COUNT - 1, after, limit, answers::add));
-        threads.runUntil(() -> !answers.isEmpty());
-        return answers.get(0);
+        List<ScanOutcome> outcomes = new ArrayList<>();
+        threads.shard(0).execute(() -> store.shard(0).scan(0, Slots.COUNT - 1, after, limit, outcomes::add));
+        threads.runUntil(() -> !outcomes.isEmpty());
+        return outcomes.get(0);
     }
 
-    /** All that a scan sees, of all slots. */
+    /** Returns the visible entries of all slots. */
     List<Entry> scanAll() {
         return ((ScanOutcome.Page) scan(null, 100_000)).entries();
     }
 
-    /** Raises the purge boundaries of all slots, and waits until they count. */
+    /** Raises the purge boundaries of all slots, and waits until they take effect. */
     void raise(long wallMillis) {
         List<Boolean> done = new ArrayList<>();
         threads.shard(0)
@@ -107,14 +107,14 @@ final class SeededStore {
         threads.runUntil(() -> !done.isEmpty());
     }
 
-    /** Long enough for a purge to begin, and all that follows from it. */
+    /** Advances time by one purge interval, and runs all resulting tasks. */
     void purge() {
         threads.runUntilIdle();
-        threads.pass(settings.purgeInterval());
+        threads.advance(settings.purgeInterval());
         threads.runUntilIdle();
     }
 
-    /** So many keys with values of a hundred bytes, and all that follows from them, done. */
+    /** Writes keys with 100-byte values, and runs the resulting flushes and compactions. */
     void fill(int keys, long firstTimestamp) {
         for (int i = 0; i < keys; i++) {
             write(StorageContract.key(i), StorageContract.live(firstTimestamp + i, 100));

@@ -2,7 +2,7 @@ package io.murmur.storage;
 
 import java.io.IOException;
 
-/** The store over a simulated disk: a restart is a power cut. */
+/** Runs the storage contract on a simulated disk, where every restart is a power failure. */
 class SeededStoreContractTest extends StorageContract {
 
     @Override
@@ -10,7 +10,7 @@ class SeededStoreContractTest extends StorageContract {
         return new SeededBench(
                 1,
                 (disk, threads) -> ReplicaStore.open(
-                                TestSettings.tiny(1), disk, threads, threads.threads(), TestSettings.NOT_EXPECTED)
+                                TestSettings.tiny(1), disk, threads, threads.threads(), TestSettings.FAIL_ON_FATAL)
                         .shard(0));
     }
 }

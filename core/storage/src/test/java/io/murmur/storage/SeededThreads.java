@@ -13,8 +13,8 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * A store's threads, run as one: which of them goes on next is drawn under a seed. The log and each shard do their tasks in order, the
- * background in any. Time stands still but for {@link #pass}.
+ * Simulates a store's threads on one thread, with a seeded random interleaving. Log and shard tasks run in order, and
+ * background tasks in any order. Time advances only through {@link #advance}.
  */
 final class SeededThreads implements Clock, Timers {
 
@@ -22,11 +22,11 @@ final class SeededThreads implements Clock, Timers {
     private final ArrayDeque<Runnable> log = new ArrayDeque<>();
     private final List<ArrayDeque<Runnable>> shards = new ArrayList<>();
     private final List<Runnable> background = new ArrayList<>();
-    private final List<Due> due = new ArrayList<>();
+    private final List<ScheduledTask> scheduled = new ArrayList<>();
     private Executor logTasks = log::addLast;
     private long nanos;
 
-    private record Due(long atNanos, Runnable task) {}
+    private record ScheduledTask(long atNanos, Runnable task) {}
 
     SeededThreads(RandomGenerator random, int shardCount) {
         this.random = random;
@@ -45,8 +45,7 @@ final class SeededThreads implements Clock, Timers {
         return task -> logTasks.execute(task);
     }
 
-    /** From now on this does the log's tasks. */
-    void logBy(Executor other) {
+    void setLogExecutor(Executor other) {
         logTasks = other;
     }
 
@@ -58,7 +57,7 @@ final class SeededThreads implements Clock, Timers {
         return shards.get(index)::addLast;
     }
 
-    /** A shard's thread, whose timers are those of all. */
+    /** Returns a shard's event loop. All loops share the same timers. */
     Loop loop(int index) {
         return new Loop() {
             @Override
@@ -78,7 +77,7 @@ final class SeededThreads implements Clock, Timers {
         };
     }
 
-    /** Does one task of one thread; false when none has any. */
+    /** Runs one task of a random thread. Returns false if no task is queued. */
     boolean step() {
         List<ArrayDeque<Runnable>> busy = new ArrayList<>();
         shards.stream().filter(tasks -> !tasks.isEmpty()).forEach(busy::add);
@@ -99,33 +98,32 @@ final class SeededThreads implements Clock, Timers {
 
     void runUntilIdle() {
         while (step()) {
-            // One more.
+            // The loop condition does the work.
         }
     }
 
-    /** Runs until this is true; fails when nothing is left to do before. */
+    /** Runs tasks until the condition holds, and fails if they run out first. */
     void runUntil(BooleanSupplier done) {
         while (!done.getAsBoolean()) {
             if (!step()) {
-                throw new AssertionError("nothing is left to do, and what was awaited has not come");
+                throw new AssertionError("no tasks are left, but the awaited condition is still false");
             }
         }
     }
 
-    /** Lets time pass, and timers fall due. */
-    void pass(Duration time) {
+    /** Advances time, and queues the tasks of expired timers. */
+    void advance(Duration time) {
         nanos += time.toNanos();
-        for (Due timer : List.copyOf(due)) {
+        for (ScheduledTask timer : List.copyOf(scheduled)) {
             if (timer.atNanos <= nanos) {
-                due.remove(timer);
+                scheduled.remove(timer);
                 shards.get(0).addLast(timer.task);
             }
         }
     }
 
-    /** How many timers wait. */
-    int waiting() {
-        return due.size();
+    int pendingTimers() {
+        return scheduled.size();
     }
 
     @Override
@@ -140,10 +138,10 @@ final class SeededThreads implements Clock, Timers {
 
     @Override
     public Timer after(Duration delay, Runnable task) {
-        Due timer = new Due(nanos + delay.toNanos(), task);
-        due.add(timer);
+        ScheduledTask timer = new ScheduledTask(nanos + delay.toNanos(), task);
+        scheduled.add(timer);
         return () -> {
-            due.remove(timer);
+            scheduled.remove(timer);
             shards.get(0).remove(task);
         };
     }

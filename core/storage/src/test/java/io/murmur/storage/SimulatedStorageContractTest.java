@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 
-/** The simulator's storage keeps the same promise, so what holds in a simulated world holds in a real one. */
+/** Runs the storage contract on the simulator's storage, so that simulation results also apply to the real store. */
 class SimulatedStorageContractTest extends StorageContract {
 
     @Override
@@ -24,10 +24,10 @@ class SimulatedStorageContractTest extends StorageContract {
                         threads.log(),
                         threads.background(),
                         new Random(2),
-                        TestSettings.NOT_EXPECTED,
+                        TestSettings.FAIL_ON_FATAL,
                         node -> true,
                         () -> {
-                            throw new IllegalStateException("a storage asks for no ring");
+                            throw new IllegalStateException("storage must not access the ring");
                         })));
     }
 }

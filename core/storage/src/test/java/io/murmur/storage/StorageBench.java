@@ -5,26 +5,26 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Runs a storage under test: calls go to its own thread, answers are waited for, and it can be killed and started again. */
+/** A test harness that runs operations on a storage's thread, waits for their results, and restarts the storage. */
 interface StorageBench extends AutoCloseable {
 
-    /** Makes a call on the storage's thread and returns its answer as soon as it is there. */
-    <T> T answerOf(Call<T> call);
+    /** Runs an operation on the storage's thread, and waits for its result. */
+    <T> T execute(Call<T> call);
 
-    /** Makes a call on the storage's thread. */
-    <T> CompletableFuture<T> begin(Call<T> call);
+    /** Starts an operation on the storage's thread. */
+    <T> CompletableFuture<T> start(Call<T> call);
 
-    /** Waits for the answer of a call that was begun. */
-    <T> T await(CompletableFuture<T> answer);
+    /** Waits for the result of a started operation. */
+    <T> T await(CompletableFuture<T> result);
 
-    /** Ends the storage without a goodbye and starts it again over what is on disk. */
+    /** Stops the storage, abruptly if possible, and reopens it from disk. */
     void restart() throws IOException;
 
     @Override
     void close() throws IOException;
 
-    /** A call with its callback. */
+    /** An asynchronous storage operation. */
     interface Call<T> {
-        void on(Storage storage, Consumer<T> then);
+        void on(Storage storage, Consumer<T> callback);
     }
 }

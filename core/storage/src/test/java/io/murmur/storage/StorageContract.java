@@ -24,14 +24,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What any storage must do. Bound by each implementation's own test class. */
+/** Contract tests for every storage implementation, each of which has a subclass. */
 public abstract class StorageContract {
 
     private static final NodeId NODE = new NodeId(1, 2);
 
     private @Nullable StorageBench opened;
 
-    /** A bench with an empty storage, small enough in its bounds that a few hundred cells reach all its parts. */
+    /** Opens an empty storage whose limits are so small that a few hundred cells exercise all its components. */
     abstract StorageBench open() throws Exception;
 
     @BeforeEach
@@ -66,17 +66,18 @@ public abstract class StorageContract {
     }
 
     private Cell write(Key key, Cell cell) {
-        WriteOutcome outcome = bench().answerOf((storage, then) -> storage.write(key, cell, Durability.FSYNC, then));
-        assertThat(outcome).isInstanceOf(WriteOutcome.Held.class);
-        return ((WriteOutcome.Held) outcome).cell();
+        WriteOutcome outcome =
+                bench().execute((storage, callback) -> storage.write(key, cell, Durability.FSYNC, callback));
+        assertThat(outcome).isInstanceOf(WriteOutcome.Stored.class);
+        return ((WriteOutcome.Stored) outcome).cell();
     }
 
     private @Nullable Cell read(Key key) {
-        ReadOutcome outcome = bench().answerOf((storage, then) -> storage.read(key, found -> {
-            storage.expect(List.of(key, key(0)));
-            // What is known at once is what a read finds.
-            ReadOutcome.Found atOnce = storage.readAtOnce(key);
-            then.accept(atOnce == null || atOnce.equals(found) ? found : atOnce);
+        ReadOutcome outcome = bench().execute((storage, callback) -> storage.read(key, found -> {
+            storage.prefetch(List.of(key, key(0)));
+            // The synchronous fast path must agree with the regular read.
+            ReadOutcome.Found atOnce = storage.readFromMemory(key);
+            callback.accept(atOnce == null || atOnce.equals(found) ? found : atOnce);
         }));
         assertThat(outcome).isInstanceOf(ReadOutcome.Found.class);
         return ((ReadOutcome.Found) outcome).cell();
@@ -84,7 +85,7 @@ public abstract class StorageContract {
 
     private ScanOutcome.Page scan(int firstSlot, int lastSlot, @Nullable Key after, int limit) {
         ScanOutcome outcome =
-                bench().answerOf((storage, then) -> storage.scan(firstSlot, lastSlot, after, limit, then));
+                bench().execute((storage, callback) -> storage.scan(firstSlot, lastSlot, after, limit, callback));
         assertThat(outcome).isInstanceOf(ScanOutcome.Page.class);
         return (ScanOutcome.Page) outcome;
     }
@@ -102,12 +103,12 @@ public abstract class StorageContract {
     }
 
     @Test
-    void aPromiseIsAnsweredOnceAllJoinsBeforeItAreSeen() {
-        CompletableFuture<ReadOutcome> seen = bench().begin((storage, then) -> {
+    void promiseCompletesAfterEarlierWritesAreVisible() {
+        CompletableFuture<ReadOutcome> seen = bench().start((storage, callback) -> {
             storage.write(key(1), live(1, 10), Durability.INTERVAL, merged -> {});
             storage.promise(2, kept -> {
-                assertThat(kept).isEqualTo(new PromiseOutcome.Kept());
-                storage.read(key(1), then);
+                assertThat(kept).isEqualTo(new PromiseOutcome.Recorded());
+                storage.read(key(1), callback);
             });
             storage.write(key(1), live(3, 10), Durability.FSYNC, merged -> {});
         });
@@ -116,26 +117,26 @@ public abstract class StorageContract {
     }
 
     @Test
-    void aReadSeesAllJoinsOfItsKeyThatWereCalledBeforeIt() {
+    void readSeesAllEarlierWritesOfItsKey() {
         write(key(1), live(1, 10));
         for (long timestamp = 2; timestamp < 40; timestamp += 2) {
             long last = timestamp + 1;
-            CompletableFuture<ReadOutcome> seen = bench().begin((storage, then) -> {
+            CompletableFuture<ReadOutcome> seen = bench().start((storage, callback) -> {
                 storage.write(key(1), live(last - 1, 10), Durability.FSYNC, merged -> {});
                 storage.write(key(2), live(last, 10), Durability.INTERVAL, merged -> {});
                 storage.write(key(1), live(last, 10), Durability.INTERVAL, merged -> {});
-                assertThat(storage.readAtOnce(key(1))).isNull();
-                storage.expect(List.of(key(1), key(2)));
-                storage.read(key(1), then);
+                assertThat(storage.readFromMemory(key(1))).isNull();
+                storage.prefetch(List.of(key(1), key(2)));
+                storage.read(key(1), callback);
             });
             assertThat(bench().await(seen)).isEqualTo(new ReadOutcome.Found(live(last, 10)));
         }
     }
 
-    /** Also when the first write is in the log already, and by whoever is told of the first while the second is being applied. */
+    /** Also covers reads issued from a write's callback, while its batch is still being applied. */
     @Test
-    void aReadBetweenTwoJoinsOfItsKeySeesTheFirst() {
-        CompletableFuture<List<ReadOutcome>> seen = bench().begin((storage, then) -> {
+    void readBetweenTwoWritesSeesAtLeastTheFirst() {
+        CompletableFuture<List<ReadOutcome>> seen = bench().start((storage, callback) -> {
             List<ReadOutcome> found = new ArrayList<>();
             storage.write(key(1), live(1, 10), Durability.FSYNC, first -> {
                 storage.write(key(1), live(2, 10), Durability.FSYNC, second -> {});
@@ -143,7 +144,7 @@ public abstract class StorageContract {
                 storage.write(key(1), live(3, 10), Durability.FSYNC, third -> {
                     storage.read(key(1), last -> {
                         found.add(last);
-                        then.accept(found);
+                        callback.accept(found);
                     });
                 });
             });
@@ -157,12 +158,12 @@ public abstract class StorageContract {
     }
 
     @Test
-    void aKeyThatWasNeverJoinedHasNoCell() {
+    void unwrittenKeyHasNoCell() {
         assertThat(read(key(1))).isNull();
     }
 
     @Test
-    void aJoinedCellIsRead() {
+    void readsWrittenCell() {
         Cell held = write(key(1), live(10, 100));
 
         assertThat(held).isEqualTo(live(10, 100));
@@ -171,7 +172,7 @@ public abstract class StorageContract {
     }
 
     @Test
-    void anEmptyValueAndALargeOneAreKept() {
+    void storesEmptyAndLargeValues() {
         write(key(1), live(10, 0));
         write(key(2), live(11, 300_000));
 
@@ -180,7 +181,7 @@ public abstract class StorageContract {
     }
 
     @Test
-    void theGreaterVersionIsHeldWhateverTheOrder() {
+    void higherVersionWinsInAnyOrder() {
         assertThat(write(key(1), live(20, 8))).isEqualTo(live(20, 8));
         assertThat(write(key(1), live(10, 8))).isEqualTo(live(20, 8));
         assertThat(write(key(1), live(30, 8))).isEqualTo(live(30, 8));
@@ -189,7 +190,7 @@ public abstract class StorageContract {
     }
 
     @Test
-    void aTombstoneIsACellLikeAnyOther() {
+    void tombstoneSupersedesOlderValues() {
         write(key(1), live(10, 8));
         write(key(1), tombstone(20));
 
@@ -198,7 +199,7 @@ public abstract class StorageContract {
     }
 
     @Test
-    void anExpiredCellIsStillACell() {
+    void returnsExpiredCell() {
         Cell expired = new Cell.Live(new Version(10, NODE), 1, new byte[] {7});
 
         write(key(1), expired);
@@ -216,31 +217,31 @@ public abstract class StorageContract {
     }
 
     @Test
-    void manyJoinsAtOnceAreEachAnsweredOnce() {
-        AtomicInteger answers = new AtomicInteger();
-        List<CompletableFuture<WriteOutcome>> begun = new ArrayList<>();
+    void completesEachConcurrentWriteOnce() {
+        AtomicInteger completions = new AtomicInteger();
+        List<CompletableFuture<WriteOutcome>> started = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
             int number = i;
-            begun.add(bench().begin((storage, then) -> storage.write(
+            started.add(bench().start((storage, callback) -> storage.write(
                     key(number % 100),
                     live(1000 + number, 20),
                     number % 2 == 0 ? Durability.FSYNC : Durability.INTERVAL,
                     outcome -> {
-                        answers.incrementAndGet();
-                        then.accept(outcome);
+                        completions.incrementAndGet();
+                        callback.accept(outcome);
                     })));
         }
 
-        begun.forEach(answer -> assertThat(bench().await(answer)).isInstanceOf(WriteOutcome.Held.class));
+        started.forEach(result -> assertThat(bench().await(result)).isInstanceOf(WriteOutcome.Stored.class));
 
-        assertThat(answers).hasValue(300);
+        assertThat(completions).hasValue(300);
         for (int i = 0; i < 100; i++) {
             assertThat(read(key(i))).isEqualTo(live(1200 + i, 20));
         }
     }
 
     @Test
-    void aScanTakesEachKeyOfItsSlotsOnceInOrder() {
+    void scanReturnsEachKeyOnceInOrder() {
         TreeMap<Key, Cell> expected = new TreeMap<>();
         for (int i = 0; i < 200; i++) {
             Cell cell = i % 5 == 0 ? tombstone(100 + i) : live(100 + i, 30);
@@ -266,7 +267,7 @@ public abstract class StorageContract {
     }
 
     @Test
-    void whatWasAcknowledgedIsThereAfterARestart() throws Exception {
+    void acknowledgedWritesSurviveRestart() throws Exception {
         for (int i = 0; i < 200; i++) {
             write(key(i), live(100 + i, 50));
         }
@@ -281,7 +282,7 @@ public abstract class StorageContract {
     }
 
     @Test
-    void anyOrderOfJoinsEndsInTheirJoin() throws Exception {
+    void randomWritesConvergeToNewestCell() throws Exception {
         Random random = new Random(42);
         TreeMap<Key, Cell> expected = new TreeMap<>();
         for (int i = 0; i < 1500; i++) {

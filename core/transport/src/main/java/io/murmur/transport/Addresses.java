@@ -5,12 +5,12 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Addresses of connections, for people. */
+/** Formats socket addresses for display. */
 public final class Addresses {
 
     private Addresses() {}
 
-    /** Returns where a connection comes from, without the port, which is another with each attempt. */
+    /** Returns a channel's remote host, without the ephemeral port. */
     public static String host(Channel channel) {
         return channel.remoteAddress() instanceof InetSocketAddress address
                 ? address.getHostString()

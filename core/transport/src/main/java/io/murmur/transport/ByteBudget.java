@@ -10,147 +10,147 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes that many may take and give back. Who finds too few waits, and gets them in the order of asking: so a large claim is not passed by
- * small ones for ever. More than there are in all are given to who is the only one that has any. From any thread.
+ * An asynchronous semaphore that limits the memory of large requests. Waiters are served in FIFO order, so small
+ * requests cannot starve large ones. A caller may exceed the limit if no other caller has a reservation. Thread-safe.
  *
- * <p>How many there are goes by how long those take that have some: what disks, processors and other nodes do not finish soon is not begun, so
- * that a few long requests are done in time where many would all be late (as TCP finds its window, by what comes back).
+ * <p>Like TCP's congestion window, the limit grows when requests complete quickly and shrinks when they are slow. Under
+ * overload, a few requests then finish in time instead of all timing out.
  */
 public final class ByteBudget {
 
-    /** There are never fewer than all by this, and no more at the beginning, when nothing is known yet. */
-    private static final int MIN_PART = 8;
+    /** The initial and minimum limit is the maximum divided by this number. */
+    private static final int MIN_LIMIT_DIVISOR = 8;
 
-    /** What takes longer than this part of the patience is slow. */
-    private static final int SLOW_PART = 4;
+    /** A request is slow if it takes longer than the wait timeout divided by this number. */
+    private static final int SLOW_THRESHOLD_DIVISOR = 4;
 
-    private final long allBytes;
-    private final Duration patience;
-    private final BooleanSupplier isHeldUp;
-    private final Deque<Claim> waiting = new ArrayDeque<>();
-    private long givenBytes;
-    private long takenBytes;
+    private final long maxBytes;
+    private final Duration waitTimeout;
+    private final BooleanSupplier isPaused;
+    private final Deque<Waiter> waiting = new ArrayDeque<>();
+    private long limitBytes;
+    private long reservedBytes;
 
-    /** Bytes that somebody waits for. */
-    static final class Claim {
+    /** A queued reservation. */
+    static final class Waiter {
         private final long bytes;
         private final Executor loop;
-        private final Runnable then;
+        private final Runnable callback;
 
-        /** What its maker has already. */
-        private long ownBytes;
+        /** The bytes that the same caller has already reserved. */
+        private long callerBytes;
 
-        private Claim(long bytes, long ownBytes, Executor loop, Runnable then) {
+        private Waiter(long bytes, long callerBytes, Executor loop, Runnable callback) {
             this.bytes = bytes;
-            this.ownBytes = ownBytes;
+            this.callerBytes = callerBytes;
             this.loop = loop;
-            this.then = then;
+            this.callback = callback;
         }
     }
 
     /**
-     * @param patience how long it may take until a claim has its turn
-     * @param isHeldUp whether nobody is to be given any now; once that has changed, {@link #lookAgain} is due. From any thread, at once
+     * Creates a budget of at most {@code bytes}.
+     *
+     * @param waitTimeout the maximum time to wait for a reservation
+     * @param isPaused returns whether all reservations are paused; must be thread-safe and non-blocking. Call
+     *     {@link #grantWaiters} when the pause ends
      */
-    public ByteBudget(long bytes, Duration patience, BooleanSupplier isHeldUp) {
-        this.allBytes = bytes;
-        this.patience = patience;
-        this.isHeldUp = isHeldUp;
-        this.givenBytes = bytes / MIN_PART;
+    public ByteBudget(long bytes, Duration waitTimeout, BooleanSupplier isPaused) {
+        this.maxBytes = bytes;
+        this.waitTimeout = waitTimeout;
+        this.isPaused = isPaused;
+        this.limitBytes = bytes / MIN_LIMIT_DIVISOR;
     }
 
-    /** Returns the most bytes that there are in all. */
-    public long allBytes() {
-        return allBytes;
+    /** Returns the upper bound of the adaptive limit. */
+    public long maxBytes() {
+        return maxBytes;
     }
 
-    /** Returns how long it may take until a claim has its turn. */
-    Duration patience() {
-        return patience;
+    Duration waitTimeout() {
+        return waitTimeout;
     }
 
-    /** Returns how many bytes are taken. */
-    public synchronized long takenBytes() {
-        return takenBytes;
+    public synchronized long reservedBytes() {
+        return reservedBytes;
     }
 
-    /** Returns whether anybody waits. */
-    synchronized boolean isWanted() {
+    synchronized boolean hasWaiters() {
         return !waiting.isEmpty();
     }
 
     /**
-     * Takes bytes if they are free and nobody waits.
+     * Reserves bytes if they are available and no caller is waiting.
      *
-     * @param ownBytes what the same one has already
+     * @param callerBytes the bytes that the caller has already reserved
      */
-    synchronized boolean take(long bytes, long ownBytes) {
-        if (!waiting.isEmpty() || !isFree(bytes, ownBytes)) {
+    synchronized boolean tryReserve(long bytes, long callerBytes) {
+        if (!waiting.isEmpty() || !isFree(bytes, callerBytes)) {
             return false;
         }
-        takenBytes += bytes;
+        reservedBytes += bytes;
         return true;
     }
 
-    private boolean isFree(long bytes, long ownBytes) {
-        return (takenBytes + bytes <= givenBytes || takenBytes == ownBytes) && !isHeldUp.getAsBoolean();
+    private boolean isFree(long bytes, long callerBytes) {
+        return (reservedBytes + bytes <= limitBytes || reservedBytes == callerBytes) && !isPaused.getAsBoolean();
     }
 
     /**
-     * Goes by how long it took until something was done for which bytes had been taken. Those that are under way together are slow
-     * together: when each of them lowers what there is by half of its own bytes, all of them halve it.
+     * Adapts the limit to a request's processing time. A slow request lowers it by half of the request's size, so a
+     * full window of slow requests halves it.
      */
-    synchronized void learn(long bytes, long tookNanos) {
-        boolean isSlow = tookNanos > patience.toNanos() / SLOW_PART;
-        long adjusted = givenBytes + (isSlow ? -bytes / 2 : bytes / 8);
-        givenBytes = Math.min(allBytes, Math.max(adjusted, allBytes / MIN_PART));
+    synchronized void adjustLimit(long bytes, long elapsedNanos) {
+        boolean isSlow = elapsedNanos > waitTimeout.toNanos() / SLOW_THRESHOLD_DIVISOR;
+        long adjusted = limitBytes + (isSlow ? -bytes / 2 : bytes / 8);
+        limitBytes = Math.min(maxBytes, Math.max(adjusted, maxBytes / MIN_LIMIT_DIVISOR));
     }
 
-    /** Takes bytes as soon as it is this claim's turn, and says so on its loop. */
-    Claim await(long bytes, long ownBytes, Executor loop, Runnable then) {
-        Claim claim = new Claim(bytes, ownBytes, loop, then);
+    /** Queues a reservation, and runs the callback on {@code loop} when it is granted. */
+    Waiter await(long bytes, long callerBytes, Executor loop, Runnable callback) {
+        Waiter waiter = new Waiter(bytes, callerBytes, loop, callback);
         synchronized (this) {
-            waiting.add(claim);
+            waiting.add(waiter);
         }
-        lookAgain();
-        return claim;
+        grantWaiters();
+        return waiter;
     }
 
-    /** Gives up a claim; false when it has its bytes already, and will be told so. */
-    boolean forget(Claim claim) {
+    /** Cancels a queued reservation. Returns false if it was already granted, in which case its callback still runs. */
+    boolean cancel(Waiter waiter) {
         synchronized (this) {
-            if (!waiting.remove(claim)) {
+            if (!waiting.remove(waiter)) {
                 return false;
             }
         }
-        // It may have been the one that held up the others.
-        lookAgain();
+        // The cancelled waiter may have been blocking the queue.
+        grantWaiters();
         return true;
     }
 
-    /** Gives those who wait what is free. */
-    public void lookAgain() {
-        give(0, null);
+    /** Grants queued reservations while memory is available. */
+    public void grantWaiters() {
+        release(0, null);
     }
 
     /**
-     * Gives bytes back.
+     * Releases bytes and grants queued reservations.
      *
-     * @param claim of the same one, when it waits for more
+     * @param waiter the same caller's queued reservation, or null
      */
-    void give(long bytes, @Nullable Claim claim) {
-        List<Claim> served = new ArrayList<>(0);
+    void release(long bytes, @Nullable Waiter waiter) {
+        List<Waiter> served = new ArrayList<>(0);
         synchronized (this) {
-            takenBytes -= bytes;
-            if (claim != null) {
-                claim.ownBytes -= bytes;
+            reservedBytes -= bytes;
+            if (waiter != null) {
+                waiter.callerBytes -= bytes;
             }
-            while (!waiting.isEmpty() && isFree(waiting.element().bytes, waiting.element().ownBytes)) {
-                Claim next = waiting.remove();
-                takenBytes += next.bytes;
+            while (!waiting.isEmpty() && isFree(waiting.element().bytes, waiting.element().callerBytes)) {
+                Waiter next = waiting.remove();
+                reservedBytes += next.bytes;
                 served.add(next);
             }
         }
-        served.forEach(each -> each.loop.execute(each.then));
+        served.forEach(each -> each.loop.execute(each.callback));
     }
 }

@@ -21,13 +21,13 @@ import java.util.function.LongSupplier;
 /**
  * Limits the memory that all client connections of a node hold because their clients do not read fast enough.
  *
- * <p>Above the limit, the slowest consumers are disconnected: those with the greatest product of buffered bytes and time
- * since their last completed write. Size alone would select a client that is just reading a large reply.
+ * <p>Above the limit, the slowest consumers are disconnected: those with the greatest product of buffered bytes and
+ * time since their last completed write. Size alone would select a client that is just reading a large reply.
  *
- * <p>The array of a {@link LongWrite} counts once, however many connections send it. Otherwise one large message to many
- * subscribers would disconnect them before they could read it.
+ * <p>The array of a {@link LargeArrayWrite} counts once, however many connections send it. Otherwise one large message
+ * to many subscribers would disconnect them before they could read it.
  *
- * <p>Thread-safe. A connection whose socket accepts its short replies at once touches no shared state.
+ * <p>Thread-safe. A connection whose socket accepts its small replies immediately touches no shared state.
  */
 public final class ClientBuffers {
 
@@ -97,10 +97,10 @@ public final class ClientBuffers {
             return List.of();
         }
         long now = nanoClock.getAsLong();
-        Backlog former = backlogs.remove(account);
-        backlogBytes += bytes - (former == null ? 0 : former.bytes());
+        Backlog previous = backlogs.remove(account);
+        backlogBytes += bytes - (previous == null ? 0 : previous.bytes());
         if (bytes > 0) {
-            backlogs.put(account, new Backlog(bytes, former == null || hasProgressed ? now : former.sinceNanos()));
+            backlogs.put(account, new Backlog(bytes, previous == null || hasProgressed ? now : previous.sinceNanos()));
         }
         List<Account> evicted = new ArrayList<>();
         while (usedBytes() > maxBytes) {
@@ -142,7 +142,7 @@ public final class ClientBuffers {
         private final Channel channel;
         private final LongSupplier otherBytes;
 
-        /** The arrays of pending long writes. Guarded by the enclosing instance. */
+        /** The arrays of pending large writes. Guarded by the enclosing instance. */
         private final Queue<byte[]> arrays = new ArrayDeque<>(0);
 
         private long pendingBytes;
@@ -165,7 +165,7 @@ public final class ClientBuffers {
             long bytes = WRITE_OVERHEAD_BYTES
                     + (kept instanceof FileRegion region ? region.count() : ((ByteBuf) kept).capacity());
             pendingBytes += bytes;
-            byte[] array = kept instanceof LongWrite value ? value.wholeArray() : null;
+            byte[] array = kept instanceof LargeArrayWrite value ? value.wholeArray() : null;
             if (array != null) {
                 retain(this, array);
             }
@@ -181,7 +181,7 @@ public final class ClientBuffers {
             update();
         }
 
-        /** Replaces a mostly empty buffer, so that a short message does not hold kilobytes while it waits. */
+        /** Replaces a mostly empty buffer, so that a small message does not hold kilobytes while it waits. */
         private ByteBuf trim(ByteBuf buffer) {
             if (buffer.readableBytes() >= buffer.capacity() * 3L / 4) {
                 return buffer;

@@ -18,90 +18,99 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to a node that is opened anew whenever it breaks, with exponential backoff and jitter. From a client, or from a node to
- * another. On its event loop alone, but for {@link #isReady} and {@link #lastReason}.
+ * An outbound connection from a client or node to a node. It performs the handshake, and reconnects with exponential
+ * backoff and jitter. Confined to its event loop, except for {@link #isReady} and {@link #lastReason}.
  */
 public final class Connection {
 
-    private static final long FIRST_BACKOFF_MILLIS = 20;
-    private static final long LAST_BACKOFF_MILLIS = 500;
-    private static final long GREETING_MILLIS = 2_000;
+    private static final long INITIAL_BACKOFF_MILLIS = 20;
+    private static final long MAX_BACKOFF_MILLIS = 500;
+    private static final long HANDSHAKE_TIMEOUT_MILLIS = 2_000;
 
-    /** A node takes its time to check a password, since a thief of the file of users shall need time as well. */
-    private static final long ADMISSION_MILLIS = 10_000;
+    /** The handshake timeout with credentials, which is longer because password hashing is deliberately slow. */
+    private static final long AUTH_TIMEOUT_MILLIS = 10_000;
 
-    /** The same credentials will hardly do any sooner. */
-    private static final long REFUSED_BACKOFF_MILLIS = 5_000;
+    /** The backoff after an authentication failure, which an early retry is unlikely to fix. */
+    private static final long AUTH_FAILURE_BACKOFF_MILLIS = 5_000;
 
-    /** What keeps it from being ready, for programs. */
-    public enum Obstacle {
-        /** Whatever may pass by itself, as when a node starts. */
-        PASSING,
-        /** Certificates that one side does not accept, or no TLS at one side: somebody has to change something. */
+    /** The machine-readable reason why a connection is not ready. */
+    public enum FailureKind {
+        /** A failure that may resolve itself, for example while a node starts. */
+        TRANSIENT,
+        /** A certificate was rejected, or only one side uses TLS. The configuration must be fixed. */
         TLS,
-        /** The credentials of the greeting. */
+        /** The credentials are missing or wrong. */
         CREDENTIALS,
-        /** Another cluster's node is at this address. */
+        /** The remote node belongs to a different cluster. */
         OTHER_CLUSTER,
-        /** The node that greets runs on a copy of another's data folder, as the other side knows. */
+        /** The remote node has detected that the local node runs on a copied data directory. */
         COPIED_IDENTITY,
-        /** The other side is finding out whether that is so. */
+        /** The remote node is checking whether the local node runs on a copied data directory. */
         DOUBTED_IDENTITY
     }
 
-    /** What a connection tells its owner. */
+    /** Receives a connection's state changes and messages. */
     public interface Listener {
-        /** The other side has welcomed us; messages can be sent. */
-        void ready(Handshake.Welcome welcome);
+        /** Called when the handshake has succeeded and messages can be sent. */
+        void onReady(Handshake.Welcome welcome);
 
-        /** The connection broke, was refused, or could not be made; another attempt follows unless it was closed here. */
-        void lost(String reason, boolean wasReady);
+        /**
+         * Called when the connection breaks, is rejected or cannot be established. It reconnects unless it was closed
+         * locally.
+         */
+        void onDisconnected(String reason, boolean wasReady);
 
-        /** The other side is stopping: nothing can be sent any more, answers still come; {@link #hangUp} is due when all are there. */
-        void farewell();
+        /**
+         * Called when the remote node is stopping. No more messages can be sent. Call {@link #disconnect} after the
+         * outstanding replies have arrived.
+         */
+        void onGoAway();
 
-        void received(Message message);
+        void onMessage(Message message);
     }
 
     private final String address;
     private final String host;
     private final int port;
-    private final Opening with;
+    private final ConnectionSettings settings;
     private final Bootstrap bootstrap;
     private final EventLoop loop;
     private final MessageCodec codec;
     private final long maxWaitingBytes;
     private final Listener listener;
 
-    private boolean opening;
-    private long openingSinceNanos;
+    private boolean isConnecting;
+    private long connectStartNanos;
     private @Nullable Channel channel;
     private @Nullable Outbox outbox;
     private volatile boolean ready;
     private volatile String lastReason = "not connected yet";
-    private volatile Obstacle obstacle = Obstacle.PASSING;
+    private volatile FailureKind failureKind = FailureKind.TRANSIENT;
     private boolean closed;
     private int failures;
 
     /**
-     * @param address {@code host:port}
-     * @param maxWaitingBytes past so many bytes that wait for the socket, messages are refused
+     * Creates a connection without connecting it.
+     *
+     * @param address the node's address as {@code host:port}
+     * @param maxWaitingBytes the number of unsent bytes above which messages are rejected
      */
-    public Connection(String address, Opening with, EventLoop loop, long maxWaitingBytes, Listener listener) {
+    public Connection(
+            String address, ConnectionSettings settings, EventLoop loop, long maxWaitingBytes, Listener listener) {
         int colon = address.lastIndexOf(':');
         this.address = address;
         this.host = address.substring(0, colon);
         this.port = Integer.parseInt(address.substring(colon + 1));
-        this.with = with;
+        this.settings = settings;
         this.loop = loop;
-        this.codec = with.codec().apply(with.clock());
+        this.codec = settings.codec().apply(settings.clock());
         this.maxWaitingBytes = maxWaitingBytes;
         this.listener = listener;
-        this.bootstrap = with.bootstrap().clone().group(loop).handler(new ChannelInitializer<>() {
+        this.bootstrap = settings.bootstrap().clone().group(loop).handler(new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel fresh) {
-                Transport.breakWhenSilent(fresh);
-                TlsDialling tls = with.tls();
+                Transport.enableDeadPeerDetection(fresh);
+                ClientTlsFactory tls = settings.tls();
                 if (tls != null) {
                     fresh.pipeline().addLast(tls.handler(fresh, bareHost(), port));
                 }
@@ -112,7 +121,7 @@ public final class Connection {
         });
     }
 
-    /** As a certificate has it: an IPv6 address without brackets. */
+    /** Returns the host as it appears in a certificate, without the brackets of an IPv6 address. */
     private String bareHost() {
         return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }
@@ -125,32 +134,35 @@ public final class Connection {
         return ready;
     }
 
-    /** Returns whether it is ready and yet the other side's machine has confirmed nothing for a while: {@link Transport#isSilent}. */
-    public boolean isSilent() {
-        return ready && channel != null && Transport.isSilent(channel);
+    /**
+     * Returns whether the connection is ready but the remote host has
+     * {@linkplain Transport#isUnresponsive stopped acknowledging} TCP segments.
+     */
+    public boolean isUnresponsive() {
+        return ready && channel != null && Transport.isUnresponsive(channel);
     }
 
-    /** Why it is not ready, for people. */
+    /** Returns a human-readable reason why the connection is not ready. */
     public String lastReason() {
         return lastReason;
     }
 
-    /** What kind of reason {@link #lastReason} is. */
-    public Obstacle obstacle() {
-        return obstacle;
+    /** Returns the category of {@link #lastReason}. */
+    public FailureKind failureKind() {
+        return failureKind;
     }
 
-    /** Begins to connect; without effect on a connection that is there or being made. */
+    /** Starts connecting, unless the connection is already established, connecting or closed. */
     public void connect() {
-        if (closed || opening || channel != null) {
+        if (closed || isConnecting || channel != null) {
             return;
         }
-        opening = true;
-        openingSinceNanos = System.nanoTime();
+        isConnecting = true;
+        connectStartNanos = System.nanoTime();
         if (NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)) {
             open(new InetSocketAddress(host, port));
         } else {
-            // Asking for the address of a name may block for seconds, which the loop must not.
+            // A DNS lookup can block for seconds, so it must not run on the event loop.
             Thread resolving = new Thread(this::resolve, "resolve " + host);
             resolving.setDaemon(true);
             resolving.start();
@@ -162,13 +174,13 @@ public final class Connection {
         try {
             loop.execute(() -> {
                 if (found.isUnresolved()) {
-                    lost("unknown host " + host, Obstacle.PASSING);
+                    onDisconnected("unknown host " + host, FailureKind.TRANSIENT);
                 } else {
                     open(found);
                 }
             });
         } catch (RejectedExecutionException e) {
-            // The loop has ended meanwhile, and all connections with it.
+            // The event loop has shut down, which closed all its connections.
             lastReason = "closed";
         }
     }
@@ -176,45 +188,48 @@ public final class Connection {
     private void open(InetSocketAddress to) {
         bootstrap.connect(to).addListener(future -> {
             if (!future.isSuccess()) {
-                lost(said(future.cause()), Obstacle.PASSING);
+                onDisconnected(describe(future.cause()), FailureKind.TRANSIENT);
             }
         });
     }
 
-    private static String said(Throwable cause) {
+    private static String describe(Throwable cause) {
         String message = cause.getMessage();
         return message == null ? cause.getClass().getSimpleName() : message;
     }
 
-    /** False when the connection cannot take the message, and then nothing was sent. */
+    /** Queues a message. Returns false, and sends nothing, if the connection is not ready or its queue is full. */
     public boolean send(Message message) {
         Outbox out = outbox;
         return ready && out != null && out.send(message);
     }
 
-    /** Returns whether a message would have to wait for a long one that has one of its keys. */
-    public boolean holdsBack(Message message) {
-        return outbox != null && outbox.holdsBack(message);
+    /** Returns whether a message would be queued behind a large message with the same key. */
+    public boolean wouldDelay(Message message) {
+        return outbox != null && outbox.wouldDelay(message);
     }
 
-    /** The number of the write in which the message sent last leaves; see {@link #mayHaveLeft}. */
+    /** Returns the sequence number of the socket write that carries the last message; see {@link #mayHaveBeenSent}. */
     public long lastWrite() {
         return outbox == null ? 0 : outbox.lastWrite();
     }
 
-    /** Whether any byte of this write may have reached the other side. Valid until {@link Listener#lost} has returned. */
-    public boolean mayHaveLeft(long write) {
-        return outbox != null && outbox.mayHaveLeft(write);
+    /**
+     * Returns whether any byte of a write may have reached the remote node. Valid until {@link Listener#onDisconnected}
+     * returns.
+     */
+    public boolean mayHaveBeenSent(long write) {
+        return outbox != null && outbox.mayHaveBeenSent(write);
     }
 
-    /** Bytes that wait for the socket. */
+    /** Returns the number of bytes that have not yet been written to the socket. */
     public long waitingBytes() {
         Outbox out = outbox;
         return out == null ? 0 : out.waitingBytes();
     }
 
-    /** Ends this connection of its own accord, to be opened anew like one that broke. */
-    public void hangUp() {
+    /** Closes the socket. The connection then reconnects as it does after a failure. */
+    public void disconnect() {
         ready = false;
         if (channel != null) {
             channel.close();
@@ -223,36 +238,36 @@ public final class Connection {
 
     public void close() {
         closed = true;
-        hangUp();
+        disconnect();
     }
 
-    private void lost(String reason, Obstacle kind) {
-        obstacle = kind;
+    private void onDisconnected(String reason, FailureKind kind) {
+        failureKind = kind;
         lastReason = reason;
         boolean wasReady = ready;
         ready = false;
-        opening = false;
+        isConnecting = false;
         channel = null;
         if (!closed) {
-            long backoff = kind == Obstacle.CREDENTIALS
-                    ? REFUSED_BACKOFF_MILLIS
-                    : Math.min(LAST_BACKOFF_MILLIS, FIRST_BACKOFF_MILLIS << Math.min(failures++, 10));
+            long backoff = kind == FailureKind.CREDENTIALS
+                    ? AUTH_FAILURE_BACKOFF_MILLIS
+                    : Math.min(MAX_BACKOFF_MILLIS, INITIAL_BACKOFF_MILLIS << Math.min(failures++, 10));
             long jittered = backoff / 2 + ThreadLocalRandom.current().nextLong(backoff / 2 + 1);
-            // An attempt that went unanswered has been a pause already; the next may be the first after a cut.
-            long spent = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - openingSinceNanos);
-            loop.schedule(this::connect, Math.max(FIRST_BACKOFF_MILLIS / 2, jittered - spent), TimeUnit.MILLISECONDS);
+            // Count the failed attempt's duration towards the backoff, to reconnect quickly after a network partition.
+            long spent = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - connectStartNanos);
+            loop.schedule(this::connect, Math.max(INITIAL_BACKOFF_MILLIS / 2, jittered - spent), TimeUnit.MILLISECONDS);
         }
-        listener.lost(reason, wasReady);
+        listener.onDisconnected(reason, wasReady);
         outbox = null;
     }
 
     private final class Inbound extends ChannelInboundHandlerAdapter {
 
         private String reason = "closed by the other side";
-        private Obstacle kind = Obstacle.PASSING;
-        private boolean secured = with.tls() == null;
-        private boolean greeted;
-        private boolean ending;
+        private FailureKind kind = FailureKind.TRANSIENT;
+        private boolean secured = settings.tls() == null;
+        private boolean isHandshakeComplete;
+        private boolean isClosing;
 
         @Override
         public void channelActive(ChannelHandlerContext ctx) {
@@ -261,36 +276,41 @@ public final class Connection {
                 ctx.close();
                 return;
             }
-            Outbox fresh = new Outbox(ctx.channel(), codec, with.scratch(), maxWaitingBytes);
+            Outbox fresh = new Outbox(ctx.channel(), codec, settings.scratch(), maxWaitingBytes);
             outbox = fresh;
-            // With TLS it leaves once the other side has shown who it is.
-            Handshake.Hello hello = with.hello().get();
+            // With TLS, the Hello is sent only after the server's certificate has been verified.
+            Handshake.Hello hello = settings.hello().get();
             fresh.send(hello);
-            ctx.executor().schedule(() -> securedInTime(ctx), GREETING_MILLIS, TimeUnit.MILLISECONDS);
-            long millis = hello.credentials() == null ? GREETING_MILLIS : ADMISSION_MILLIS;
-            ctx.executor().schedule(() -> greetedInTime(ctx, millis), millis, TimeUnit.MILLISECONDS);
+            ctx.executor().schedule(() -> checkTlsTimeout(ctx), HANDSHAKE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            long millis = hello.credentials() == null ? HANDSHAKE_TIMEOUT_MILLIS : AUTH_TIMEOUT_MILLIS;
+            ctx.executor().schedule(() -> checkHandshakeTimeout(ctx, millis), millis, TimeUnit.MILLISECONDS);
         }
 
-        private void securedInTime(ChannelHandlerContext ctx) {
+        private void checkTlsTimeout(ChannelHandlerContext ctx) {
             if (!secured) {
-                String why = "it did not answer the TLS handshake within " + GREETING_MILLIS + " ms";
-                end(ctx, why + "; perhaps it speaks no TLS", Obstacle.PASSING);
+                String detail = "it did not answer the TLS handshake within " + HANDSHAKE_TIMEOUT_MILLIS + " ms";
+                closeWithReason(ctx, detail + "; check that TLS is enabled on that port", FailureKind.TRANSIENT);
             }
         }
 
-        /** A port that takes connections and says nothing must not be waited for forever. */
-        private void greetedInTime(ChannelHandlerContext ctx, long millis) {
-            if (!greeted) {
-                end(ctx, "it did not answer the greeting within " + millis + " ms", Obstacle.PASSING);
+        /**
+         * Closes the connection if the handshake is incomplete. This also happens on a Redis or HTTP port, which waits
+         * for a line ending.
+         */
+        private void checkHandshakeTimeout(ChannelHandlerContext ctx, long millis) {
+            if (!isHandshakeComplete) {
+                String detail = "no handshake reply within " + millis
+                        + " ms: unless the node is stalled, this is probably the wrong port; ";
+                closeWithReason(ctx, detail + FrameDecoder.PORT_ADVICE, FailureKind.TRANSIENT);
             }
         }
 
-        /** What is noticed first is the cause; the rest follows from it. */
-        private void end(ChannelHandlerContext ctx, String why, Obstacle obstacle) {
-            if (!ending) {
-                ending = true;
-                reason = why;
-                kind = obstacle;
+        /** Closes the connection. Only the first reason is recorded, because later errors result from it. */
+        private void closeWithReason(ChannelHandlerContext ctx, String detail, FailureKind failureKind) {
+            if (!isClosing) {
+                isClosing = true;
+                reason = detail;
+                kind = failureKind;
                 ctx.close();
             }
         }
@@ -298,49 +318,49 @@ public final class Connection {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             if (message instanceof Handshake.Welcome welcome && welcome.protocol() != MessageCodec.PROTOCOL) {
-                end(
+                closeWithReason(
                         ctx,
                         "it speaks protocol version " + welcome.protocol() + ", not " + MessageCodec.PROTOCOL,
-                        Obstacle.PASSING);
+                        FailureKind.TRANSIENT);
             } else if (message instanceof Handshake.Welcome welcome) {
-                String objection = with.objection().apply(welcome);
-                if (objection != null) {
-                    refuse(ctx, objection);
+                String rejection = settings.welcomeValidator().apply(welcome);
+                if (rejection != null) {
+                    reject(ctx, rejection);
                     return;
                 }
-                greeted = true;
+                isHandshakeComplete = true;
                 ready = true;
                 failures = 0;
-                listener.ready(welcome);
+                listener.onReady(welcome);
             } else if (message instanceof Handshake.Rejected rejected) {
-                end(
+                closeWithReason(
                         ctx,
                         rejected.reason(),
                         switch (rejected.cause()) {
-                            case OTHER -> Obstacle.PASSING;
-                            case NOT_AUTHENTICATED -> Obstacle.CREDENTIALS;
-                            case OTHER_CLUSTER -> Obstacle.OTHER_CLUSTER;
-                            case COPIED_IDENTITY -> Obstacle.COPIED_IDENTITY;
-                            case DOUBTED_IDENTITY -> Obstacle.DOUBTED_IDENTITY;
+                            case OTHER -> FailureKind.TRANSIENT;
+                            case NOT_AUTHENTICATED -> FailureKind.CREDENTIALS;
+                            case OTHER_CLUSTER -> FailureKind.OTHER_CLUSTER;
+                            case COPIED_IDENTITY -> FailureKind.COPIED_IDENTITY;
+                            case DOUBTED_IDENTITY -> FailureKind.DOUBTED_IDENTITY;
                         });
-            } else if (message instanceof Handshake.Farewell) {
+            } else if (message instanceof Handshake.GoAway) {
                 reason = "it is stopping";
                 ready = false;
-                listener.farewell();
+                listener.onGoAway();
             } else if (message instanceof Handshake.Hello) {
-                end(ctx, "it answered a greeting with a greeting: not a node's port", Obstacle.PASSING);
+                closeWithReason(ctx, "unexpected handshake reply; " + FrameDecoder.PORT_ADVICE, FailureKind.TRANSIENT);
             } else {
-                listener.received((Message) message);
+                listener.onMessage((Message) message);
             }
         }
 
-        /** The other side is told as well: its operator may be the one who has to do something. */
-        private void refuse(ChannelHandlerContext ctx, String why) {
+        /** Rejects a node of another cluster and sends it the reason, because its operator may need to act. */
+        private void reject(ChannelHandlerContext ctx, String detail) {
             if (outbox != null) {
-                outbox.send(new Handshake.Rejected(why, Handshake.Cause.OTHER_CLUSTER));
+                outbox.send(new Handshake.Rejected(detail, Handshake.Cause.OTHER_CLUSTER));
             }
-            // After the outbox has been flushed, which is a task of this loop as well.
-            ctx.executor().execute(() -> end(ctx, why, Obstacle.OTHER_CLUSTER));
+            // Close in a later task, so that the outbox is flushed first.
+            ctx.executor().execute(() -> closeWithReason(ctx, detail, FailureKind.OTHER_CLUSTER));
         }
 
         @Override
@@ -358,19 +378,19 @@ public final class Connection {
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             TlsFailure tls = TlsFailure.of(cause);
             if (tls == null) {
-                end(ctx, said(cause), Obstacle.PASSING);
+                closeWithReason(ctx, describe(cause), FailureKind.TRANSIENT);
             } else {
                 failed(ctx, tls);
             }
         }
 
         private void failed(ChannelHandlerContext ctx, TlsFailure tls) {
-            end(ctx, tls.reason(), tls.lasts() ? Obstacle.TLS : Obstacle.PASSING);
+            closeWithReason(ctx, tls.reason(), tls.isPermanent() ? FailureKind.TLS : FailureKind.TRANSIENT);
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
-            lost(reason, kind);
+            onDisconnected(reason, kind);
         }
     }
 }

@@ -12,52 +12,68 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decoder of bytes into messages. Holds at most one long frame of at most {@code maxBodyBytes} and a short one, and checks the claimed length before it
- * waits for that many bytes (invariant 9). For a long one it asks for {@link Room} first, and then copies it once, into an array of its own; short
- * ones may come between its parts. A malformed frame throws {@link MalformedException} through the pipeline; whoever handles it closes the
- * connection. Nothing behind a broken frame can be trusted, so nothing behind it is read, be it there already.
+ * Decodes frames into messages. It validates each length before buffering the body (invariant 9), and buffers at most
+ * one large frame and one small frame. A large frame first reserves memory from {@link MemoryLimiter}, and its chunks
+ * are copied once into a dedicated array. Small frames may arrive between the chunks.
+ *
+ * <p>A malformed frame raises {@link MalformedException} in the pipeline, whose handler must close the connection. All
+ * later input is discarded.
  */
 public final class FrameDecoder extends ByteToMessageDecoder {
 
-    /** Where long frames are held. */
-    public interface Room {
+    /** Limits the memory used for large frames. */
+    public interface MemoryLimiter {
 
-        /** Returns whether a frame of so many bytes may be held; if not, nothing is read until {@link FrameDecoder#readOn}, and then the same is asked again. */
-        boolean take(int bytes);
+        /**
+         * Tries to reserve memory for a frame. If it returns false, decoding pauses until {@link FrameDecoder#resume}
+         * retries the reservation.
+         */
+        boolean tryReserve(int bytes);
     }
 
-    /** What TLS begins with, and how it refuses what is no TLS: records in any version's format (RFC 8446, section 5.1). */
+    /** The first two bytes of handshake and alert records in all TLS versions (RFC 8446, section 5.1). */
     private static final int TLS_HANDSHAKE = 0x1603;
 
     private static final int TLS_ALERT = 0x1503;
 
+    /** "HTTP" in ASCII, the start of an HTTP response. */
+    private static final int HTTP_RESPONSE = 0x48545450;
+
+    /** "-ERR" in ASCII, the start of a Redis error reply. */
+    private static final int REDIS_ERROR = 0x2D455252;
+
+    static final String PORT_ADVICE = "use the node's 'port' setting (default 7101), not the Redis or HTTP port";
+
     private final MessageCodec codec;
     private final int maxBodyBytes;
-    private final Room room;
+    private final MemoryLimiter memoryLimiter;
     private byte[] scratch = new byte[1024];
     private boolean broken;
-    private boolean isWaitingForRoom;
+    private boolean isWaitingForMemory;
 
-    /** Of the long frame under way: its body, as far as it has come, and its checksum. */
+    /** The body of the large frame that is being received, or null. */
     private byte @Nullable [] body;
 
     private int filled;
     private int checksum;
-    /** What is still to come of the part under way. */
-    private int partBytes;
+    /** The number of bytes remaining in the current chunk. */
+    private int chunkBytes;
 
     public FrameDecoder(MessageCodec codec, int maxBodyBytes) {
         this(codec, maxBodyBytes, bytes -> true);
     }
 
-    public FrameDecoder(MessageCodec codec, int maxBodyBytes, Room room) {
-        this.room = room;
+    public FrameDecoder(MessageCodec codec, int maxBodyBytes, MemoryLimiter memoryLimiter) {
+        this.memoryLimiter = memoryLimiter;
         this.codec = codec;
         this.maxBodyBytes = maxBodyBytes;
     }
 
-    /** There may be room now for the frame that waits for it. All of it, and more behind it, may have come before. On the channel's loop. */
-    public static void readOn(Channel channel) {
+    /**
+     * Retries the memory reservation and decodes the input that is already buffered. Call it on the channel's event
+     * loop.
+     */
+    public static void resume(Channel channel) {
         ChannelHandlerContext context = channel.pipeline().context(FrameDecoder.class);
         if (context == null) {
             return;
@@ -71,10 +87,13 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         }
     }
 
-    /** The decoder of Netty would read on until it has a message, though the channel is not to be read from. */
+    /**
+     * Suppresses reads while waiting for memory. Netty's decoder would keep reading until it has a message, even with
+     * auto-read disabled.
+     */
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
-        if (isWaitingForRoom) {
+        if (isWaitingForMemory) {
             discardSomeReadBytes();
             ctx.fireChannelReadComplete();
         } else {
@@ -88,7 +107,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
             in.skipBytes(in.readableBytes());
             return;
         }
-        if (partBytes > 0) {
+        if (chunkBytes > 0) {
             fill(in, out);
             return;
         }
@@ -98,43 +117,52 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         int length = in.getInt(in.readerIndex());
         if (body != null && length < 0) {
             in.skipBytes(Integer.BYTES);
-            beginPart(body, length);
+            startChunk(body, length);
             fill(in, out);
             return;
         }
         if (length < 1 || length > maxBodyBytes) {
-            refuse(
-                    length >>> 16 == TLS_HANDSHAKE || length >>> 16 == TLS_ALERT
-                            ? "it speaks TLS, and this side does not"
-                            : "a frame of " + length + " bytes where 1 to " + maxBodyBytes + " are allowed");
+            reject(explainInvalidLength(length));
         }
         if (in.readableBytes() < MessageCodec.HEADER_BYTES) {
             return;
         }
-        if (length > MessageCodec.MAX_BODY_IN_ONE_BYTES) {
-            beginLong(in, length);
+        if (length > MessageCodec.MAX_UNCHUNKED_BYTES) {
+            startLargeFrame(in, length);
         } else if (in.readableBytes() >= MessageCodec.HEADER_BYTES + length) {
             in.skipBytes(Integer.BYTES);
-            int checksumOfShort = in.readInt();
+            int smallFrameChecksum = in.readInt();
             if (scratch.length < length) {
                 scratch = new byte[length];
             }
             in.readBytes(scratch, 0, length);
-            read(checksumOfShort, scratch, length, out);
+            read(smallFrameChecksum, scratch, length, out);
         }
     }
 
-    private void refuse(String reason) {
+    /** Explains an invalid length field, which is often the first four bytes of another protocol. */
+    private String explainInvalidLength(int length) {
+        if (length >>> 16 == TLS_HANDSHAKE || length >>> 16 == TLS_ALERT) {
+            return "it speaks TLS, and this side does not";
+        }
+        return switch (length) {
+            case HTTP_RESPONSE -> "received an HTTP response, so this is probably the wrong port; " + PORT_ADVICE;
+            case REDIS_ERROR -> "received a Redis reply, so this is probably the wrong port; " + PORT_ADVICE;
+            default -> "invalid frame length " + length + "; expected 1 to " + maxBodyBytes + " bytes";
+        };
+    }
+
+    private void reject(String reason) {
         broken = true;
         throw new MalformedException(reason);
     }
 
-    private void beginLong(ByteBuf in, int length) {
+    private void startLargeFrame(ByteBuf in, int length) {
         if (body != null) {
-            refuse("a long frame within another");
+            reject("a chunked frame started before the previous one ended");
         }
-        isWaitingForRoom = !room.take(length);
-        if (!isWaitingForRoom) {
+        isWaitingForMemory = !memoryLimiter.tryReserve(length);
+        if (!isWaitingForMemory) {
             in.skipBytes(Integer.BYTES);
             checksum = in.readInt();
             body = new byte[length];
@@ -142,29 +170,29 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         }
     }
 
-    private void beginPart(byte[] frame, int negative) {
-        // Of the least number there is no positive one.
-        if (negative < filled - frame.length) {
-            refuse("a part of " + -(long) negative + " bytes where " + (frame.length - filled) + " are missing");
+    private void startChunk(byte[] frame, int negatedLength) {
+        // Compare before negating, because negating Integer.MIN_VALUE overflows.
+        if (negatedLength < filled - frame.length) {
+            reject("chunk of " + -(long) negatedLength + " bytes exceeds the remaining " + (frame.length - filled));
         }
-        partBytes = -negative;
+        chunkBytes = -negatedLength;
     }
 
     private void fill(ByteBuf in, List<Object> out) {
         byte[] frame = Objects.requireNonNull(body);
-        int count = Math.min(in.readableBytes(), partBytes);
+        int count = Math.min(in.readableBytes(), chunkBytes);
         in.readBytes(frame, filled, count);
         filled += count;
-        partBytes -= count;
+        chunkBytes -= count;
         if (filled == frame.length) {
             body = null;
             read(checksum, frame, frame.length, out);
         }
     }
 
-    private void read(int claimed, byte[] frame, int length, List<Object> out) {
+    private void read(int expectedChecksum, byte[] frame, int length, List<Object> out) {
         broken = true;
-        out.add(codec.read(claimed, frame, 0, length));
+        out.add(codec.read(expectedChecksum, frame, 0, length));
         broken = false;
     }
 }

@@ -12,56 +12,59 @@ import io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queue of what is to be written to one connection. Messages that are ready together leave in one write: they gather in one buffer, which is
- * flushed once, after the event loop has handled everything that was ready (flush consolidation).
+ * The bounded outbound queue of one connection. Messages sent in the same event-loop iteration are combined in one
+ * buffer and flushed together (flush consolidation).
  *
- * <p>Long messages leave part by part, the next one when the socket has taken the one before: what is short leaves between ({@link LongMessages}).
+ * <p>Large messages are written one chunk at a time, with small messages in between ({@link LargeMessageQueue}).
  *
- * <p>Bounded: {@link #send} refuses while more than {@code maxWaitingBytes} wait for the socket. Long messages have a bound of their own, so that
- * short ones are still taken beside them. On the channel's event loop alone.
+ * <p>{@link #send} rejects messages while more than {@code maxWaitingBytes} are unsent. Large messages have a separate
+ * limit, so they cannot crowd out small ones. After a disconnect, {@link #mayHaveBeenSent} identifies the writes that
+ * were certainly not sent.
  *
- * <p>When the connection breaks, {@link #mayHaveLeft} tells what the other side cannot have seen from what it may have seen.
+ * <p>Confined to the channel's event loop.
  */
 public final class Outbox {
 
-    private static final int FIRST_BYTES = 4 << 10;
+    private static final int INITIAL_BUFFER_BYTES = 4 << 10;
 
-    /** A buffer this large is handed to the channel at once, though flushed later with the rest. */
-    private static final int FULL_BYTES = 64 << 10;
+    /** A buffer of this size is written to the channel immediately, but still flushed later. */
+    private static final int FULL_BUFFER_BYTES = 64 << 10;
 
-    /** So many bytes of long messages may wait at least when another comes: two with the longest values. */
-    private static final long LONG_BYTES = 17 << 20;
+    /** The minimum queue limit for large messages, enough for two values of the maximum size. */
+    private static final long LARGE_QUEUE_BYTES = 17 << 20;
 
     private final Channel channel;
     private final MessageCodec codec;
     private final WireWriter writer;
     private final long maxWaitingBytes;
-    private @Nullable ByteBuf gathering;
-    private boolean flushIsDue;
+    private @Nullable ByteBuf pendingBuffer;
+    private boolean isFlushScheduled;
     private final Runnable flush = this::flush;
 
-    /** Writes are numbered from 1: those given to the channel, and those that the socket has taken to the last byte. */
-    private long delivered;
+    /** The number of writes passed to the channel. Writes are numbered from 1. */
+    private long submittedWrites;
 
-    private long taken;
+    private long completedWrites;
     private long lastWrite;
 
-    private final LongMessages longMessages = new LongMessages();
+    private final LargeMessageQueue largeMessages = new LargeMessageQueue();
 
-    /** Of the part of a long message that the socket has not taken to the last byte. */
-    private int partBytes;
+    /** The size of the chunk that is being written to the socket, or 0. */
+    private int chunkBytes;
 
-    /** Whether the channel counts that part itself. */
-    private boolean isPartCounted;
+    /** Whether the channel's pending byte count includes the current chunk. */
+    private boolean isChunkCounted;
 
-    private final ChannelFutureListener onTaken = write -> {
+    private final ChannelFutureListener onWriteComplete = write -> {
         if (write.isSuccess()) {
-            taken++;
+            completedWrites++;
         }
     };
 
     /**
-     * @param writer scratch space, shared by all outboxes of an event loop
+     * Creates the outbox of a channel.
+     *
+     * @param writer the encoding buffer shared by all outboxes of an event loop
      */
     public Outbox(Channel channel, MessageCodec codec, WireWriter writer, long maxWaitingBytes) {
         this.channel = channel;
@@ -70,133 +73,135 @@ public final class Outbox {
         this.maxWaitingBytes = maxWaitingBytes;
     }
 
-    /** Sends soon; false when the connection is closed or too much is waiting, and then the message is dropped. */
+    /**
+     * Queues a message for the next flush. Returns false and drops it if the connection is closed or the queue is full.
+     */
     public boolean send(Message message) {
-        if (!channel.isActive() || shortBytes() > maxWaitingBytes) {
+        if (!channel.isActive() || smallMessageBytes() > maxWaitingBytes) {
             return false;
         }
         writer.clear();
         codec.write(message, writer);
-        boolean waits = LongMessages.isLong(writer) || longMessages.holdsBack(message);
-        if (waits && longBytes() > Math.max(LONG_BYTES, maxWaitingBytes)) {
+        boolean waits = LargeMessageQueue.isLarge(writer) || largeMessages.wouldDelay(message);
+        if (waits && largeMessageBytes() > Math.max(LARGE_QUEUE_BYTES, maxWaitingBytes)) {
             writer.clear();
             return false;
         }
         if (waits) {
-            // Nobody knows in which write it will begin to leave, unless it does so now.
-            lastWrite = longBytes() == 0 ? delivered + 1 : 0;
-            longMessages.add(message, writer);
-            // The writer is not to keep long values until the next message comes.
+            // The write number is only known if the message starts to be sent immediately.
+            lastWrite = largeMessageBytes() == 0 ? submittedWrites + 1 : 0;
+            largeMessages.add(message, writer);
+            // Release the writer's references to large values.
             writer.clear();
-            leaveOn();
+            writeNextChunk();
         } else {
-            lastWrite = delivered + 1;
-            gather(writer.array(), 0, writer.size());
+            lastWrite = submittedWrites + 1;
+            append(writer.array(), 0, writer.size());
         }
-        flushSoon();
+        scheduleFlush();
         return true;
     }
 
-    /** Returns whether a message would have to wait for a long one that has one of its keys. */
-    boolean holdsBack(Message message) {
-        return longMessages.holdsBack(message);
+    /** Returns whether a message would be queued behind a large message with the same key. */
+    boolean wouldDelay(Message message) {
+        return largeMessages.wouldDelay(message);
     }
 
-    private void flushSoon() {
-        if (!flushIsDue) {
-            flushIsDue = true;
+    private void scheduleFlush() {
+        if (!isFlushScheduled) {
+            isFlushScheduled = true;
             channel.eventLoop().execute(flush);
         }
     }
 
-    private void gather(byte[] bytes, int from, int length) {
-        ByteBuf buffer = gathering;
+    private void append(byte[] bytes, int from, int length) {
+        ByteBuf buffer = pendingBuffer;
         if (buffer == null) {
-            buffer = channel.alloc().directBuffer(Math.max(FIRST_BYTES, length));
-            gathering = buffer;
+            buffer = channel.alloc().directBuffer(Math.max(INITIAL_BUFFER_BYTES, length));
+            pendingBuffer = buffer;
         }
         buffer.writeBytes(bytes, from, length);
-        if (buffer.readableBytes() >= FULL_BYTES) {
-            handOver();
+        if (buffer.readableBytes() >= FULL_BUFFER_BYTES) {
+            writeToChannel();
         }
     }
 
-    /** The number of the write in which the message sent last leaves, or begins to; 0 when nobody knows yet. */
+    /** Returns the number of the write that carries the start of the last message, or 0 if it is not known yet. */
     public long lastWrite() {
         return lastWrite;
     }
 
     /**
-     * Whether any byte of this write may have left. False is certain: the socket takes writes in order, so that at most the one behind
-     * the last that it took whole can have left in part.
+     * Returns whether any byte of a write may have been sent. False is definitive: writes complete in order, so only
+     * the first incomplete one can be partly sent.
      */
-    public boolean mayHaveLeft(long write) {
-        return write <= delivered && write <= taken + 1;
+    public boolean mayHaveBeenSent(long write) {
+        return write <= submittedWrites && write <= completedWrites + 1;
     }
 
-    /** Bytes that wait for the socket. */
+    /** Returns the number of bytes that have not yet been written to the socket. */
     public long waitingBytes() {
-        return shortBytes() + longBytes();
+        return smallMessageBytes() + largeMessageBytes();
     }
 
-    /** Returns the bytes of long messages that wait for the socket. */
-    public long longBytes() {
-        return partBytes + longMessages.bytes();
+    /** Returns the number of unsent bytes in large messages. */
+    public long largeMessageBytes() {
+        return chunkBytes + largeMessages.bytes();
     }
 
-    private long shortBytes() {
-        ByteBuf buffer = gathering;
+    private long smallMessageBytes() {
+        ByteBuf buffer = pendingBuffer;
         ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
         return (buffer == null ? 0 : buffer.readableBytes())
                 + (outbound == null ? 0 : outbound.totalPendingWriteBytes())
-                - (isPartCounted ? partBytes : 0);
+                - (isChunkCounted ? chunkBytes : 0);
     }
 
     private void flush() {
-        flushIsDue = false;
-        handOver();
+        isFlushScheduled = false;
+        writeToChannel();
         channel.flush();
     }
 
-    private void handOver() {
-        ByteBuf buffer = gathering;
+    private void writeToChannel() {
+        ByteBuf buffer = pendingBuffer;
         if (buffer != null) {
-            gathering = null;
-            handOver(buffer);
+            pendingBuffer = null;
+            writeToChannel(buffer);
         }
     }
 
-    /** Hands over the next part of a long message, unless the socket has yet to take the one before. */
-    private void leaveOn() {
-        while (partBytes == 0) {
-            LongMessages.Piece piece = longMessages.next();
+    /** Writes the next chunk of a large message, unless the previous chunk is still in flight. */
+    private void writeNextChunk() {
+        while (chunkBytes == 0) {
+            LargeMessageQueue.Piece piece = largeMessages.next();
             if (piece == null) {
                 return;
             }
-            if (piece.length() < FULL_BYTES) {
-                gather(piece.bytes(), piece.from(), piece.length());
+            if (piece.length() < FULL_BUFFER_BYTES) {
+                append(piece.bytes(), piece.from(), piece.length());
             } else {
-                handOver();
-                Object write = LongWrite.of(channel, piece.bytes(), piece.from(), piece.length());
-                partBytes = piece.length();
-                isPartCounted = !(write instanceof LongWrite);
-                handOver(write).addListener(this::partTaken);
+                writeToChannel();
+                Object write = LargeArrayWrite.of(channel, piece.bytes(), piece.from(), piece.length());
+                chunkBytes = piece.length();
+                isChunkCounted = !(write instanceof LargeArrayWrite);
+                writeToChannel(write).addListener(this::onChunkWritten);
             }
         }
     }
 
-    private void partTaken(Future<? super Void> write) {
-        partBytes = 0;
+    private void onChunkWritten(Future<? super Void> write) {
+        chunkBytes = 0;
         if (write.isSuccess()) {
-            leaveOn();
-            flushSoon();
+            writeNextChunk();
+            scheduleFlush();
         } else {
-            longMessages.clear();
+            largeMessages.clear();
         }
     }
 
-    private ChannelFuture handOver(Object write) {
-        delivered++;
-        return channel.write(write).addListener(onTaken);
+    private ChannelFuture writeToChannel(Object write) {
+        submittedWrites++;
+        return channel.write(write).addListener(onWriteComplete);
     }
 }

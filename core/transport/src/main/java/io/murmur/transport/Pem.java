@@ -16,9 +16,9 @@ public final class Pem {
     private Pem() {}
 
     /**
-     * All certificates of a file, in its order.
+     * Returns all certificates in a file, in file order.
      *
-     * @throws IOException when it cannot be read or holds none
+     * @throws IOException if the file is unreadable or contains no certificate
      */
     public static List<X509Certificate> certificates(Path file) throws IOException {
         byte[] bytes = read(file);

@@ -2,7 +2,7 @@ package io.murmur.transport;
 
 import io.murmur.model.Clock;
 
-/** The clocks of this machine. */
+/** A clock backed by {@link System#nanoTime} and {@link System#currentTimeMillis}. */
 public final class SystemClock implements Clock {
 
     @Override

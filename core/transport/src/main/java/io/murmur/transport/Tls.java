@@ -18,8 +18,8 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS as Murmur speaks it: 1.3 by the JDK's implementation, whoever is dialled checked by name. Not 1.2, in which a client may ask for new
- * handshakes without end on a connection that stands.
+ * Creates TLS 1.3 contexts with the JDK provider and hostname verification. TLS 1.2 is disabled because it lets a
+ * client force unlimited renegotiations.
  */
 public final class Tls {
 
@@ -27,16 +27,16 @@ public final class Tls {
 
     private Tls() {}
 
-    /** A key and the certificates that say whose it is, the own one first. */
+    /** A private key and its certificate chain, leaf first. */
     public record Identity(PrivateKey key, List<X509Certificate> chain) {}
 
     /**
-     * For whoever opens connections.
+     * Creates a context for outbound connections.
      *
-     * @param trust authorities whose certificates are accepted; null for those the JDK trusts
-     * @param identity shown when the other side asks for it
+     * @param trust the trusted CA certificates, or null for the JDK's trust store
+     * @param identity the client certificate to present on request, or null
      */
-    public static SslContext dialling(@Nullable Collection<X509Certificate> trust, @Nullable Identity identity)
+    public static SslContext clientContext(@Nullable Collection<X509Certificate> trust, @Nullable Identity identity)
             throws SSLException {
         SslContextBuilder builder = SslContextBuilder.forClient().endpointIdentificationAlgorithm("HTTPS");
         if (trust != null) {
@@ -45,30 +45,30 @@ public final class Tls {
         if (identity != null) {
             builder.keyManager(identity.key(), identity.chain());
         }
-        return asMurmurSpeaksIt(builder).build();
+        return withDefaults(builder).build();
     }
 
-    /** For whoever is connected to. */
-    public static SslContextBuilder listening(Identity identity) {
-        return asMurmurSpeaksIt(SslContextBuilder.forServer(identity.key(), identity.chain()));
+    /** Returns a context builder for inbound connections. */
+    public static SslContextBuilder serverContextBuilder(Identity identity) {
+        return withDefaults(SslContextBuilder.forServer(identity.key(), identity.chain()));
     }
 
-    private static SslContextBuilder asMurmurSpeaksIt(SslContextBuilder builder) {
+    private static SslContextBuilder withDefaults(SslContextBuilder builder) {
         return builder.sslProvider(SslProvider.JDK).protocols(PROTOCOL);
     }
 
-    /** For whoever opens connections by other means than Netty. */
+    /** Creates a JDK context for clients that do not use Netty. */
     public static SSLContext context(Collection<X509Certificate> trust) {
         try {
             SSLContext context = SSLContext.getInstance(PROTOCOL);
             context.init(null, new TrustManager[] {trustManager(trust)}, null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK speaks TLS", e);
+            throw new IllegalStateException("this JDK does not support TLS 1.3", e);
         }
     }
 
-    /** Knows which certificates are of these authorities. */
+    /** Creates a trust manager that accepts certificates issued by the given CAs. */
     public static X509TrustManager trustManager(Collection<X509Certificate> authorities) {
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
@@ -85,8 +85,8 @@ public final class Tls {
                 }
             }
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("authorities cannot be kept in memory", e);
+            throw new IllegalStateException("cannot create an in-memory trust store", e);
         }
-        throw new IllegalStateException("every JDK has a trust manager for certificates");
+        throw new IllegalStateException("this JDK has no X.509 trust manager");
     }
 }

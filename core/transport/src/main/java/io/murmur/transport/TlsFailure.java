@@ -12,17 +12,17 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Failure between two who speak TLS, told so that somebody can mend it.
+ * Translates a TLS exception into an explanation that an operator can act on.
  *
- * @param reason one line, of the other side as "it"
- * @param lasts whether the same will happen again until somebody changes something
+ * @param reason a one-line message in which "it" is the remote side
+ * @param isPermanent whether retries will fail until the configuration changes
  */
-public record TlsFailure(String reason, boolean lasts) {
+public record TlsFailure(String reason, boolean isPermanent) {
 
     private static final String ALERT = "received fatal alert: ";
 
-    /** What the other side says (RFC 8446, section 6) when it is our certificate that it does not like. */
-    private static final Set<String> OF_CERTIFICATES = Set.of(
+    /** The TLS alerts with which the remote side rejects the local certificate (RFC 8446, section 6). */
+    private static final Set<String> CERTIFICATE_ALERTS = Set.of(
             "bad_certificate",
             "unsupported_certificate",
             "certificate_revoked",
@@ -33,10 +33,10 @@ public record TlsFailure(String reason, boolean lasts) {
             "certificate_required");
 
     private static final TlsFailure CLOSED = new TlsFailure(
-            "it closed the connection during the TLS handshake: it speaks no TLS, or does not trust what it was shown",
+            "it closed the connection during the TLS handshake: TLS is disabled there, or it rejected our certificate",
             false);
 
-    /** Of a handshake that has failed. */
+    /** Describes a failed handshake, even if the cause is not a TLS exception. */
     public static TlsFailure ofHandshake(Throwable thrown) {
         TlsFailure found = of(thrown);
         if (found != null) {
@@ -47,17 +47,17 @@ public record TlsFailure(String reason, boolean lasts) {
                 : new TlsFailure("the TLS handshake failed: " + thrown.getMessage(), false);
     }
 
-    /** Null when this is no failure of TLS. */
+    /** Describes the innermost TLS error in a cause chain, or returns null if there is none. */
     public static @Nullable TlsFailure of(Throwable thrown) {
         TlsFailure found = null;
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
-            TlsFailure nearer = ofOne(cause);
-            found = nearer == null ? found : nearer;
+            TlsFailure inner = classify(cause);
+            found = inner == null ? found : inner;
         }
         return found;
     }
 
-    private static @Nullable TlsFailure ofOne(Throwable cause) {
+    private static @Nullable TlsFailure classify(Throwable cause) {
         String message = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
         if (cause instanceof NotSslRecordException) {
             return new TlsFailure("it does not speak TLS", true);
@@ -69,9 +69,9 @@ public record TlsFailure(String reason, boolean lasts) {
             return new TlsFailure("its certificate, or that of its authority, is not valid yet: " + message, true);
         }
         if (cause instanceof CertPathBuilderException) {
-            return new TlsFailure("its certificate is of no authority that is trusted here", true);
+            return new TlsFailure("its certificate is not signed by a trusted CA", true);
         }
-        if (cause instanceof CertificateException && isAboutTheName(message)) {
+        if (cause instanceof CertificateException && isHostnameMismatch(message)) {
             return new TlsFailure("its certificate is for another host: " + message, true);
         }
         if (cause instanceof CertificateException) {
@@ -83,7 +83,7 @@ public record TlsFailure(String reason, boolean lasts) {
         return null;
     }
 
-    private static boolean isAboutTheName(String message) {
+    private static boolean isHostnameMismatch(String message) {
         return message.startsWith("No subject alternative") || message.startsWith("No name matching");
     }
 
@@ -91,10 +91,10 @@ public record TlsFailure(String reason, boolean lasts) {
         String lower = message.toLowerCase(Locale.ROOT);
         int alert = lower.indexOf(ALERT);
         if (alert >= 0) {
-            String said = lower.substring(alert + ALERT.length()).strip();
-            return OF_CERTIFICATES.contains(said.replaceFirst("^\\(([a-z_]+)\\).*", "$1"))
-                    ? new TlsFailure("it does not accept the certificate shown to it (" + said + ")", true)
-                    : new TlsFailure("it ended the TLS session (" + said + ")", false);
+            String alertName = lower.substring(alert + ALERT.length()).strip();
+            return CERTIFICATE_ALERTS.contains(alertName.replaceFirst("^\\(([a-z_]+)\\).*", "$1"))
+                    ? new TlsFailure("it rejected our certificate (" + alertName + ")", true)
+                    : new TlsFailure("it ended the TLS session (" + alertName + ")", false);
         }
         if (lower.startsWith("unsupported or unrecognized ssl message")) {
             return new TlsFailure("it does not speak TLS", true);

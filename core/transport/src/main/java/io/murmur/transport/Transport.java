@@ -18,31 +18,34 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.net.SocketTimeoutException;
 import java.util.concurrent.TimeUnit;
 
-/** Netty's transport: epoll where the platform has it, else NIO. */
+/** Selects Netty's transport (epoll if available, otherwise NIO), and detects dead peers at the TCP level. */
 public final class Transport {
 
     private static final boolean EPOLL = Epoll.isAvailable();
 
-    /** Five losses of one segment in a row, at TCP's least timeout, go by without breaking the connection. */
-    public static final int SILENCE_SECONDS = 5;
+    /**
+     * The default dead-peer timeout. It tolerates five consecutive losses of a segment at TCP's minimum retransmission
+     * timeout.
+     */
+    public static final int DEAD_PEER_SECONDS = 5;
 
     private static final int PROBES = 5;
 
     /**
-     * The same bytes have been sent three times by then: one or two losses in a row are common where packets are lost at all. Of a reader that
-     * pauses, TCP asks ever more seldom whether it has room again, and need not be answered each time.
+     * The number of unacknowledged retransmissions or probes after which a peer counts as unresponsive. One or two
+     * consecutive losses are common on lossy links, and a paused reader need not acknowledge every zero-window probe.
      */
-    private static final int TRIES_OF_SILENCE = 2;
+    private static final int UNRESPONSIVE_RETRIES = 2;
 
-    /** A connection's state that both sides have open, as Linux numbers them. */
+    /** The Linux TCP state in which both sides are open. */
     private static final int TCP_ESTABLISHED = 1;
 
-    /** The other side has closed it, and we have not. */
+    /** The Linux TCP state in which only the remote side has closed. */
     private static final int TCP_CLOSE_WAIT = 8;
 
     private Transport() {}
 
-    /** Event loops, as daemon threads of this name. */
+    /** Creates an event loop group of daemon threads with the given name. */
     public static EventLoopGroup loops(int threads, String name) {
         return new MultiThreadIoEventLoopGroup(
                 threads,
@@ -59,62 +62,62 @@ public final class Transport {
     }
 
     /**
-     * Has a connection break whose other side is silent on the level of TCP: within some {@value #SILENCE_SECONDS} s when there is something to
-     * be sent, and twice that when there is not. A machine without power, or a network address that has gone, says no goodbye; TCP itself would
-     * go on for a quarter of an hour, and a new connection would not be tried. Where epoll is missing, the system's own keepalive has to do.
+     * Closes the channel if the remote host stops acknowledging: after about {@value #DEAD_PEER_SECONDS} s with
+     * unacknowledged data, or twice that when idle. TCP alone would take about 15 minutes to detect a host that lost
+     * power or its address, which would delay reconnecting. Without epoll, only the system's keepalive applies.
      *
-     * <p>A process that is paused, or does not read for a while because it has enough to do, is not silent in this sense. Therefore not
-     * {@code TCP_USER_TIMEOUT}: it breaks such a connection as well, though each probe is answered.
+     * <p>A paused or busy process is not affected, because its kernel still acknowledges probes.
+     * {@code TCP_USER_TIMEOUT} is not used because it would close such connections too.
      */
-    public static void breakWhenSilent(Channel channel) {
-        breakWhenSilent(channel, SILENCE_SECONDS);
+    public static void enableDeadPeerDetection(Channel channel) {
+        enableDeadPeerDetection(channel, DEAD_PEER_SECONDS);
     }
 
     /**
-     * The same with more patience, for whoever does not connect again without a loss.
+     * Enables dead-peer detection with a custom timeout, for clients that lose state when they reconnect.
      *
-     * @param seconds of silence after which the connection breaks, at least 5
+     * @param seconds the time without acknowledgements after which the channel is closed, at least 5
      */
-    public static void breakWhenSilent(Channel channel, int seconds) {
+    public static void enableDeadPeerDetection(Channel channel, int seconds) {
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
         if (channel instanceof EpollSocketChannel epoll) {
             epoll.config()
                     .setTcpKeepIdle(seconds)
                     .setTcpKeepIntvl(seconds / PROBES)
                     .setTcpKeepCnt(PROBES);
-            ScheduledFuture<?> looking = epoll.eventLoop()
-                    .scheduleWithFixedDelay(() -> breakIfSilent(epoll, seconds), 1, 1, TimeUnit.SECONDS);
-            epoll.closeFuture().addListener(closed -> looking.cancel(false));
+            ScheduledFuture<?> periodicCheck = epoll.eventLoop()
+                    .scheduleWithFixedDelay(() -> closeIfUnresponsive(epoll, seconds), 1, 1, TimeUnit.SECONDS);
+            epoll.closeFuture().addListener(closed -> periodicCheck.cancel(false));
         }
     }
 
-    private static void breakIfSilent(EpollSocketChannel channel, int seconds) {
-        if (isSilent(channel) && channel.tcpInfo().lastAckRecv() >= seconds * 1_000L) {
+    private static void closeIfUnresponsive(EpollSocketChannel channel, int seconds) {
+        if (isUnresponsive(channel) && channel.tcpInfo().lastAckRecv() >= seconds * 1_000L) {
             channel.pipeline()
                     .fireExceptionCaught(new SocketTimeoutException(
-                            "the other side's machine has confirmed nothing for " + seconds + " s"));
+                            "the remote host has sent no TCP acknowledgement for " + seconds + " s"));
             channel.close();
         }
     }
 
     /**
-     * Returns whether the other side has not confirmed what was sent to it again and again: it is cut off, or its machine is down. That shows
-     * after some 600 ms, or three times the round trip where that is longer. TCP then tries ever more seldom, so that a new connection is
-     * there sooner than this one goes on. A process that is merely paused is not silent in this sense. False where epoll is missing.
+     * Returns whether repeated retransmissions are unacknowledged, which means that the remote host is down or
+     * partitioned. Detection takes about 600 ms or three round trips, whichever is longer. TCP then backs off, so a new
+     * connection recovers sooner than this one. Returns false for a paused process, and without epoll.
      */
-    static boolean isSilent(Channel channel) {
+    static boolean isUnresponsive(Channel channel) {
         if (!(channel instanceof EpollSocketChannel epoll) || !epoll.isActive()) {
             return false;
         }
         EpollTcpInfo info = epoll.tcpInfo();
-        return Math.max(info.retransmits(), info.probes()) >= TRIES_OF_SILENCE;
+        return Math.max(info.retransmits(), info.probes()) >= UNRESPONSIVE_RETRIES;
     }
 
     /**
-     * Returns whether the other side has closed the connection and has sent nothing since this time of {@link System#nanoTime}, though what it
-     * had sent may still be unread. True as well when nothing can be sent to it any more. False where epoll is missing.
+     * Returns whether the connection is broken, or the remote side has closed it and sent nothing since
+     * {@code sinceNanos} ({@link System#nanoTime}). Unread input may remain. Returns false without epoll.
      */
-    public static boolean hasLeft(Channel channel, long sinceNanos) {
+    public static boolean hasPeerClosed(Channel channel, long sinceNanos) {
         if (!(channel instanceof EpollSocketChannel epoll) || !epoll.isActive()) {
             return false;
         }

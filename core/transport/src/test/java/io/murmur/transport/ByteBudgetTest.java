@@ -15,68 +15,68 @@ class ByteBudgetTest {
     private final ByteBudget budget = new ByteBudget(800, Duration.ofSeconds(1), () -> false);
 
     @Test
-    void moreBytesAreGivenAfterWhatDidNotTakeLongAndFewerAfterWhatDid() {
-        assertThat(takes(100)).isEqualTo(1);
+    void limitGrowsAfterFastRequestsAndShrinksAfterSlowOnes() {
+        assertThat(maxReservations(100)).isEqualTo(1);
 
         for (int i = 0; i < 56; i++) {
-            budget.learn(100, FAST);
+            budget.adjustLimit(100, FAST);
         }
-        assertThat(takes(100)).isEqualTo(7);
+        assertThat(maxReservations(100)).isEqualTo(7);
         for (int i = 0; i < 56; i++) {
-            budget.learn(100, FAST);
+            budget.adjustLimit(100, FAST);
         }
-        assertThat(takes(100)).isEqualTo(8);
+        assertThat(maxReservations(100)).isEqualTo(8);
 
-        // All that were under way together took long: half as many come next.
+        // A full window of slow requests halves the limit.
         for (int i = 0; i < 8; i++) {
-            budget.learn(100, SLOW);
+            budget.adjustLimit(100, SLOW);
         }
-        assertThat(takes(100)).isEqualTo(4);
+        assertThat(maxReservations(100)).isEqualTo(4);
     }
 
     @Test
-    void somethingIsGivenHoweverLongAllTakes() {
+    void limitNeverDropsBelowMinimum() {
         for (int i = 0; i < 1000; i++) {
-            budget.learn(800, SLOW);
+            budget.adjustLimit(800, SLOW);
         }
 
-        assertThat(takes(10)).isEqualTo(10);
-        assertThat(takes(700)).isEqualTo(1);
-        assertThat(takes(5000)).isEqualTo(1);
+        assertThat(maxReservations(10)).isEqualTo(10);
+        assertThat(maxReservations(700)).isEqualTo(1);
+        assertThat(maxReservations(5000)).isEqualTo(1);
     }
 
-    /** How many find bytes at the same time; they give them back. */
-    private int takes(long bytes) {
+    /** Returns how many reservations of this size fit at the same time, and releases them again. */
+    private int maxReservations(long bytes) {
         int count = 0;
-        while (budget.take(bytes, 0)) {
+        while (budget.tryReserve(bytes, 0)) {
             count++;
         }
         for (int i = 0; i < count; i++) {
-            budget.give(bytes, null);
+            budget.release(bytes, null);
         }
         return count;
     }
 
     @Test
-    void whoIsTheOnlyOneGetsMoreThanThereIs() {
-        assertThat(budget.take(600, 0)).isTrue();
-        assertThat(budget.take(600, 600))
+    void soleCallerMayExceedLimit() {
+        assertThat(budget.tryReserve(600, 0)).isTrue();
+        assertThat(budget.tryReserve(600, 600))
                 .as("a second value of the same request")
                 .isTrue();
-        assertThat(budget.take(1, 0)).isFalse();
+        assertThat(budget.tryReserve(1, 0)).isFalse();
     }
 
     @Test
-    void whoIsTheOnlyOneOnceTheOthersHaveGivenBackIsServed() {
-        assertThat(budget.take(50, 0)).isTrue();
-        assertThat(budget.take(40, 0)).isTrue();
+    void grantsOversizedReservationAfterOthersRelease() {
+        assertThat(budget.tryReserve(50, 0)).isTrue();
+        assertThat(budget.tryReserve(40, 0)).isTrue();
         List<String> served = new ArrayList<>();
-        ByteBudget.Claim claim = budget.await(600, 50, Runnable::run, () -> served.add("the second value"));
+        ByteBudget.Waiter waiter = budget.await(600, 50, Runnable::run, () -> served.add("the second value"));
         assertThat(served).isEmpty();
 
-        budget.give(40, null);
+        budget.release(40, null);
 
         assertThat(served).containsExactly("the second value");
-        assertThat(budget.forget(claim)).isFalse();
+        assertThat(budget.cancel(waiter)).isFalse();
     }
 }

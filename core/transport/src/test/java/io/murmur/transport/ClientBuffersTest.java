@@ -53,10 +53,10 @@ class ClientBuffersTest {
     }
 
     @Test
-    void countsALongMessageOnceForAllSubscribers() {
+    void countsLargeMessageOnceForAllSubscribers() {
         byte[] message = new byte[600_000];
         List<EmbeddedChannel> subscribers = List.of(stalledWith(1), stalledWith(1), stalledWith(1), stalledWith(1));
-        subscribers.forEach(channel -> channel.writeAndFlush(new LongWrite(message, 0, message.length)));
+        subscribers.forEach(channel -> channel.writeAndFlush(new LargeArrayWrite(message, 0, message.length)));
         assertThat(subscribers).allMatch(EmbeddedChannel::isOpen);
 
         subscribers.get(0).unsafe().flush();
@@ -81,7 +81,7 @@ class ClientBuffersTest {
     }
 
     @Test
-    void shortMessagesDoNotKeepTheirLargeBuffers() {
+    void smallMessagesDoNotRetainLargeBuffers() {
         EmbeddedChannel channel = stalledWith(1);
         for (int message = 0; message < 1_000; message++) {
             channel.writeAndFlush(Unpooled.buffer(4096).writeLong(message));

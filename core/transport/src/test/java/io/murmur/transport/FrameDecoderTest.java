@@ -36,7 +36,7 @@ class FrameDecoderTest {
     private final EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder(codec, MAX_BODY_BYTES));
 
     @Property(tries = 200, seed = "20261124")
-    void framesAreReadHoweverTheirBytesAreCut(
+    void decodesArbitrarilyFragmentedInput(
             @ForAll @Size(max = 5) List<@IntRange(max = 200) Integer> sizes,
             @ForAll @IntRange(min = 1, max = 300) int pieceBytes) {
         List<Message> sent = new ArrayList<>();
@@ -52,7 +52,7 @@ class FrameDecoderTest {
     }
 
     @Test
-    void aFrameAsLargeAsAllowedIsRead() {
+    void decodesFrameOfMaximumSize() {
         Message message = new Handshake.Rejected("x".repeat(MAX_BODY_BYTES - 3));
         assertThat(frames(List.of(message))).hasSize(MessageCodec.HEADER_BYTES + MAX_BODY_BYTES);
 
@@ -62,30 +62,44 @@ class FrameDecoderTest {
     }
 
     @Test
-    void aFrameThatClaimsTooManyBytesIsRefusedBeforeTheyCome() {
-        assertRefused(header(MAX_BODY_BYTES + 1), "a frame of 1001 bytes where 1 to 1000 are allowed");
+    void rejectsOversizedFrameBeforeBodyArrives() {
+        assertRejected(header(MAX_BODY_BYTES + 1), "invalid frame length 1001; expected 1 to 1000 bytes");
     }
 
     @Test
-    void aFrameThatClaimsANegativeLengthIsRefused() {
-        assertRefused(header(-1), "a frame of -1 bytes where 1 to 1000 are allowed");
+    void rejectsNegativeLength() {
+        assertRejected(header(-1), "invalid frame length -1; expected 1 to 1000 bytes");
     }
 
     @Test
-    void anEmptyFrameIsRefused() {
-        assertRefused(header(0), "a frame of 0 bytes where 1 to 1000 are allowed");
+    void reportsWrongPortForHttpResponse() {
+        assertRejected(
+                Unpooled.wrappedBuffer(new byte[] {'H', 'T', 'T', 'P'}),
+                "received an HTTP response, so this is probably the wrong port; " + FrameDecoder.PORT_ADVICE);
     }
 
     @Test
-    void aFlippedBitIsRefused() {
+    void reportsWrongPortForRedisReply() {
+        assertRejected(
+                Unpooled.wrappedBuffer(new byte[] {'-', 'E', 'R', 'R'}),
+                "received a Redis reply, so this is probably the wrong port; " + FrameDecoder.PORT_ADVICE);
+    }
+
+    @Test
+    void rejectsEmptyFrame() {
+        assertRejected(header(0), "invalid frame length 0; expected 1 to 1000 bytes");
+    }
+
+    @Test
+    void rejectsFlippedBit() {
         byte[] frame = frames(List.of(new Handshake.Rejected("no")));
         frame[frame.length - 1] ^= 1;
 
-        assertRefused(Unpooled.wrappedBuffer(frame), "wrong checksum");
+        assertRejected(Unpooled.wrappedBuffer(frame), "wrong checksum");
     }
 
     @Test
-    void nothingBehindABrokenFrameIsRead() {
+    void discardsInputAfterCorruptFrame() {
         byte[] broken = frames(List.of(new Handshake.Rejected("broken")));
         broken[broken.length - 1] ^= 1;
         byte[] good = frames(List.of(new Handshake.Rejected("good")));
@@ -99,7 +113,7 @@ class FrameDecoderTest {
     }
 
     @Test
-    void nothingIsReadBehindAFrameThatClaimsTooMuch() {
+    void discardsInputAfterOversizedFrame() {
         byte[] good = frames(List.of(new Handshake.Rejected("good")));
 
         assertThatThrownBy(() -> channel.writeInbound(header(MAX_BODY_BYTES + 1)))
@@ -111,7 +125,7 @@ class FrameDecoderTest {
     }
 
     @Test
-    void aConnectionThatEndsWithinAFrameGivesNothing() {
+    void dropsPartialFrameOnClose() {
         byte[] frame = frames(List.of(new Handshake.Rejected("half")));
 
         channel.writeInbound(Unpooled.wrappedBuffer(frame, 0, frame.length - 1));
@@ -121,21 +135,21 @@ class FrameDecoderTest {
     }
 
     @Property(tries = 25, seed = "20261220")
-    void longFramesAreReadHoweverTheirPartsAreCutAndWhatStandsBetween(
+    void decodesChunksInterleavedWithSmallFrames(
             @ForAll @Size(min = 1, max = 5) List<@IntRange(min = 1, max = 70_000) Integer> parts,
             @ForAll @IntRange(min = 1, max = 100_000) int pieceBytes) {
-        byte[] longFrame = longFrame();
+        byte[] largeFrame = largeFrame();
         byte[] small = frames(List.of(SMALL));
         EmbeddedChannel fresh = new EmbeddedChannel(new FrameDecoder(codec, MessageCodec.MAX_BODY_BYTES));
-        ByteBuf bytes = Unpooled.buffer().writeBytes(longFrame, 0, MessageCodec.HEADER_BYTES);
+        ByteBuf bytes = Unpooled.buffer().writeBytes(largeFrame, 0, MessageCodec.HEADER_BYTES);
         int smalls = 0;
-        for (int at = MessageCodec.HEADER_BYTES, part = 0; at < longFrame.length; part++) {
-            int length = Math.min(parts.get(part % parts.size()), longFrame.length - at);
-            bytes.writeBytes(small).writeInt(-length).writeBytes(longFrame, at, length);
+        for (int at = MessageCodec.HEADER_BYTES, part = 0; at < largeFrame.length; part++) {
+            int length = Math.min(parts.get(part % parts.size()), largeFrame.length - at);
+            bytes.writeBytes(small).writeInt(-length).writeBytes(largeFrame, at, length);
             smalls++;
             at += length;
             if (part == 20) {
-                bytes.writeInt(-(longFrame.length - at)).writeBytes(longFrame, at, longFrame.length - at);
+                bytes.writeInt(-(largeFrame.length - at)).writeBytes(largeFrame, at, largeFrame.length - at);
                 break;
             }
         }
@@ -144,26 +158,26 @@ class FrameDecoderTest {
             fresh.writeInbound(bytes.readBytes(Math.min(pieceBytes, bytes.readableBytes())));
         }
 
-        assertThat(fresh.inboundMessages()).hasSize(smalls + 1).endsWith(codec.read(longFrame));
+        assertThat(fresh.inboundMessages()).hasSize(smalls + 1).endsWith(codec.read(largeFrame));
     }
 
     @Property(tries = 100, seed = "20261220")
     @Tag("soak")
-    void readsLongFramesUnderManySplits(
+    void decodesLargeFramesUnderManySplits(
             @ForAll @Size(min = 1, max = 5) List<@IntRange(min = 1, max = 70_000) Integer> parts,
             @ForAll @IntRange(min = 1, max = 100_000) int pieceBytes) {
-        longFramesAreReadHoweverTheirPartsAreCutAndWhatStandsBetween(parts, pieceBytes);
+        decodesChunksInterleavedWithSmallFrames(parts, pieceBytes);
     }
 
     @Test
-    void nothingIsReadWhileAFrameWaitsForRoomAndThenWhatHasComeAlready() {
-        byte[] frame = longFrame();
+    void pausesReadingUntilMemoryIsAvailable() {
+        byte[] frame = largeFrame();
         int length = frame.length - MessageCodec.HEADER_BYTES;
         ByteBuf bytes = Unpooled.buffer()
                 .writeBytes(frame, 0, MessageCodec.HEADER_BYTES)
                 .writeInt(-length)
                 .writeBytes(frame, MessageCodec.HEADER_BYTES, length);
-        boolean[] isThere = {false};
+        boolean[] hasMemory = {false};
         int[] reads = {0};
         EmbeddedChannel full = new EmbeddedChannel(
                 new ChannelOutboundHandlerAdapter() {
@@ -172,7 +186,7 @@ class FrameDecoderTest {
                         reads[0]++;
                     }
                 },
-                new FrameDecoder(codec, MessageCodec.MAX_BODY_BYTES, wanted -> isThere[0]));
+                new FrameDecoder(codec, MessageCodec.MAX_BODY_BYTES, wanted -> hasMemory[0]));
         full.config().setAutoRead(false);
         int before = reads[0];
 
@@ -180,36 +194,37 @@ class FrameDecoderTest {
 
         assertThat(reads[0]).isEqualTo(before);
         assertThat(full.<Message>readInbound()).isNull();
-        isThere[0] = true;
-        FrameDecoder.readOn(full);
+        hasMemory[0] = true;
+        FrameDecoder.resume(full);
         assertThat(full.<Message>readInbound()).isEqualTo(codec.read(frame));
     }
 
     @Test
-    void aPartThatIsLongerThanWhatIsMissingIsRefused() {
-        assertRefusedWithinALongFrame(Unpooled.buffer().writeInt(-1_000_000), "a part of 1000000 bytes where 100");
-        assertRefusedWithinALongFrame(Unpooled.buffer().writeInt(Integer.MIN_VALUE), "a part of 2147483648 bytes");
+    void rejectsChunkLargerThanRestOfFrame() {
+        assertRejectedWithinLargeFrame(
+                Unpooled.buffer().writeInt(-1_000_000), "chunk of 1000000 bytes exceeds the remaining 100");
+        assertRejectedWithinLargeFrame(Unpooled.buffer().writeInt(Integer.MIN_VALUE), "chunk of 2147483648 bytes");
     }
 
     @Test
-    void aLongFrameWithinAnotherIsRefused() {
-        assertRefusedWithinALongFrame(header(70_000), "a long frame within another");
+    void rejectsNestedLargeFrame() {
+        assertRejectedWithinLargeFrame(header(70_000), "a chunked frame started before the previous one ended");
     }
 
-    private void assertRefusedWithinALongFrame(ByteBuf bytes, String reason) {
+    private void assertRejectedWithinLargeFrame(ByteBuf bytes, String reason) {
         EmbeddedChannel fresh = new EmbeddedChannel(new FrameDecoder(codec, MessageCodec.MAX_BODY_BYTES));
-        fresh.writeInbound(Unpooled.copiedBuffer(longFrame()).slice(0, MessageCodec.HEADER_BYTES));
+        fresh.writeInbound(Unpooled.copiedBuffer(largeFrame()).slice(0, MessageCodec.HEADER_BYTES));
         assertThatThrownBy(() -> fresh.writeInbound(bytes))
                 .hasRootCauseInstanceOf(MalformedException.class)
                 .hasStackTraceContaining(reason);
     }
 
-    private byte[] longFrame() {
+    private byte[] largeFrame() {
         return frames(List.of(new PeerReply.ReadReply(
                 1, 1, new Cell.Live(new Version(1, new NodeId(1, 2)), Cell.NEVER, new byte[100_000]))));
     }
 
-    private void assertRefused(ByteBuf bytes, String reason) {
+    private void assertRejected(ByteBuf bytes, String reason) {
         assertThatThrownBy(() -> channel.writeInbound(bytes))
                 .hasRootCauseInstanceOf(MalformedException.class)
                 .hasRootCauseMessage(reason);

@@ -42,7 +42,7 @@ class OutboxTest {
     private final Outbox outbox = new Outbox(channel, codec, new WireWriter(), MAX_WAITING_BYTES);
 
     @Test
-    void messagesThatAreReadyTogetherLeaveInOneWrite() {
+    void combinesMessagesIntoOneWrite() {
         outbox.send(SMALL);
         outbox.send(LARGE);
         outbox.send(SMALL);
@@ -54,7 +54,7 @@ class OutboxTest {
     }
 
     @Test
-    void nothingIsLostOrMixedUpBetweenWrites() {
+    void preservesMessageOrderAcrossWrites() {
         List<Message> sent = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             Message message = new Handshake.Rejected(i + "x".repeat(i * 70));
@@ -62,7 +62,7 @@ class OutboxTest {
             assertThat(outbox.send(message)).isTrue();
             if (i % 7 == 0) {
                 channel.runPendingTasks();
-                socket.takeAll(channel);
+                socket.drain(channel);
             }
         }
         channel.runPendingTasks();
@@ -73,41 +73,41 @@ class OutboxTest {
     }
 
     @Test
-    void aMessageIsRefusedWhileTooManyBytesWaitForTheSocket() {
-        int taken = 0;
+    void rejectsMessageWhenQueueIsFull() {
+        int accepted = 0;
         while (outbox.send(LARGE)) {
-            taken++;
-            assertThat(taken).isLessThan(100);
+            accepted++;
+            assertThat(accepted).isLessThan(100);
         }
 
         assertThat(outbox.waitingBytes()).isBetween(MAX_WAITING_BYTES, MAX_WAITING_BYTES + 5000);
     }
 
     @Test
-    void shortMessagesAreTakenBehindLongValuesWhichHaveABoundOfTheirOwn() {
-        Outbox sharing = new Outbox(channel, codec, WireWriter.sharing(), MAX_WAITING_BYTES);
+    void largeMessagesHaveSeparateLimit() {
+        Outbox sharing = new Outbox(channel, codec, WireWriter.zeroCopy(), MAX_WAITING_BYTES);
         Message write = write("long", 8 << 20);
-        int taken = 0;
+        int accepted = 0;
         while (sharing.send(write)) {
-            taken++;
-            assertThat(taken).isLessThan(10);
+            accepted++;
+            assertThat(accepted).isLessThan(10);
         }
 
-        assertThat(taken).isEqualTo(3);
+        assertThat(accepted).isEqualTo(3);
         assertThat(sharing.send(SMALL)).isTrue();
         for (int parts = 0; parts < 100; parts++) {
             channel.runPendingTasks();
-            socket.takeAll(channel);
+            socket.drain(channel);
         }
         assertThat(sharing.waitingBytes()).isZero();
         assertThat(sharing.send(write)).isTrue();
     }
 
     @Test
-    void shortMessagesLeaveBetweenThePartsOfLongOnesButForThoseOfTheSameKey() {
+    void smallMessagesOvertakeLargeOnesUnlessKeysOverlap() {
         SlowSocket slow = new SlowSocket();
         EmbeddedChannel slowChannel = new EmbeddedChannel(slow);
-        Outbox sharing = new Outbox(slowChannel, codec, WireWriter.sharing(), MAX_WAITING_BYTES);
+        Outbox sharing = new Outbox(slowChannel, codec, WireWriter.zeroCopy(), MAX_WAITING_BYTES);
         List<Message> sent = List.of(
                 write("long", 1 << 20),
                 write("other", 1 << 20),
@@ -124,11 +124,11 @@ class OutboxTest {
         EmbeddedChannel reader = new EmbeddedChannel(new FrameDecoder(codec, MessageCodec.MAX_BODY_BYTES));
         while (!slow.waiting.isEmpty()) {
             reader.writeInbound(slow.bytes.remove());
-            slow.takeFirst();
+            slow.completeFirst();
             slowChannel.runPendingTasks();
         }
 
-        // Deadlines travel as what is left of them.
+        // Compare only types and keys, because encoding changes the deadlines.
         assertThat(reader.inboundMessages())
                 .extracting(message -> switch (message) {
                     case PeerRequest request -> message.getClass().getSimpleName() + " " + request.key();
@@ -148,38 +148,38 @@ class OutboxTest {
     }
 
     @Test
-    void manyReadsOrWritesInOneMessageWaitForALongWriteOfOneOfTheirKeys() {
+    void batchWaitsForLargeWriteOfSameKey() {
         Digest digest = new Digest(new Version(1, new NodeId(1, 2)), 0);
         Message reads = new CompareDigests(
                 1, 1, Long.MAX_VALUE, List.of(new CompareDigests.Read(2, 1, key("long"), true, digest)));
         Message writes = new StoreWrites(3, 1, Long.MAX_VALUE, List.of((PeerRequest.Write) write("long", 1)));
-        LongMessages waiting = new LongMessages();
+        LargeMessageQueue waiting = new LargeMessageQueue();
         WireWriter frame = new WireWriter();
         frame.writeLong(0);
         frame.writeLong(0);
 
         waiting.add(write("other", 1), frame);
-        assertThat(waiting.holdsBack(reads)).isFalse();
-        assertThat(waiting.holdsBack(writes)).isFalse();
+        assertThat(waiting.wouldDelay(reads)).isFalse();
+        assertThat(waiting.wouldDelay(writes)).isFalse();
         waiting.add(write("long", 1), frame);
-        assertThat(waiting.holdsBack(reads)).isTrue();
-        assertThat(waiting.holdsBack(writes)).isTrue();
+        assertThat(waiting.wouldDelay(reads)).isTrue();
+        assertThat(waiting.wouldDelay(writes)).isTrue();
     }
 
-    /** Else its node would take the long one for lost, and have its followers look through the cache. */
+    /** Otherwise the receiver would treat the large report as lost, and its consumers would have to scan the cache. */
     @Test
-    void aReportOfChangesWaitsForALongOneBeforeIt() {
+    void changeReportWaitsForEarlierLargeReport() {
         Message report = new TrackingMessage.Changes(
                 1, 1, 0, 1, 0, List.of(), List.of(), new TrackingMessage.AsOf(1, 1, List.of()));
-        LongMessages waiting = new LongMessages();
+        LargeMessageQueue waiting = new LargeMessageQueue();
         WireWriter frame = new WireWriter();
         frame.writeLong(0);
         frame.writeLong(0);
 
         waiting.add(write("other", 1), frame);
-        assertThat(waiting.holdsBack(report)).isFalse();
+        assertThat(waiting.wouldDelay(report)).isFalse();
         waiting.add(report, frame);
-        assertThat(waiting.holdsBack(report)).isTrue();
+        assertThat(waiting.wouldDelay(report)).isTrue();
     }
 
     private static Key key(String text) {
@@ -205,25 +205,25 @@ class OutboxTest {
     }
 
     @Test
-    void aMessageIsTakenAgainOnceTheSocketHasTakenWhatWaited() {
+    void acceptsMessagesAfterQueueDrains() {
         while (outbox.send(LARGE)) {
             assertThat(outbox.waitingBytes()).isLessThan(2 * MAX_WAITING_BYTES);
         }
         channel.runPendingTasks();
-        socket.takeAll(channel);
+        socket.drain(channel);
 
         assertThat(outbox.send(SMALL)).isTrue();
     }
 
     @Test
-    void aMessageToAClosedConnectionIsRefused() {
+    void rejectsMessageAfterClose() {
         channel.close();
 
         assertThat(outbox.send(SMALL)).isFalse();
     }
 
     @Test
-    void whatWaitsWhenTheConnectionClosesIsReleased() {
+    void releasesBuffersOnClose() {
         List<ByteBuf> writes = new ArrayList<>();
         EmbeddedChannel closing = new EmbeddedChannel(new ChannelOutboundHandlerAdapter() {
             @Override
@@ -240,14 +240,14 @@ class OutboxTest {
     }
 
     @Test
-    void aWriteThatWasNotGivenToTheChannelCannotHaveLeft() {
+    void bufferedWriteCountsAsUnsent() {
         outbox.send(SMALL);
 
-        assertThat(outbox.mayHaveLeft(outbox.lastWrite())).isFalse();
+        assertThat(outbox.mayHaveBeenSent(outbox.lastWrite())).isFalse();
     }
 
     @Test
-    void ofTheWritesThatTheSocketHasNotTakenOnlyTheFirstMayHaveLeft() {
+    void onlyFirstIncompleteWriteMayHaveBeenSent() {
         SlowSocket slow = new SlowSocket();
         EmbeddedChannel slowChannel = new EmbeddedChannel(slow);
         Outbox numbered = new Outbox(slowChannel, codec, new WireWriter(), MAX_WAITING_BYTES);
@@ -259,13 +259,13 @@ class OutboxTest {
         }
 
         assertThat(writes).containsExactly(1L, 2L, 3L);
-        assertThat(writes).extracting(numbered::mayHaveLeft).containsExactly(true, false, false);
-        slow.takeFirst();
-        assertThat(writes).extracting(numbered::mayHaveLeft).containsExactly(true, true, false);
+        assertThat(writes).extracting(numbered::mayHaveBeenSent).containsExactly(true, false, false);
+        slow.completeFirst();
+        assertThat(writes).extracting(numbered::mayHaveBeenSent).containsExactly(true, true, false);
     }
 
     @Test
-    void aMessageThatFillsABufferLeavesWithTheOneItFilled() {
+    void messageThatFillsBufferGetsItsWriteNumber() {
         long first = 0;
         while (socket.writes.isEmpty()) {
             assertThat(outbox.send(LARGE)).isTrue();
@@ -285,7 +285,7 @@ class OutboxTest {
         return messages;
     }
 
-    /** Stands before a socket that takes nothing until the test says so. */
+    /** Simulates a socket that accepts no data until the test drains it. */
     private static final class Socket extends ChannelOutboundHandlerAdapter {
         private final List<ByteBuf> writes = new ArrayList<>();
         private int flushes;
@@ -301,12 +301,12 @@ class OutboxTest {
             flushes++;
         }
 
-        void takeAll(EmbeddedChannel channel) {
+        void drain(EmbeddedChannel channel) {
             channel.pipeline().context(this).flush();
         }
     }
 
-    /** A socket that takes one write at a time. */
+    /** Simulates a socket whose writes the test completes one at a time. */
     private static final class SlowSocket extends ChannelOutboundHandlerAdapter {
         private final Deque<ChannelPromise> waiting = new ArrayDeque<>();
         private final Deque<ByteBuf> bytes = new ArrayDeque<>();
@@ -319,7 +319,7 @@ class OutboxTest {
             waiting.add(promise);
         }
 
-        void takeFirst() {
+        void completeFirst() {
             waiting.remove().setSuccess();
         }
     }

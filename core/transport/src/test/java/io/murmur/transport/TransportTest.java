@@ -15,9 +15,11 @@ import org.junit.jupiter.api.Test;
 
 class TransportTest {
 
-    /** With a user timeout the kernel breaks a connection whose other side merely does not read for as long, and answers each probe. */
+    /**
+     * With TCP_USER_TIMEOUT, the kernel would close the connection to a paused reader that still acknowledges probes.
+     */
     @Test
-    void aReaderThatPausesIsNotTakenForOneThatHasGone() throws IOException {
+    void doesNotTreatPausedReaderAsDead() throws IOException {
         EventLoopGroup loops = Transport.loops(1, "test");
         try (ServerSocket reader = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Channel writer = new Bootstrap()
@@ -26,7 +28,7 @@ class TransportTest {
                     .handler(new ChannelInitializer<>() {
                         @Override
                         protected void initChannel(Channel channel) {
-                            Transport.breakWhenSilent(channel);
+                            Transport.enableDeadPeerDetection(channel);
                         }
                     })
                     .connect(reader.getLocalSocketAddress())
@@ -36,7 +38,7 @@ class TransportTest {
 
             assertThat(((EpollSocketChannel) writer).config().getTcpUserTimeout())
                     .isZero();
-            assertThat(Transport.isSilent(writer)).isFalse();
+            assertThat(Transport.isUnresponsive(writer)).isFalse();
             writer.close().syncUninterruptibly();
         } finally {
             loops.shutdownGracefully().syncUninterruptibly();

@@ -1,4 +1,4 @@
-/** The framing, without a network. */
+/** Tests of framing, buffering and memory limits. */
 @NullMarked
 package io.murmur.transport;
 

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Names a cached entry and its guards.
  *
  * <p>The name distinguishes at least as finely as the database, so two rows never share an entry. The row guard
- * distinguishes more coarsely, so all spellings of one id, such as {@code 1.0} and {@code 1.00}, are invalidated together.
+ * distinguishes more coarsely, so all spellings of one id, such as {@code 1.0} and {@code 1.00}, are invalidated
+ * together.
  *
  * @param id the disassembled id or natural id, or the query
  * @param row null for a query, which Hibernate validates against its tables

@@ -87,7 +87,9 @@ final class GuardedAccess implements EntityDataAccess, NaturalIdDataAccess, Coll
                 group, columns, session.getTenantIdentifier(), DefaultCacheKeysFactory.staticGetNaturalIdValues(key));
     }
 
-    /** Returns a fingerprint of the mapping. Hibernate caches state by position, which another mapping would misread. */
+    /**
+     * Returns a fingerprint of the mapping. Hibernate caches state by position, which another mapping would misread.
+     */
     private String layout(Supplier<Stream<ModelPart>> parts) {
         String known = layout;
         if (known == null) {

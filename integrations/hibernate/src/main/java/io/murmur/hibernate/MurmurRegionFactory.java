@@ -97,7 +97,7 @@ public final class MurmurRegionFactory implements RegionFactory {
                     .workWithClassLoader(loader -> loader);
             guards = new Guards(client, guardCache, clock, lockTimeout);
             entries = new CachedEntries(client, entryCache, classes, guards, clock);
-            // Checks the user's rights, and lets the first transaction use the existing entries.
+            // Checks the user's permissions, and lets the first transaction use the existing entries.
             guards.nextStamp();
         } catch (RuntimeException e) {
             stop();

@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** The timestamp and the locks of one session's current transaction. Not thread-safe, like the session. */
 final class SessionLocks implements CacheTransactionSynchronization {
 
-    /** Beyond this number of locks, a transaction locks whole groups. This bounds the time to renew and release them. */
+    /**
+     * Beyond this number of locks, a transaction locks whole groups. This bounds the time to renew and release them.
+     */
     private static final int MAX_ROW_LOCKS = 1000;
 
     private final Guards guards;

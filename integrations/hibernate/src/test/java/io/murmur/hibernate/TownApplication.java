@@ -163,7 +163,10 @@ final class TownApplication implements AutoCloseable {
         factory.inTransaction(data::write);
     }
 
-    /** Reads often enough to learn the stamps of all guards, to store the entry and to hit it. Returns whether it did hit. */
+    /**
+     * Reads often enough to learn the stamps of all guards, to store the entry and to hit it. Returns whether it did
+     * hit.
+     */
     boolean assertReads(CachedData data, String expected) {
         for (int i = 0; i < 5; i++) {
             factory.getStatistics().clear();

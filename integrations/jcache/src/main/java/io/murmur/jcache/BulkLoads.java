@@ -1,6 +1,6 @@
 package io.murmur.jcache;
 
-import io.murmur.jcache.StoredEntries.Held;
+import io.murmur.jcache.StoredEntries.EntrySnapshot;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;
@@ -14,25 +14,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Loads of many values in the background. Safe from any thread. */
+/** Implements {@code Cache.loadAll}, which loads values in the background. Thread-safe. */
 final class BulkLoads<K, V> {
 
     private static final Logger LOG = LoggerFactory.getLogger(BulkLoads.class);
 
     private final StoredEntries<K, V> entries;
-    private final Integration<K, V> integration;
+    private final LoaderAndWriter<K, V> integration;
     private final EntryChanges<K, V> changes;
     private final LeasedLoads<K, V> loads;
     private final Executor background;
 
-    /** Shared by loads, and taken by whoever closes the loader. */
+    /** Loads hold the read lock, and closing the loader takes the write lock. */
     private final ReadWriteLock loading = new ReentrantReadWriteLock();
 
     private volatile boolean isClosed;
 
     BulkLoads(
             StoredEntries<K, V> entries,
-            Integration<K, V> integration,
+            LoaderAndWriter<K, V> integration,
             EntryChanges<K, V> changes,
             LeasedLoads<K, V> loads,
             Executor background) {
@@ -43,14 +43,14 @@ final class BulkLoads<K, V> {
         this.background = background;
     }
 
-    /** @param listener is told of the end; null for nobody */
-    void begin(Set<? extends K> keys, boolean replacesExisting, @Nullable CompletionListener listener) {
-        Set<K> wanted = new HashSet<>(keys);
+    /** Starts loading the keys, and notifies the listener, if any, on completion. */
+    void start(Set<? extends K> keys, boolean replacesExisting, @Nullable CompletionListener listener) {
+        Set<K> keysToLoad = new HashSet<>(keys);
         background.execute(() -> {
-            RuntimeException failure = load(wanted, replacesExisting);
+            RuntimeException failure = load(keysToLoad, replacesExisting);
             if (listener == null) {
                 if (failure != null) {
-                    LOG.warn("values were not loaded", failure);
+                    LOG.warn("Cache.loadAll failed", failure);
                 }
             } else if (failure == null) {
                 listener.onCompletion();
@@ -61,14 +61,14 @@ final class BulkLoads<K, V> {
         });
     }
 
-    /** Returns why it has failed; null when it has not. */
-    private @Nullable RuntimeException load(Set<K> wanted, boolean replacesExisting) {
+    /** Loads the keys. Returns the failure, or null on success. */
+    private @Nullable RuntimeException load(Set<K> keysToLoad, boolean replacesExisting) {
         loading.readLock().lock();
         try {
             if (integration.hasLoader() && !isClosed) {
-                Map<K, Held<V>> existing = entries.getAll(wanted);
-                wanted.removeAll(existing.keySet());
-                loads.loadAll(wanted);
+                Map<K, EntrySnapshot<V>> existing = entries.getAll(keysToLoad);
+                keysToLoad.removeAll(existing.keySet());
+                loads.loadAll(keysToLoad);
                 if (replacesExisting) {
                     integration
                             .loadAll(existing.keySet())
@@ -83,17 +83,17 @@ final class BulkLoads<K, V> {
         }
     }
 
-    /** What was changed or removed while it loaded stays so. */
-    private void replace(K key, @Nullable Held<V> former, V value) {
+    /** Stores a loaded value unless the entry was changed or removed during the load. */
+    private void replace(K key, @Nullable EntrySnapshot<V> previous, V value) {
         changes.change(
                 key,
                 false,
-                held -> held != null && former != null && Arrays.equals(held.bytes(), former.bytes())
+                current -> current != null && previous != null && Arrays.equals(current.bytes(), previous.bytes())
                         ? EntryStep.load(value, true)
                         : EntryStep.keep(false));
     }
 
-    /** Waits for loads on their way, and closes the loader then. */
+    /** Waits for running loads, and then runs {@code closing}. */
     void close(Runnable closing) {
         isClosed = true;
         loading.writeLock().lock();

@@ -3,7 +3,7 @@ package io.murmur.jcache;
 import java.util.concurrent.atomic.LongAdder;
 import javax.cache.management.CacheStatisticsMXBean;
 
-/** Counters of what callers of this process do with a cache, while that is counted. Times are in microseconds. */
+/** The JCache statistics of one cache in this process, recorded only while enabled. Averages are in microseconds. */
 final class CacheCounters implements CacheStatisticsMXBean {
 
     private final LongAdder hits = new LongAdder();
@@ -13,39 +13,39 @@ final class CacheCounters implements CacheStatisticsMXBean {
     private final LongAdder getNanos = new LongAdder();
     private final LongAdder putNanos = new LongAdder();
     private final LongAdder removeNanos = new LongAdder();
-    private volatile boolean isOn;
+    private volatile boolean isEnabled;
 
-    void turn(boolean on) {
-        isOn = on;
+    void setEnabled(boolean on) {
+        isEnabled = on;
     }
 
     private void add(LongAdder to, long number) {
-        if (isOn) {
+        if (isEnabled) {
             to.add(number);
         }
     }
 
-    void found(boolean isHit) {
+    void recordLookup(boolean isHit) {
         add(isHit ? hits : misses, 1);
     }
 
-    void put() {
+    void recordPut() {
         add(puts, 1);
     }
 
-    void removed() {
+    void recordRemoval() {
         add(removals, 1);
     }
 
-    void getSince(long startNanos) {
+    void recordGetTime(long startNanos) {
         add(getNanos, System.nanoTime() - startNanos);
     }
 
-    void putSince(long startNanos) {
+    void recordPutTime(long startNanos) {
         add(putNanos, System.nanoTime() - startNanos);
     }
 
-    void removeSince(long startNanos) {
+    void recordRemoveTime(long startNanos) {
         add(removeNanos, System.nanoTime() - startNanos);
     }
 
@@ -100,7 +100,7 @@ final class CacheCounters implements CacheStatisticsMXBean {
         return removals.sum();
     }
 
-    /** None of this process': the nodes evict, and count it. */
+    /** Returns 0, because evictions happen and are counted on the nodes. */
     @Override
     public long getCacheEvictions() {
         return 0;

@@ -4,7 +4,7 @@ import io.murmur.client.MurmurException;
 import java.util.function.Supplier;
 import javax.cache.CacheException;
 
-/** Calls of the cluster that fail as JSR-107 says: with a {@link CacheException}, whose cause is the {@link MurmurException}. */
+/** Wraps a {@link MurmurException} in a {@link CacheException}, as JSR-107 requires. */
 final class ClusterCalls {
 
     private ClusterCalls() {}

@@ -4,7 +4,7 @@ import io.murmur.client.MurmurClient;
 import java.net.URI;
 import java.util.Properties;
 
-/** URIs of clusters, as {@code murmur://10.0.0.1:7101,10.0.0.2:7101}. */
+/** Creates clients from cluster URIs such as {@code murmur://10.0.0.1:7101,10.0.0.2:7101}. */
 final class ClusterUris {
 
     private ClusterUris() {}
@@ -12,13 +12,13 @@ final class ClusterUris {
     /**
      * Connects to a cluster.
      *
-     * @param properties {@code user} and {@code password}, and {@code tls=true}, where the cluster asks for them
+     * @param properties {@code user}, {@code password} and {@code tls=true}, if the cluster requires them
      */
     static MurmurClient client(URI uri, Properties properties) {
         String nodes = uri.getAuthority();
         if (!"murmur".equals(uri.getScheme()) || nodes == null) {
             throw new IllegalArgumentException(
-                    "a cluster's URI is like murmur://10.0.0.1:7101,10.0.0.2:7101, not " + uri);
+                    "a cluster URI must have the form murmur://10.0.0.1:7101,10.0.0.2:7101, not " + uri);
         }
         MurmurClient.Builder builder = MurmurClient.builder().clientName("jcache");
         for (String node : nodes.split(",")) {

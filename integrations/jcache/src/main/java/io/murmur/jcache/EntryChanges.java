@@ -1,6 +1,6 @@
 package io.murmur.jcache;
 
-import io.murmur.jcache.StoredEntries.Held;
+import io.murmur.jcache.StoredEntries.EntrySnapshot;
 import java.time.Duration;
 import java.util.function.Function;
 import javax.cache.CacheException;
@@ -8,23 +8,24 @@ import javax.cache.event.EventType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of a cache's entries. Each reads the entry, decides on an {@link EntryStep}, and takes it if the entry is still the same; if not, it begins anew. So all changes of one key have one
- * order, by whichever processes. The writer is called afterwards, and its calls have no such order. Safe from any thread.
+ * Updates entries in a compare-and-set loop: reads the entry, chooses an {@link EntryStep}, applies it if the entry is
+ * unchanged, and otherwise retries. All changes to a key are therefore totally ordered across processes. The cache
+ * writer is called afterwards, without that ordering. Thread-safe.
  */
-@SuppressWarnings("NullAway") // What a step puts is there; the others put nothing.
+@SuppressWarnings("NullAway") // PUT and LOAD steps always have a value, and the other steps do not use it.
 final class EntryChanges<K, V> {
 
     private final StoredEntries<K, V> entries;
     private final ExpiryRules expiry;
-    private final Integration<K, V> integration;
-    private final Listeners<K, V> listeners;
+    private final LoaderAndWriter<K, V> integration;
+    private final EntryListeners<K, V> listeners;
     private final CacheCounters counters;
 
     EntryChanges(
             StoredEntries<K, V> entries,
             ExpiryRules expiry,
-            Integration<K, V> integration,
-            Listeners<K, V> listeners,
+            LoaderAndWriter<K, V> integration,
+            EntryListeners<K, V> listeners,
             CacheCounters counters) {
         this.entries = entries;
         this.expiry = expiry;
@@ -34,66 +35,66 @@ final class EntryChanges<K, V> {
     }
 
     /**
-     * Changes an entry.
+     * Updates an entry atomically.
      *
-     * @param isWritten whether the writer is to be told, once it is certain that the change is made
-     * @param decide is asked anew when the entry was changed meanwhile
+     * @param writesThrough whether to call the cache writer once the change has been applied
+     * @param decide chooses the step; called again after a concurrent change
      */
-    <R> R change(K key, boolean isWritten, Function<@Nullable Held<V>, EntryStep<V, R>> decide) {
+    <R> R change(K key, boolean writesThrough, Function<@Nullable EntrySnapshot<V>, EntryStep<V, R>> decide) {
         while (true) {
-            Held<V> held = entries.get(key);
-            EntryStep<V, R> step = decide.apply(held);
-            if (isTaken(key, held, step, isWritten)) {
+            EntrySnapshot<V> current = entries.get(key);
+            EntryStep<V, R> step = decide.apply(current);
+            if (tryApply(key, current, step, writesThrough)) {
                 return step.result();
             }
         }
     }
 
-    private boolean isTaken(K key, @Nullable Held<V> held, EntryStep<V, ?> step, boolean isWritten) {
+    private boolean tryApply(K key, @Nullable EntrySnapshot<V> current, EntryStep<V, ?> step, boolean writesThrough) {
         switch (step.action()) {
             case KEEP -> {
                 return true;
             }
             case READ -> {
-                read(key, held);
+                onAccess(key, current);
                 return true;
             }
             case PUT, LOAD -> {
-                boolean isNew = held == null;
-                Duration timeToLive = isNew ? expiry.ofNew() : expiry.ofChanged();
+                boolean isNew = current == null;
+                Duration timeToLive = isNew ? expiry.forCreation() : expiry.forUpdate();
                 boolean isExpired = timeToLive != null && timeToLive.isZero();
-                boolean isNothing = isNew && isExpired;
+                boolean isNoOp = isNew && isExpired;
                 byte[] stored = isExpired ? null : entries.bytes(step.value());
                 if (!swap(
                         key,
-                        isNew ? null : held.bytes(),
+                        isNew ? null : current.bytes(),
                         stored,
-                        timeToLive == null ? StoredEntries.left(held) : timeToLive)) {
+                        timeToLive == null ? StoredEntries.remainingTtl(current) : timeToLive)) {
                     return false;
                 }
-                if (isWritten && step.action() == EntryStep.Action.PUT) {
-                    writeOrUndo(key, held, stored, () -> integration.write(key, step.value()));
+                if (writesThrough && step.action() == EntryStep.Action.PUT) {
+                    writeOrUndo(key, current, stored, () -> integration.write(key, step.value()));
                 }
-                if (!isNothing) {
-                    counters.put();
-                    listeners.tell(
+                if (!isNoOp) {
+                    counters.recordPut();
+                    listeners.dispatch(
                             isNew ? EventType.CREATED : EventType.UPDATED,
                             key,
                             step.value(),
-                            isNew ? null : held.value());
+                            isNew ? null : current.value());
                 }
                 return true;
             }
             case REMOVE -> {
-                if (!(held == null ? entries.cancelLoad(key) : entries.remove(key, held.bytes()))) {
+                if (!(current == null ? entries.cancelLoad(key) : entries.remove(key, current.bytes()))) {
                     return false;
                 }
-                if (isWritten) {
-                    writeOrUndo(key, held, null, () -> integration.delete(key));
+                if (writesThrough) {
+                    writeOrUndo(key, current, null, () -> integration.delete(key));
                 }
-                if (held != null) {
-                    counters.removed();
-                    listeners.tell(EventType.REMOVED, key, null, held.value());
+                if (current != null) {
+                    counters.recordRemoval();
+                    listeners.dispatch(EventType.REMOVED, key, null, current.value());
                 }
                 return true;
             }
@@ -110,34 +111,35 @@ final class EntryChanges<K, V> {
     }
 
     /**
-     * Tells the writer of a change whose condition has held. When the writer fails, the entry is as it was before, unless others have changed it since.
+     * Calls the cache writer for an applied change. If it fails, restores the previous entry unless that key has
+     * changed again.
      *
-     * @param stored what the change has stored; null when it has left no value
+     * @param stored the bytes that the change stored; null if it left no value
      */
-    private void writeOrUndo(K key, @Nullable Held<V> former, byte @Nullable [] stored, Runnable writing) {
+    private void writeOrUndo(K key, @Nullable EntrySnapshot<V> previous, byte @Nullable [] stored, Runnable writing) {
         try {
             writing.run();
         } catch (RuntimeException e) {
             try {
-                if (former == null) {
+                if (previous == null) {
                     swap(key, stored, null, ExpiryRules.NEVER);
                 } else {
-                    swap(key, stored, former.bytes(), StoredEntries.left(former));
+                    swap(key, stored, previous.bytes(), StoredEntries.remainingTtl(previous));
                 }
-            } catch (CacheException notUndone) {
-                e.addSuppressed(notUndone);
+            } catch (CacheException undoFailure) {
+                e.addSuppressed(undoFailure);
             }
             throw e;
         }
     }
 
-    /** Puts off a value's end, if the expiry policy wants that for one that is read. */
-    void read(K key, Held<V> held) {
-        Duration timeToLive = expiry.ofRead();
+    /** Applies the expiry policy to an entry that has been accessed. */
+    void onAccess(K key, EntrySnapshot<V> current) {
+        Duration timeToLive = expiry.forAccess();
         if (timeToLive != null && timeToLive.isZero()) {
-            entries.remove(key, held.bytes());
+            entries.remove(key, current.bytes());
         } else if (timeToLive != null) {
-            entries.touch(key, held, timeToLive);
+            entries.touch(key, current, timeToLive);
         }
     }
 }

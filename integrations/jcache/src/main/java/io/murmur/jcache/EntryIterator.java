@@ -1,13 +1,13 @@
 package io.murmur.jcache;
 
-import io.murmur.jcache.StoredEntries.Held;
+import io.murmur.jcache.StoredEntries.EntrySnapshot;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.function.Consumer;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
 
-/** Iterator over a cache's entries: each is read when it is given out. Not for use by several threads. */
+/** Iterates over a cache's entries, reading each value lazily. Not thread-safe. */
 final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
 
     private final Iterator<K> keys;
@@ -16,7 +16,7 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
     private final CacheCounters counters;
     private final Consumer<K> removal;
     private @Nullable K nextKey;
-    private @Nullable Held<V> next;
+    private @Nullable EntrySnapshot<V> next;
     private @Nullable K last;
 
     /** @param removal removes an entry */
@@ -41,21 +41,21 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
     @Override
     public Cache.Entry<K, V> next() {
         if (!hasNext() || next == null || nextKey == null) {
-            throw new NoSuchElementException("these were all entries");
+            throw new NoSuchElementException("no more entries");
         }
         K key = nextKey;
-        Held<V> held = next;
+        EntrySnapshot<V> held = next;
         next = null;
         last = key;
-        counters.found(true);
-        changes.read(key, held);
+        counters.recordLookup(true);
+        changes.onAccess(key, held);
         return new JCacheEntry<>(key, held.value());
     }
 
     @Override
     public void remove() {
         if (last == null) {
-            throw new IllegalStateException("next() first, and once for each remove()");
+            throw new IllegalStateException("call next() before each remove()");
         }
         removal.accept(last);
         last = null;

@@ -3,19 +3,19 @@ package io.murmur.jcache;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decision on one entry: what is to become of it, and what the caller gets for it.
+ * The action to apply to one entry, and the result to return to the caller.
  *
- * @param value to be put; null for the other actions
+ * @param value the value to store; used only by PUT and LOAD
  */
 record EntryStep<V, R>(Action action, @Nullable V value, R result) {
 
     enum Action {
-        /** It stays as it is. */
+        /** Leaves the entry unchanged. */
         KEEP,
-        /** It has been read, which may put off its end. */
+        /** Counts as an access, which may change the entry's expiry time. */
         READ,
         PUT,
-        /** The value comes from the loader, and is not written anywhere else. */
+        /** Stores a value from the loader, without calling the cache writer. */
         LOAD,
         REMOVE
     }

@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A cache's expiry policy, asked in such a way that its failures do no harm. */
+/** Converts a JCache expiry policy to TTLs. Exceptions from the policy are logged and ignored. */
 final class ExpiryRules {
 
     private static final Logger LOG = LoggerFactory.getLogger(ExpiryRules.class);
 
-    /** No end. */
+    /** The TTL of an entry that never expires. */
     static final Duration NEVER = Duration.ofSeconds(Long.MAX_VALUE);
 
     private final ExpiryPolicy policy;
@@ -22,45 +22,47 @@ final class ExpiryRules {
         this.policy = policy;
     }
 
-    private interface Question {
-        javax.cache.expiry.@Nullable Duration ask();
+    private interface PolicyMethod {
+        javax.cache.expiry.@Nullable Duration invoke();
     }
 
-    /** For how long a new value stays; zero for not at all. */
-    Duration ofNew() {
-        Duration said = answer(policy::getExpiryForCreation);
-        return said == null ? NEVER : said;
+    /** Returns the TTL of a new entry; zero if it must not be stored. */
+    Duration forCreation() {
+        Duration duration = evaluate(policy::getExpiryForCreation);
+        return duration == null ? NEVER : duration;
     }
 
-    /** For how long a value stays that has taken another's place; null for as long as that would have. */
+    /** Returns the TTL of an updated entry, or null to keep its expiry time. */
     @Nullable
-    Duration ofChanged() {
-        return answer(policy::getExpiryForUpdate);
+    Duration forUpdate() {
+        return evaluate(policy::getExpiryForUpdate);
     }
 
-    /** For how long a value stays from now on that has been read; null for as long as before. */
+    /** Returns the TTL of an accessed entry, or null to keep its expiry time. */
     @Nullable
-    Duration ofRead() {
-        return answer(policy::getExpiryForAccess);
+    Duration forAccess() {
+        return evaluate(policy::getExpiryForAccess);
     }
 
-    /** Whether a value stays for the same time, be it new or in the place of another: then nobody has to look. */
-    boolean isSameForAll() {
+    /** Returns whether new and updated entries get the same TTL, so that a put need not read first. */
+    boolean hasUniformTtl() {
         return policy instanceof EternalExpiryPolicy || policy instanceof ModifiedExpiryPolicy;
     }
 
-    private static @Nullable Duration answer(Question question) {
-        javax.cache.expiry.Duration said;
+    private static @Nullable Duration evaluate(PolicyMethod method) {
+        javax.cache.expiry.Duration duration;
         try {
-            said = question.ask();
+            duration = method.invoke();
         } catch (RuntimeException e) {
-            LOG.warn("an expiry policy has failed, and the value's end stays as it is", e);
+            LOG.warn("the expiry policy failed; the entry's expiry time is unchanged", e);
             return null;
         }
-        if (said == null) {
+        if (duration == null) {
             return null;
         }
-        return said.isEternal() ? NEVER : Duration.ofMillis(said.getTimeUnit().toMillis(said.getDurationAmount()));
+        return duration.isEternal()
+                ? NEVER
+                : Duration.ofMillis(duration.getTimeUnit().toMillis(duration.getDurationAmount()));
     }
 
     ExpiryPolicy policy() {

@@ -3,7 +3,7 @@ package io.murmur.jcache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
-import io.murmur.jcache.StoredEntries.Held;
+import io.murmur.jcache.StoredEntries.EntrySnapshot;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,21 +28,19 @@ import javax.cache.processor.EntryProcessorException;
 import javax.cache.processor.EntryProcessorResult;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A cache of JCache. What its calls may do to an entry is done by {@link EntryChanges}. Safe from any thread.
- */
-@SuppressWarnings("NullAway") // JCache answers null where there is nothing.
+/** Implements a JSR-107 cache. {@link EntryChanges} applies the updates to its entries. Thread-safe. */
+@SuppressWarnings("NullAway") // The JCache API returns null for absent values.
 final class JCache<K, V> implements Cache<K, V> {
 
     private final JCacheManager manager;
     private final String name;
-    private final String stored;
+    private final String clusterCacheName;
     private final MurmurClient client;
     private final MutableConfiguration<K, V> configuration;
     private final StoredEntries<K, V> entries;
     private final ExpiryRules expiry;
-    private final Integration<K, V> integration;
-    private final Listeners<K, V> listeners;
+    private final LoaderAndWriter<K, V> integration;
+    private final EntryListeners<K, V> listeners;
     private final EntryChanges<K, V> changes;
     private final CacheCounters counters = new CacheCounters();
     private final ManagementBeans beans = new ManagementBeans(this);
@@ -50,17 +48,17 @@ final class JCache<K, V> implements Cache<K, V> {
     private final LeasedLoads<K, V> loads;
     private volatile boolean isClosed;
 
-    /** @param stored the cache's name in the cluster */
+    /** @param clusterCacheName the cache's name in the cluster */
     JCache(
             JCacheManager manager,
             String name,
             Configuration<K, V> configuration,
             MurmurClient client,
-            String stored,
+            String clusterCacheName,
             Executor background) {
         this.manager = manager;
         this.name = name;
-        this.stored = stored;
+        this.clusterCacheName = clusterCacheName;
         this.client = client;
         this.configuration = configuration instanceof CompleteConfiguration<K, V> complete
                 ? new MutableConfiguration<>(complete)
@@ -69,31 +67,31 @@ final class JCache<K, V> implements Cache<K, V> {
                 configuration.getKeyType(),
                 Codec.<K>serialized(manager.getClassLoader()).canonical());
         Codec<V> values = codec(configuration.getValueType(), Codec.serialized(manager.getClassLoader()));
-        this.entries = new StoredEntries<>(client, stored, keys, values);
+        this.entries = new StoredEntries<>(client, clusterCacheName, keys, values);
         this.expiry =
                 new ExpiryRules(this.configuration.getExpiryPolicyFactory().create());
-        this.integration = new Integration<>(this.configuration);
-        this.listeners = new Listeners<>(this, entries, background);
+        this.integration = new LoaderAndWriter<>(this.configuration);
+        this.listeners = new EntryListeners<>(this, entries, background);
         try {
             this.configuration.getCacheEntryListenerConfigurations().forEach(listeners::add);
         } catch (RuntimeException e) {
-            listeners.unfollow();
+            listeners.unsubscribe();
             throw e;
         }
         this.changes = new EntryChanges<>(entries, expiry, integration, listeners, counters);
         this.loads = new LeasedLoads<>(
-                client.cache(stored, keys, values), entries, integration, expiry, listeners, counters);
+                client.cache(clusterCacheName, keys, values), entries, integration, expiry, listeners, counters);
         this.bulkLoads = new BulkLoads<>(entries, integration, changes, loads, background);
     }
 
-    /** Text for texts, so that other clients can read them, and serialized objects for all else. */
+    /** Returns a UTF-8 codec for strings, so that other clients can read them, and the given codec for other types. */
     @SuppressWarnings("unchecked")
-    private static <T> Codec<T> codec(Class<T> type, Codec<T> ofObjects) {
-        return type.equals(String.class) ? (Codec<T>) Codec.string() : ofObjects;
+    private static <T> Codec<T> codec(Class<T> type, Codec<T> objectCodec) {
+        return type.equals(String.class) ? (Codec<T>) Codec.string() : objectCodec;
     }
 
-    /** Shows itself where its configuration says so. */
-    void begin() {
+    /** Registers the JMX beans that the configuration enables. */
+    void registerBeans() {
         enableManagement(configuration.isManagementEnabled());
         enableStatistics(configuration.isStatisticsEnabled());
     }
@@ -106,12 +104,12 @@ final class JCache<K, V> implements Cache<K, V> {
 
     private void require(Object key) {
         requireOpen();
-        Objects.requireNonNull(key, "a cache has no null keys");
+        Objects.requireNonNull(key, "key must not be null");
     }
 
     private void require(Object key, Object value) {
         require(key);
-        Objects.requireNonNull(value, "a cache holds no null values");
+        Objects.requireNonNull(value, "value must not be null");
     }
 
     // ---- reading
@@ -120,16 +118,16 @@ final class JCache<K, V> implements Cache<K, V> {
     public V get(K key) {
         require(key);
         long start = System.nanoTime();
-        Held<V> held = entries.get(key);
-        counters.found(held != null);
+        EntrySnapshot<V> held = entries.get(key);
+        counters.recordLookup(held != null);
         V value;
         if (held != null) {
-            changes.read(key, held);
+            changes.onAccess(key, held);
             value = held.value();
         } else {
             value = integration.readsThrough() ? loads.load(key) : null;
         }
-        counters.getSince(start);
+        counters.recordGetTime(start);
         return value;
     }
 
@@ -138,15 +136,15 @@ final class JCache<K, V> implements Cache<K, V> {
         requireAll(keys);
         long start = System.nanoTime();
         Map<K, V> found = new HashMap<>();
-        if (expiry.isSameForAll()) {
+        if (expiry.hasUniformTtl()) {
             entries.getAll(keys).forEach((key, held) -> found.put(key, held.value()));
-            keys.forEach(key -> counters.found(found.containsKey(key)));
+            keys.forEach(key -> counters.recordLookup(found.containsKey(key)));
         } else {
             for (K key : keys) {
-                Held<V> held = entries.get(key);
-                counters.found(held != null);
+                EntrySnapshot<V> held = entries.get(key);
+                counters.recordLookup(held != null);
                 if (held != null) {
-                    changes.read(key, held);
+                    changes.onAccess(key, held);
                     found.put(key, held.value());
                 }
             }
@@ -156,7 +154,7 @@ final class JCache<K, V> implements Cache<K, V> {
             missing.removeAll(found.keySet());
             found.putAll(loads.loadAll(missing));
         }
-        counters.getSince(start);
+        counters.recordGetTime(start);
         return found;
     }
 
@@ -176,7 +174,7 @@ final class JCache<K, V> implements Cache<K, V> {
     @Override
     public void loadAll(Set<? extends K> keys, boolean replacesExisting, @Nullable CompletionListener listener) {
         requireAll(keys);
-        bulkLoads.begin(keys, replacesExisting, listener);
+        bulkLoads.start(keys, replacesExisting, listener);
     }
 
     // ---- writing
@@ -185,20 +183,22 @@ final class JCache<K, V> implements Cache<K, V> {
     public void put(K key, V value) {
         require(key, value);
         long start = System.nanoTime();
-        if (isBlind()) {
+        if (allowsBlindWrite()) {
             integration.write(key, value);
-            entries.put(key, value, expiry.ofNew());
-            counters.put();
+            entries.put(key, value, expiry.forCreation());
+            counters.recordPut();
         } else {
             integration.write(key, value);
             changes.change(key, false, held -> EntryStep.put(value, null));
         }
-        counters.putSince(start);
+        counters.recordPutTime(start);
     }
 
-    /** Whether it makes no difference what was there before: a put is one message then. */
-    private boolean isBlind() {
-        return listeners.isEmpty() && expiry.isSameForAll() && !expiry.ofNew().isZero();
+    /** Returns whether a put can ignore the previous value, and so needs only one request. */
+    private boolean allowsBlindWrite() {
+        return listeners.isEmpty()
+                && expiry.hasUniformTtl()
+                && !expiry.forCreation().isZero();
     }
 
     @Override
@@ -206,14 +206,14 @@ final class JCache<K, V> implements Cache<K, V> {
         require(key, value);
         long start = System.nanoTime();
         integration.write(key, value);
-        V former = changes.change(key, false, held -> EntryStep.put(value, valueOf(held)));
-        counters.found(former != null);
-        counters.getSince(start);
-        counters.putSince(start);
-        return former;
+        V previous = changes.change(key, false, held -> EntryStep.put(value, valueOf(held)));
+        counters.recordLookup(previous != null);
+        counters.recordGetTime(start);
+        counters.recordPutTime(start);
+        return previous;
     }
 
-    private static <V> @Nullable V valueOf(@Nullable Held<V> held) {
+    private static <V> @Nullable V valueOf(@Nullable EntrySnapshot<V> held) {
         return held == null ? null : held.value();
     }
 
@@ -222,12 +222,12 @@ final class JCache<K, V> implements Cache<K, V> {
         requireOpen();
         map.forEach(this::require);
         long start = System.nanoTime();
-        Integration.Written<K> written = integration.writeAll(map);
+        LoaderAndWriter.BulkWriteResult<K> written = integration.writeAll(map);
         for (K key : written.keys()) {
             V value = map.get(key);
             changes.change(key, false, held -> EntryStep.put(value, null));
         }
-        counters.putSince(start);
+        counters.recordPutTime(start);
         written.throwIfFailed();
     }
 
@@ -237,26 +237,26 @@ final class JCache<K, V> implements Cache<K, V> {
         long start = System.nanoTime();
         boolean isPut =
                 changes.change(key, true, held -> held == null ? EntryStep.put(value, true) : EntryStep.keep(false));
-        counters.found(!isPut);
-        counters.putSince(start);
+        counters.recordLookup(!isPut);
+        counters.recordPutTime(start);
         return isPut;
     }
 
     @Override
     public boolean replace(K key, V expected, V value) {
         require(key, value);
-        Objects.requireNonNull(expected, "a cache holds no null values");
+        Objects.requireNonNull(expected, "value must not be null");
         long start = System.nanoTime();
-        boolean[] isThere = {false};
+        boolean[] wasPresent = {false};
         boolean isReplaced = changes.change(key, true, held -> {
-            isThere[0] = held != null;
+            wasPresent[0] = held != null;
             if (held == null) {
                 return EntryStep.keep(false);
             }
             return Objects.deepEquals(held.value(), expected) ? EntryStep.put(value, true) : EntryStep.read(false);
         });
-        counters.found(isThere[0]);
-        counters.putSince(start);
+        counters.recordLookup(wasPresent[0]);
+        counters.recordPutTime(start);
         return isReplaced;
     }
 
@@ -269,12 +269,12 @@ final class JCache<K, V> implements Cache<K, V> {
     public V getAndReplace(K key, V value) {
         require(key, value);
         long start = System.nanoTime();
-        V former = changes.change(
+        V previous = changes.change(
                 key, true, held -> held == null ? EntryStep.keep(null) : EntryStep.put(value, held.value()));
-        counters.found(former != null);
-        counters.getSince(start);
-        counters.putSince(start);
-        return former;
+        counters.recordLookup(previous != null);
+        counters.recordGetTime(start);
+        counters.recordPutTime(start);
+        return previous;
     }
 
     // ---- removing
@@ -285,7 +285,7 @@ final class JCache<K, V> implements Cache<K, V> {
         long start = System.nanoTime();
         integration.delete(key);
         boolean isRemoved = changes.change(key, false, held -> EntryStep.remove(held != null));
-        counters.removeSince(start);
+        counters.recordRemoveTime(start);
         return isRemoved;
     }
 
@@ -293,16 +293,16 @@ final class JCache<K, V> implements Cache<K, V> {
     public boolean remove(K key, V expected) {
         require(key, expected);
         long start = System.nanoTime();
-        boolean[] isThere = {false};
+        boolean[] wasPresent = {false};
         boolean isRemoved = changes.change(key, true, held -> {
-            isThere[0] = held != null;
+            wasPresent[0] = held != null;
             if (held == null) {
                 return EntryStep.keep(false);
             }
             return Objects.deepEquals(held.value(), expected) ? EntryStep.remove(true) : EntryStep.read(false);
         });
-        counters.found(isThere[0]);
-        counters.removeSince(start);
+        counters.recordLookup(wasPresent[0]);
+        counters.recordRemoveTime(start);
         return isRemoved;
     }
 
@@ -311,22 +311,22 @@ final class JCache<K, V> implements Cache<K, V> {
         require(key);
         long start = System.nanoTime();
         integration.delete(key);
-        V former = changes.change(key, false, held -> EntryStep.remove(valueOf(held)));
-        counters.found(former != null);
-        counters.getSince(start);
-        counters.removeSince(start);
-        return former;
+        V previous = changes.change(key, false, held -> EntryStep.remove(valueOf(held)));
+        counters.recordLookup(previous != null);
+        counters.recordGetTime(start);
+        counters.recordRemoveTime(start);
+        return previous;
     }
 
     @Override
     public void removeAll(Set<? extends K> keys) {
         requireAll(keys);
         long start = System.nanoTime();
-        Integration.Written<K> written = integration.deleteAll(keys);
+        LoaderAndWriter.BulkWriteResult<K> written = integration.deleteAll(keys);
         for (K key : written.keys()) {
             changes.change(key, false, held -> EntryStep.remove(null));
         }
-        counters.removeSince(start);
+        counters.recordRemoveTime(start);
         written.throwIfFailed();
     }
 
@@ -335,7 +335,7 @@ final class JCache<K, V> implements Cache<K, V> {
         requireOpen();
         Set<K> held = new HashSet<>();
         entries.keys().forEachRemaining(key -> {
-            // The row of a key that is being loaded is not the cache's to delete.
+            // A key that is still loading is not an entry, so the writer must not delete its row.
             if (!entries.cancelLoad(key)) {
                 held.add(key);
             }
@@ -354,10 +354,10 @@ final class JCache<K, V> implements Cache<K, V> {
     @Override
     public <T> T invoke(K key, EntryProcessor<K, V, T> processor, Object... arguments) throws EntryProcessorException {
         require(key);
-        Objects.requireNonNull(processor, "an entry processor is needed");
-        boolean[] isThere = {false};
+        Objects.requireNonNull(processor, "entry processor must not be null");
+        boolean[] wasPresent = {false};
         T result = changes.change(key, true, held -> {
-            isThere[0] = held != null;
+            wasPresent[0] = held != null;
             ProcessedEntry<K, V> entry = new ProcessedEntry<>(key, valueOf(held), integration);
             try {
                 T answer = processor.process(entry, arguments);
@@ -368,7 +368,7 @@ final class JCache<K, V> implements Cache<K, V> {
                 throw new EntryProcessorException("the entry processor has failed", e);
             }
         });
-        counters.found(isThere[0]);
+        counters.recordLookup(wasPresent[0]);
         return result;
     }
 
@@ -376,7 +376,7 @@ final class JCache<K, V> implements Cache<K, V> {
     public <T> Map<K, EntryProcessorResult<T>> invokeAll(
             Set<? extends K> keys, EntryProcessor<K, V, T> processor, Object... arguments) {
         requireAll(keys);
-        Objects.requireNonNull(processor, "an entry processor is needed");
+        Objects.requireNonNull(processor, "entry processor must not be null");
         Map<K, EntryProcessorResult<T>> results = new HashMap<>();
         for (K key : keys) {
             try {
@@ -393,7 +393,7 @@ final class JCache<K, V> implements Cache<K, V> {
         return results;
     }
 
-    // ---- all entries
+    // ---- iteration
 
     @Override
     public Iterator<Entry<K, V>> iterator() {
@@ -401,7 +401,7 @@ final class JCache<K, V> implements Cache<K, V> {
         return new EntryIterator<>(entries, changes, counters, this::remove);
     }
 
-    // ---- the cache itself
+    // ---- configuration and lifecycle
 
     @Override
     public <C extends Configuration<K, V>> C getConfiguration(Class<C> type) {
@@ -447,16 +447,16 @@ final class JCache<K, V> implements Cache<K, V> {
 
     void enableManagement(boolean enabled) {
         configuration.setManagementEnabled(enabled);
-        beans.show("CacheConfiguration", new ManagementBeans.Settings(configuration), enabled);
+        beans.setRegistered("CacheConfiguration", new ManagementBeans.Settings(configuration), enabled);
     }
 
     void enableStatistics(boolean enabled) {
         configuration.setStatisticsEnabled(enabled);
-        counters.turn(enabled);
-        beans.show("CacheStatistics", counters, enabled);
+        counters.setEnabled(enabled);
+        beans.setRegistered("CacheStatistics", counters, enabled);
     }
 
-    /** Waits for loaders at work. What it holds stays in the cluster. */
+    /** Closes this cache after running bulk loads have finished. Its entries stay in the cluster. */
     @Override
     public void close() {
         synchronized (this) {
@@ -466,25 +466,25 @@ final class JCache<K, V> implements Cache<K, V> {
             isClosed = true;
         }
         manager.closed(this);
-        listeners.unfollow();
+        listeners.unsubscribe();
         enableManagement(false);
         enableStatistics(false);
-        List<@Nullable Object> parts = new ArrayList<>(integration.parts());
-        parts.addAll(listeners.parts());
+        List<@Nullable Object> parts = new ArrayList<>(integration.resources());
+        parts.addAll(listeners.resources());
         parts.add(expiry.policy());
-        bulkLoads.close(() -> parts.forEach(Integration::close));
+        bulkLoads.close(() -> parts.forEach(LoaderAndWriter::close));
     }
 
-    /** Deletes what it holds, and closes it. */
+    /** Closes this cache and deletes it from the cluster. */
     void destroy() {
         close();
         try {
-            client.dropCache(stored).join();
+            client.dropCache(clusterCacheName).join();
         } catch (CompletionException e) {
             if (!(e.getCause() instanceof MurmurException.BadRequest)) {
                 throw new CacheException("the cache '" + name + "' was not deleted", e.getCause());
             }
-            // It is of the nodes' configuration.
+            // A cache defined in the node configuration cannot be dropped.
             entries.clear();
         }
     }

@@ -2,7 +2,7 @@ package io.murmur.jcache;
 
 import javax.cache.Cache;
 
-/** A key and what it held. */
+/** An immutable snapshot of a key and its value. */
 record JCacheEntry<K, V>(K key, V value) implements Cache.Entry<K, V> {
 
     @Override

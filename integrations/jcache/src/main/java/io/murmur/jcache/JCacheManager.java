@@ -21,7 +21,7 @@ import javax.cache.configuration.Configuration;
 import javax.cache.spi.CachingProvider;
 import org.jspecify.annotations.Nullable;
 
-/** The caches of one cluster that this process uses by JCache. Its connection is made with the first of them. Safe from any thread. */
+/** The JSR-107 cache manager for one cluster. It connects on first use. Thread-safe. */
 final class JCacheManager implements CacheManager {
 
     private static final int MAX_CALLER_FRAMES = 6;
@@ -33,7 +33,10 @@ final class JCacheManager implements CacheManager {
     private final Map<String, JCache<?, ?>> caches = new LinkedHashMap<>();
     private final ExecutorService background = Executors.newCachedThreadPool(threads());
 
-    /** Held while a cache is made, which may read the whole cache, so that only other creations and {@link #close} wait. Taken before the manager's own monitor. */
+    /**
+     * Held while a cache is created, which may read the whole cache, so that only other creations and {@link #close}
+     * wait. Acquired before the manager's monitor.
+     */
     private final Object lifecycle = new Object();
 
     private @Nullable MurmurClient client;
@@ -80,15 +83,15 @@ final class JCacheManager implements CacheManager {
         }
     }
 
-    /** Makes the cache in the cluster as well, unless that has it: then it is used as it is, with the settings and the values that it has there. */
+    /** Creates the cache, also in the cluster. If it already exists there, it keeps its settings and entries. */
     @Override
     public <K, V, C extends Configuration<K, V>> Cache<K, V> createCache(String name, C configuration) {
         synchronized (lifecycle) {
             requireOpen();
-            Objects.requireNonNull(name, "a cache needs a name");
-            Objects.requireNonNull(configuration, "a cache needs a configuration");
+            Objects.requireNonNull(name, "cache name must not be null");
+            Objects.requireNonNull(configuration, "configuration must not be null");
             if (getCache(name) != null) {
-                throw new CacheException("there is a cache '" + name + "' already");
+                throw new CacheException("cache '" + name + "' already exists");
             }
             if (!configuration.isStoreByValue()) {
                 throw new UnsupportedOperationException("Murmur stores by value: a cluster cannot hold references");
@@ -98,12 +101,12 @@ final class JCacheManager implements CacheManager {
             try {
                 to.createCacheIfAbsent(stored, CacheOptions.DEFAULT).join();
             } catch (CompletionException e) {
-                throw new CacheException("the cluster has not made the cache '" + name + "'", e.getCause());
+                throw new CacheException("cannot create the cache '" + name + "'", e.getCause());
             }
             JCache<K, V> cache = new JCache<>(this, name, configuration, to, stored, background);
             synchronized (this) {
                 caches.put(name, cache);
-                cache.begin();
+                cache.registerBeans();
             }
             return cache;
         }
@@ -129,10 +132,10 @@ final class JCacheManager implements CacheManager {
         return cache;
     }
 
-    private static void check(String name, String what, Class<?> asked, Class<?> configured) {
-        if (!asked.equals(configured)) {
-            throw new ClassCastException("the " + what + " of cache '" + name + "' are of " + configured.getName()
-                    + ", not of " + asked.getName());
+    private static void check(String name, String what, Class<?> requested, Class<?> configured) {
+        if (!requested.equals(configured)) {
+            throw new ClassCastException("the " + what + " of cache '" + name + "' have type " + configured.getName()
+                    + ", not " + requested.getName());
         }
     }
 
@@ -141,7 +144,7 @@ final class JCacheManager implements CacheManager {
     public synchronized <K, V> Cache<K, V> getCache(String name) {
         requireOpen();
         rejectHibernate();
-        return (Cache<K, V>) caches.get(Objects.requireNonNull(name, "a cache has a name"));
+        return (Cache<K, V>) caches.get(Objects.requireNonNull(name, "cache name must not be null"));
     }
 
     /** Stops {@code hibernate-jcache} at startup. Its locks work within one JVM only, and its keys hold hash codes. */
@@ -161,13 +164,13 @@ final class JCacheManager implements CacheManager {
         return List.copyOf(caches.keySet());
     }
 
-    /** Deletes the cache with all that it holds, in the whole cluster. */
+    /** Deletes the cache and all its entries from the cluster. */
     @Override
     public void destroyCache(String name) {
         requireOpen();
         JCache<?, ?> cache;
         synchronized (this) {
-            cache = caches.get(Objects.requireNonNull(name, "a cache has a name"));
+            cache = caches.get(Objects.requireNonNull(name, "cache name must not be null"));
         }
         if (cache != null) {
             cache.destroy();
@@ -190,13 +193,13 @@ final class JCacheManager implements CacheManager {
 
     private synchronized void managed(String name, java.util.function.Consumer<JCache<?, ?>> change) {
         requireOpen();
-        JCache<?, ?> cache = caches.get(Objects.requireNonNull(name, "a cache has a name"));
+        JCache<?, ?> cache = caches.get(Objects.requireNonNull(name, "cache name must not be null"));
         if (cache != null) {
             change.accept(cache);
         }
     }
 
-    /** Closes its caches and its connections. What the caches hold stays in the cluster. */
+    /** Closes the caches and the connections. The entries stay in the cluster. */
     @Override
     public void close() {
         List<JCache<?, ?>> open;

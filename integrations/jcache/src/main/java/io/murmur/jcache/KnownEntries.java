@@ -21,8 +21,9 @@ import javax.cache.event.EventType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries of a cache as its listeners have last heard of them. The cluster tells only what an entry holds now; the difference from this record is the event. Changes by this process
- * are recorded as they are made, so they make no difference and are not told twice. Safe from any thread.
+ * Records the last state of each entry that was reported to the listeners. The change feed delivers only current
+ * states, so events are derived by comparison with this record. Local changes are recorded immediately, so that they
+ * are not reported twice. Thread-safe.
  */
 final class KnownEntries {
 
@@ -31,32 +32,32 @@ final class KnownEntries {
     private final Map<Key, Known> known = new ConcurrentHashMap<>();
     private final List<Stripe> stripes =
             Stream.generate(Stripe::new).limit(STRIPES).toList();
-    private final AtomicLong turn = new AtomicLong();
+    private final AtomicLong pollNumber = new AtomicLong();
     private volatile boolean keepsValues;
 
     /** A value or a {@link Marker}, as it is stored. */
     record Stored(byte[] bytes, Optional<Instant> expiresAt) {}
 
     /**
-     * A change that the listeners have not heard of.
+     * A change that has not been reported to the listeners.
      *
-     * @param value null when the entry is gone
-     * @param former null when there was none, or it was not kept
+     * @param value the new value; null if the entry was removed
+     * @param previous the previous value; null if there was none or it was not retained
      */
-    record Difference(EventType type, byte @Nullable [] value, byte @Nullable [] former) {}
+    record Difference(EventType type, byte @Nullable [] value, byte @Nullable [] previous) {}
 
-    /** @param bytes null unless values are kept */
+    /** @param bytes the value; null unless old values are retained */
     private record Known(long digest, byte @Nullable [] bytes, Optional<Instant> expiresAt) {}
 
-    /** Some keys, of which one at a time is changed or compared. */
+    /** A lock stripe, which serializes changes and comparisons of its keys. */
     private static final class Stripe {
         private final Lock lock = new ReentrantLock();
 
-        /** The turn in which this process has last changed one of these keys. */
-        private long changedInTurn = -1;
+        /** The poll during which this process last changed a key of this stripe. */
+        private long changedInPoll = -1;
     }
 
-    /** Says whether values are kept from now on, to be told as old values. */
+    /** Sets whether values are retained, for listeners that require old values. */
     void keepValues(boolean keeps) {
         keepsValues = keeps;
     }
@@ -67,9 +68,9 @@ final class KnownEntries {
     }
 
     /**
-     * Makes a change of this process, and records it if it has taken effect. Returns whether it has.
+     * Runs a local change, records it if it was applied, and returns whether it was.
      *
-     * @param result null for a removal
+     * @param result the entry after the change; null for a removal
      */
     boolean change(Key key, @Nullable Stored result, BooleanSupplier change) {
         Known next = known(result);
@@ -78,7 +79,7 @@ final class KnownEntries {
             boolean isApplied = change.getAsBoolean();
             if (isApplied) {
                 store(key, next);
-                stripe.changedInTurn = turn.get();
+                stripe.changedInPoll = pollNumber.get();
             }
             return isApplied;
         } finally {
@@ -86,29 +87,30 @@ final class KnownEntries {
         }
     }
 
-    /** Records what a key holds after this process may have changed it. Returns the difference, as {@link #compare} does. */
+    /** Rereads a key that this process may have changed. Records and returns the difference like {@link #compare}. */
     @Nullable
     Difference refresh(Key key, Supplier<@Nullable Stored> read) {
         Stripe stripe = lock(key);
         try {
             Stored found = read.get();
-            stripe.changedInTurn = turn.get();
+            stripe.changedInPoll = pollNumber.get();
             return compare(key, found, () -> found);
         } finally {
             stripe.lock.unlock();
         }
     }
 
-    /** Begins a turn: what is compared from now on was read after this call. */
-    void beginTurn() {
-        turn.incrementAndGet();
+    /** Marks the start of a poll. States compared from now on were read after this call. */
+    void startPoll() {
+        pollNumber.incrementAndGet();
     }
 
     /**
-     * Records what a key was found to hold in this turn. Returns the difference; null when there is none, and while the value is being loaded.
+     * Records a key's polled state and returns the difference. Returns null if there is none, or while the value is
+     * loading.
      *
-     * @param found null for nothing
-     * @param readAgain is asked when this process may have changed the key after it was read
+     * @param found the polled state; null if the key is absent
+     * @param readAgain rereads the key if this process may have changed it after the poll started
      */
     @Nullable
     Difference compare(Key key, @Nullable Stored found, Supplier<@Nullable Stored> readAgain) {
@@ -117,7 +119,7 @@ final class KnownEntries {
             Known before = known.get(key);
             Stored stored = found;
             Known now = known(stored);
-            if (!isSame(before, now) && stripe.changedInTurn == turn.get()) {
+            if (!isSame(before, now) && stripe.changedInPoll == pollNumber.get()) {
                 stored = readAgain.get();
                 now = known(stored);
             }
@@ -136,15 +138,15 @@ final class KnownEntries {
     }
 
     private static Difference difference(@Nullable Known before, @Nullable Stored now) {
-        byte[] value = now == null || Marker.is(now.bytes()) ? null : now.bytes();
+        byte[] value = now == null || Marker.isMarker(now.bytes()) ? null : now.bytes();
         if (before == null) {
             return new Difference(EventType.CREATED, value, null);
         }
         if (value != null) {
             return new Difference(EventType.UPDATED, value, before.bytes());
         }
-        boolean isOver = before.expiresAt().filter(Instant.now()::isAfter).isPresent();
-        return new Difference(isOver ? EventType.EXPIRED : EventType.REMOVED, null, before.bytes());
+        boolean hasExpired = before.expiresAt().filter(Instant.now()::isAfter).isPresent();
+        return new Difference(hasExpired ? EventType.EXPIRED : EventType.REMOVED, null, before.bytes());
     }
 
     private Stripe lock(Key key) {
@@ -162,7 +164,7 @@ final class KnownEntries {
     }
 
     private @Nullable Known known(@Nullable Stored stored) {
-        return stored == null || Marker.is(stored.bytes())
+        return stored == null || Marker.isMarker(stored.bytes())
                 ? null
                 : new Known(digest(stored.bytes()), keepsValues ? stored.bytes() : null, stored.expiresAt());
     }
@@ -172,7 +174,7 @@ final class KnownEntries {
             return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(bytes))
                     .getLong();
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("every JVM has SHA-256", e);
         }
     }
 }

@@ -14,25 +14,25 @@ import java.util.Optional;
 import javax.cache.event.EventType;
 import org.jspecify.annotations.Nullable;
 
-/** Loads of values that are missing, none of which brings back what was removed meanwhile. Safe from any thread. */
+/** Loads missing values under leases, so that a load never restores a concurrently removed entry. Thread-safe. */
 final class LeasedLoads<K, V> {
 
-    /** The loader is asked for so many at once. */
+    /** Maximum number of keys per call of the loader. */
     private static final int MAX_KEYS = 250;
 
     private final Cache<K, V> cache;
     private final StoredEntries<K, V> entries;
-    private final Integration<K, V> integration;
+    private final LoaderAndWriter<K, V> integration;
     private final ExpiryRules expiry;
-    private final Listeners<K, V> listeners;
+    private final EntryListeners<K, V> listeners;
     private final CacheCounters counters;
 
     LeasedLoads(
             Cache<K, V> cache,
             StoredEntries<K, V> entries,
-            Integration<K, V> integration,
+            LoaderAndWriter<K, V> integration,
             ExpiryRules expiry,
-            Listeners<K, V> listeners,
+            EntryListeners<K, V> listeners,
             CacheCounters counters) {
         this.cache = cache;
         this.entries = entries;
@@ -42,10 +42,10 @@ final class LeasedLoads<K, V> {
         this.counters = counters;
     }
 
-    /** Returns the value, loaded by one caller at a time in the whole cluster; null where the loader has none. */
+    /** Loads a value, once across all clients. Returns null if the loader has none. */
     @Nullable
     V load(K key) {
-        Duration timeToLive = expiry.ofNew();
+        Duration timeToLive = expiry.forCreation();
         if (timeToLive.isZero()) {
             return integration.load(key);
         }
@@ -54,38 +54,38 @@ final class LeasedLoads<K, V> {
                 : LoadingOptions.DEFAULT.withTimeToLive(timeToLive);
         boolean[] isLoaded = {false};
         V value = call(() -> cache.loading(options).get(key, missing -> {
-                    listeners.tell(key, entries.foundMissing(key));
+                    listeners.dispatch(key, entries.foundMissing(key));
                     Optional<V> loaded = Optional.ofNullable(integration.load(missing));
                     isLoaded[0] = loaded.isPresent();
                     return loaded;
                 }))
                 .orElse(null);
         if (isLoaded[0]) {
-            counters.put();
-            // It was not stored if somebody has changed the key meanwhile.
-            listeners.tell(key, entries.readAgain(key));
+            counters.recordPut();
+            // Read the key again, because a concurrent change may have prevented the value from being stored.
+            listeners.dispatch(key, entries.readAgain(key));
         }
         return value;
     }
 
-    /** Returns the values that the loader has. Of keys that others load just now it is asked as well, and theirs are kept. */
+    /** Loads several keys and returns their values. Keys leased by other callers are also loaded, but not stored. */
     Map<K, V> loadAll(Collection<K> missing) {
         List<K> keys = List.copyOf(missing);
         Map<K, V> all = new HashMap<>();
         for (int from = 0; from < keys.size(); from += MAX_KEYS) {
-            List<K> some = keys.subList(from, Math.min(keys.size(), from + MAX_KEYS));
-            try (Reservation<K, V> reserved = call(() -> cache.reserve(some))) {
-                integration.loadAll(some).forEach((key, value) -> {
+            List<K> batch = keys.subList(from, Math.min(keys.size(), from + MAX_KEYS));
+            try (Reservation<K, V> reserved = call(() -> cache.reserve(batch))) {
+                integration.loadAll(batch).forEach((key, value) -> {
                     all.put(key, value);
-                    Duration timeToLive = expiry.ofNew();
+                    Duration timeToLive = expiry.forCreation();
                     if (!timeToLive.isZero()
                             && entries.fill(
                                     key,
                                     value,
                                     timeToLive,
-                                    () -> reserved.fill(key, value, StoredEntries.lasting(timeToLive)))) {
-                        counters.put();
-                        listeners.tell(EventType.CREATED, key, value, null);
+                                    () -> reserved.fill(key, value, StoredEntries.ttlOptions(timeToLive)))) {
+                        counters.recordPut();
+                        listeners.dispatch(EventType.CREATED, key, value, null);
                     }
                 });
             }

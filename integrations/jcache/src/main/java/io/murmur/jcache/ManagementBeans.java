@@ -8,7 +8,7 @@ import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
-/** Beans by which JMX shows a cache, under the names that JCache gives them. */
+/** Registers a cache's JMX beans under the names that JSR-107 specifies. */
 final class ManagementBeans {
 
     private final JCache<?, ?> cache;
@@ -17,28 +17,32 @@ final class ManagementBeans {
         this.cache = cache;
     }
 
-    /** @param type CacheConfiguration or CacheStatistics */
-    void show(String type, Object bean, boolean isShown) {
+    /**
+     * Registers or unregisters a bean.
+     *
+     * @param type {@code CacheConfiguration} or {@code CacheStatistics}
+     */
+    void setRegistered(String type, Object bean, boolean isEnabled) {
         MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
         try {
             ObjectName name = new ObjectName("javax.cache:type=" + type + ",CacheManager="
-                    + plain(cache.getCacheManager().getURI().toString()) + ",Cache=" + plain(cache.getName()));
+                    + sanitize(cache.getCacheManager().getURI().toString()) + ",Cache=" + sanitize(cache.getName()));
             if (beans.isRegistered(name)) {
                 beans.unregisterMBean(name);
             }
-            if (isShown) {
+            if (isEnabled) {
                 beans.registerMBean(bean, name);
             }
         } catch (JMException e) {
-            throw new CacheException("JMX does not show the cache '" + cache.getName() + "'", e);
+            throw new CacheException("cannot update the JMX beans of cache '" + cache.getName() + "'", e);
         }
     }
 
-    private static String plain(String text) {
+    private static String sanitize(String text) {
         return text.replaceAll("[,:=\n]", ".");
     }
 
-    /** What a cache was made with. */
+    /** Exposes a cache's configuration through JMX. */
     record Settings(CompleteConfiguration<?, ?> configuration) implements CacheMXBean {
 
         @Override

@@ -11,25 +11,27 @@ import javax.cache.spi.CachingProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JCache's way to Murmur. A manager's URI names nodes of its cluster, as {@code murmur://10.0.0.1:7101,10.0.0.2:7101}; {@code javax.cache.Caching} finds this class by itself. The
- * default URI is that of the system property {@code murmur.uri}, or a node on this machine. Safe from any thread.
+ * The JCache (JSR-107) provider for Murmur, which {@code javax.cache.Caching} discovers automatically. A cache
+ * manager's URI lists seed nodes, such as {@code murmur://10.0.0.1:7101,10.0.0.2:7101}. The default URI is the system
+ * property {@code murmur.uri}, or else {@code murmur://127.0.0.1:7101}. Thread-safe.
  */
 public final class MurmurCachingProvider implements CachingProvider {
 
-    /** The system property that has the default URI. */
+    /** The name of the system property that sets the default URI. */
     public static final String DEFAULT_URI = "murmur.uri";
 
-    private record Place(ClassLoader loader, URI uri) {}
+    private record ManagerKey(ClassLoader loader, URI uri) {}
 
-    private final Map<Place, JCacheManager> managers = new HashMap<>();
+    private final Map<ManagerKey, JCacheManager> managers = new HashMap<>();
 
     @Override
     public synchronized CacheManager getCacheManager(
             @Nullable URI uri, @Nullable ClassLoader classLoader, @Nullable Properties properties) {
-        Place place = new Place(
+        ManagerKey key = new ManagerKey(
                 classLoader == null ? getDefaultClassLoader() : classLoader, uri == null ? getDefaultURI() : uri);
-        Properties own = properties == null ? getDefaultProperties() : properties;
-        return managers.computeIfAbsent(place, asked -> new JCacheManager(this, asked.uri(), asked.loader(), own));
+        Properties effectiveProperties = properties == null ? getDefaultProperties() : properties;
+        return managers.computeIfAbsent(
+                key, absent -> new JCacheManager(this, absent.uri(), absent.loader(), effectiveProperties));
     }
 
     @Override
@@ -59,24 +61,24 @@ public final class MurmurCachingProvider implements CachingProvider {
 
     @Override
     public void close() {
-        close(place -> true);
+        close(key -> true);
     }
 
     @Override
     public void close(ClassLoader classLoader) {
-        close(place -> place.loader().equals(classLoader));
+        close(key -> key.loader().equals(classLoader));
     }
 
     @Override
     public void close(URI uri, ClassLoader classLoader) {
-        close(new Place(classLoader, uri)::equals);
+        close(new ManagerKey(classLoader, uri)::equals);
     }
 
-    private void close(Predicate<Place> which) {
-        Map<Place, JCacheManager> closing;
+    private void close(Predicate<ManagerKey> filter) {
+        Map<ManagerKey, JCacheManager> closing;
         synchronized (this) {
             closing = new HashMap<>(managers);
-            closing.keySet().removeIf(which.negate());
+            closing.keySet().removeIf(filter.negate());
             managers.keySet().removeAll(closing.keySet());
         }
         closing.values().forEach(JCacheManager::close);
@@ -86,7 +88,7 @@ public final class MurmurCachingProvider implements CachingProvider {
         managers.values().remove(manager);
     }
 
-    /** Values are stored by value: what is read is a copy of its own. */
+    /** Returns false: store-by-reference is not supported, so each read returns a copy. */
     @Override
     public boolean isSupported(OptionalFeature feature) {
         return false;

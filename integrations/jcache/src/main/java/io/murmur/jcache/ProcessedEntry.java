@@ -3,20 +3,23 @@ package io.murmur.jcache;
 import javax.cache.processor.MutableEntry;
 import org.jspecify.annotations.Nullable;
 
-/** An entry in the hands of an entry processor, which may run again when the entry was changed meanwhile. Not for use by several threads. */
+/**
+ * The mutable entry for one run of an entry processor. The processor runs again after a concurrent change. Not
+ * thread-safe.
+ */
 final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
 
     private final K key;
-    private final @Nullable V former;
-    private final Integration<K, V> integration;
+    private final @Nullable V original;
+    private final LoaderAndWriter<K, V> integration;
     private @Nullable V value;
     private EntryStep.Action action = EntryStep.Action.KEEP;
 
-    /** @param former what the key holds; null where it holds nothing */
-    ProcessedEntry(K key, @Nullable V former, Integration<K, V> integration) {
+    /** @param original the key's value before processing; null if absent */
+    ProcessedEntry(K key, @Nullable V original, LoaderAndWriter<K, V> integration) {
         this.key = key;
-        this.former = former;
-        this.value = former;
+        this.original = original;
+        this.value = original;
         this.integration = integration;
     }
 
@@ -30,7 +33,7 @@ final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
         return value != null;
     }
 
-    /** Null where there is none, and none is loaded. */
+    /** Returns the value, loading it if read-through is enabled; null if there is none. */
     @Override
     @SuppressWarnings("NullAway")
     public V getValue() {
@@ -48,7 +51,7 @@ final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
     @Override
     public void setValue(V newValue) {
         if (newValue == null) {
-            throw new NullPointerException("a cache holds no null; remove() removes the entry");
+            throw new NullPointerException("value must not be null; use remove() to delete the entry");
         }
         value = newValue;
         action = EntryStep.Action.PUT;
@@ -56,8 +59,8 @@ final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
 
     @Override
     public void remove() {
-        // What was only here is gone without a trace.
-        action = former == null && (action == EntryStep.Action.PUT || action == EntryStep.Action.LOAD)
+        // Removing a value that this processor created or loaded has no net effect.
+        action = original == null && (action == EntryStep.Action.PUT || action == EntryStep.Action.LOAD)
                 ? EntryStep.Action.KEEP
                 : EntryStep.Action.REMOVE;
         value = null;

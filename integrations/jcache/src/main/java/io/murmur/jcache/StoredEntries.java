@@ -29,17 +29,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Entries of one cache as the cluster has them. A change takes effect only if the entry is still as it was read. */
+/**
+ * Reads and writes one cache's entries in the cluster. Conditional updates apply only if the entry is unchanged since
+ * it was read.
+ */
 final class StoredEntries<K, V> {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoredEntries.class);
 
     private final BlockingCache<K, byte[]> cache;
 
-    /** The same, in which a lease is seen. */
+    /** A view in which load leases are visible. */
     private final BlockingCache<K, byte[]> withLeases;
 
-    /** The same, with keys as they are stored, too. */
+    /** A view with raw keys and values. */
     private final Cache<Key, byte[]> asStored;
 
     private final String name;
@@ -50,7 +53,7 @@ final class StoredEntries<K, V> {
     private volatile @Nullable KnownEntries known;
 
     /** An entry as it was read. */
-    record Held<V>(byte[] bytes, V value, Optional<Instant> expiresAt) {}
+    record EntrySnapshot<V>(byte[] bytes, V value, Optional<Instant> expiresAt) {}
 
     StoredEntries(MurmurClient client, String name, Codec<K> keys, Codec<V> values) {
         this.cache = client.cache(name, keys, Codec.bytes()).blocking();
@@ -61,14 +64,14 @@ final class StoredEntries<K, V> {
         this.values = values;
     }
 
-    /** Returns a follower that is not started yet, and records the changes of this process for it from now on. */
-    ChangeFollower follow(KnownEntries record) {
+    /** Starts recording local changes, and returns a change-feed consumer that has yet to be started. */
+    RemoteChangeConsumer startRecording(KnownEntries record) {
         known = record;
-        return new ChangeFollower(name, asStored, record);
+        return new RemoteChangeConsumer(name, asStored, record);
     }
 
-    /** Records no more changes. */
-    void unfollow() {
+    /** Stops recording local changes. */
+    void stopRecording() {
         known = null;
     }
 
@@ -85,13 +88,16 @@ final class StoredEntries<K, V> {
         return stored == null ? null : values.decode(stored);
     }
 
-    /** Records that a key has no value, and returns what listeners have not heard of that; null for nothing. */
+    /** Records that a key is absent. Returns the change that listeners have yet to receive, or null. */
     @Nullable
     Difference foundMissing(K key) {
         return refresh(key, () -> null);
     }
 
-    /** Reads a key, and returns what listeners have not heard of it; null for nothing, and when the cluster does not answer: then the follower tells them. */
+    /**
+     * Rereads a key. Returns the change that listeners have yet to receive, or null. Also returns null if the read
+     * fails; the change feed then reports the change.
+     */
     @Nullable
     Difference readAgain(K key) {
         try {
@@ -102,7 +108,7 @@ final class StoredEntries<K, V> {
                         .orElse(null);
             });
         } catch (MurmurException e) {
-            LOG.debug("a value that was loaded could not be read again", e);
+            LOG.debug("cannot read back a loaded value", e);
             return null;
         }
     }
@@ -112,12 +118,16 @@ final class StoredEntries<K, V> {
         return record == null ? null : record.refresh(new Key(name, keys.encode(key)), read);
     }
 
-    /** Has a loaded value stored, and records it. Returns whether it was stored. */
+    /** Stores a loaded value by running {@code storing}, and records it. Returns whether it was stored. */
     boolean fill(K key, V value, Duration timeToLive, BooleanSupplier storing) {
         return known == null ? call(storing::getAsBoolean) : recorded(key, values.encode(value), timeToLive, storing);
     }
 
-    /** @param bytes null for a removal */
+    /**
+     * Runs a change, records it for the listeners, and returns whether it was applied.
+     *
+     * @param bytes the new value; null for a removal
+     */
     private boolean recorded(K key, byte @Nullable [] bytes, Duration timeToLive, BooleanSupplier change) {
         KnownEntries record = known;
         if (record == null) {
@@ -131,83 +141,83 @@ final class StoredEntries<K, V> {
     }
 
     @Nullable
-    Held<V> get(K key) {
+    EntrySnapshot<V> get(K key) {
         Read<byte[]> read = call(() -> cache.read(key));
         return read.value()
-                .flatMap(bytes -> decoded(key, bytes).map(value -> new Held<>(bytes, value, read.expiresAt())))
+                .flatMap(bytes -> decoded(key, bytes).map(value -> new EntrySnapshot<>(bytes, value, read.expiresAt())))
                 .orElse(null);
     }
 
-    /** A value whose class has changed is removed: it could be neither read nor replaced. */
+    /** Decodes a value. Removes it if that fails, because it could otherwise be neither read nor replaced. */
     private Optional<V> decoded(K key, byte[] bytes) {
         try {
             return Optional.of(values.decode(bytes));
         } catch (RuntimeException e) {
-            LOG.warn("a value cannot be read any more, and is removed: {}", e.toString());
+            LOG.warn("cannot decode a cached value; removing it: {}", e.toString());
             call(() -> cache.remove(key, bytes));
             return Optional.empty();
         }
     }
 
-    /** Returns those of some keys that hold a value, without their expiries. */
-    Map<K, Held<V>> getAll(Collection<? extends K> wanted) {
-        Map<K, Held<V>> found = new HashMap<>();
-        Batch<K, byte[]> batch = call(() -> cache.getAll(wanted));
+    /** Returns the entries of the keys that have a value, without their expiry times. */
+    Map<K, EntrySnapshot<V>> getAll(Collection<? extends K> requestedKeys) {
+        Map<K, EntrySnapshot<V>> found = new HashMap<>();
+        Batch<K, byte[]> batch = call(() -> cache.getAll(requestedKeys));
         batch.done()
                 .forEach((key, bytes) -> decoded(key, bytes)
-                        .ifPresent(value -> found.put(key, new Held<>(bytes, value, Optional.empty()))));
+                        .ifPresent(value -> found.put(key, new EntrySnapshot<>(bytes, value, Optional.empty()))));
         // Retries each failed key, and throws if it fails again.
         for (K key : batch.failed().keySet()) {
-            Held<V> held = get(key);
-            if (held != null) {
-                found.put(key, held);
+            EntrySnapshot<V> snapshot = get(key);
+            if (snapshot != null) {
+                found.put(key, snapshot);
             }
         }
         return found;
     }
 
-    /** Whatever is there. */
+    /** Stores a value unconditionally. */
     void put(K key, V value, Duration timeToLive) {
-        call(() -> cache.put(key, values.encode(value), lasting(timeToLive)));
+        call(() -> cache.put(key, values.encode(value), ttlOptions(timeToLive)));
     }
 
     /**
-     * Puts a value where there is none.
+     * Stores a value if the key is absent.
      *
-     * @param timeToLive {@link ExpiryRules#NEVER} for no end
+     * @param timeToLive the TTL, or {@link ExpiryRules#NEVER}
      */
     boolean create(K key, byte[] bytes, Duration timeToLive) {
         return recorded(
                 key,
                 bytes,
                 timeToLive,
-                () -> cache.putIfAbsent(key, bytes, lasting(timeToLive)).applied());
+                () -> cache.putIfAbsent(key, bytes, ttlOptions(timeToLive)).applied());
     }
 
-    boolean replace(K key, byte[] former, byte[] bytes, Duration timeToLive) {
+    boolean replace(K key, byte[] expected, byte[] bytes, Duration timeToLive) {
         return recorded(
                 key,
                 bytes,
                 timeToLive,
-                () -> cache.compareAndSet(key, former, bytes, lasting(timeToLive))
+                () -> cache.compareAndSet(key, expected, bytes, ttlOptions(timeToLive))
                         .applied());
     }
 
-    /** Has the same value end at another time. */
-    void touch(K key, Held<V> held, Duration timeToLive) {
-        call(() -> cache.compareAndSet(key, held.bytes(), held.bytes(), lasting(timeToLive)));
+    /** Sets a new TTL, if the value is unchanged. */
+    void touch(K key, EntrySnapshot<V> snapshot, Duration timeToLive) {
+        call(() -> cache.compareAndSet(key, snapshot.bytes(), snapshot.bytes(), ttlOptions(timeToLive)));
     }
 
-    boolean remove(K key, byte[] former) {
+    boolean remove(K key, byte[] expected) {
         return recorded(
-                key, null, ExpiryRules.NEVER, () -> cache.remove(key, former).applied());
+                key, null, ExpiryRules.NEVER, () -> cache.remove(key, expected).applied());
     }
 
-    /** Keeps a load that is under way for a key from being stored. Returns false when the key has a value. */
+    /** Prevents an in-flight load of the key from being stored. Returns false if the key has a value. */
     boolean cancelLoad(K key) {
         byte[] entry = call(() -> withLeases.get(key)).orElse(null);
         if (entry == null || !Marker.isLease(entry)) {
-            return entry == null || Marker.is(entry);
+            return entry == null || Marker.isMarker(entry);
         }
         return call(() -> withLeases.remove(key, entry)).applied() || cancelLoad(key);
     }
@@ -243,15 +253,15 @@ final class StoredEntries<K, V> {
         };
     }
 
-    /** For how long an entry would stay; {@link ExpiryRules#NEVER} for good. */
-    static Duration left(Held<?> held) {
-        return held.expiresAt()
+    /** Returns an entry's remaining TTL, or {@link ExpiryRules#NEVER}. */
+    static Duration remainingTtl(EntrySnapshot<?> snapshot) {
+        return snapshot.expiresAt()
                 .map(end -> Duration.between(Instant.now(), end))
-                .map(left -> left.toMillis() < 1 ? Duration.ofMillis(1) : left)
+                .map(remainingTtl -> remainingTtl.toMillis() < 1 ? Duration.ofMillis(1) : remainingTtl)
                 .orElse(ExpiryRules.NEVER);
     }
 
-    static CallOptions lasting(Duration timeToLive) {
+    static CallOptions ttlOptions(Duration timeToLive) {
         return timeToLive.equals(ExpiryRules.NEVER)
                 ? CallOptions.DEFAULT.withoutExpiry()
                 : CallOptions.DEFAULT.withTimeToLive(timeToLive);

@@ -1,15 +1,16 @@
 package io.murmur.jcache;
 
-/** Unwrapping of what JCache's callers hold: to the types that it has itself. */
+/** Implements the {@code unwrap} methods of JCache as a checked cast. */
 final class Unwrapping {
 
     private Unwrapping() {}
 
-    /** @throws IllegalArgumentException when it is not of that type */
+    /** Casts an object, or throws an {@link IllegalArgumentException} if it has another type. */
     static <T> T unwrap(Object part, Class<T> type) {
         if (type.isInstance(part)) {
             return type.cast(part);
         }
-        throw new IllegalArgumentException(part.getClass().getSimpleName() + " is no " + type.getName());
+        throw new IllegalArgumentException(
+                part.getClass().getSimpleName() + " cannot be unwrapped as " + type.getName());
     }
 }

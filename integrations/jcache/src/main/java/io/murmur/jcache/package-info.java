@@ -1,12 +1,14 @@
 /**
- * Murmur as a provider of JCache (JSR-107, version 1.1). In reading order:
+ * The JCache (JSR-107, version 1.1) provider. In reading order:
  *
  * <ul>
- *   <li>{@link io.murmur.jcache.MurmurCachingProvider} and {@code JCacheManager}: which clusters and caches there are.
- *   <li>{@code JCache}: what the calls of a cache mean; each is an {@code EntryStep} on one entry, which {@code EntryChanges} takes.
- *   <li>{@code StoredEntries}: entries as the cluster has them.
- *   <li>{@code ExpiryRules}, {@code Listeners}, {@code CacheCounters}, {@code Integration}: what else a cache's configuration asks for.
- *   <li>{@code ChangeFollower} and {@code KnownEntries}: how listeners hear of other processes and of expiries.
+ *   <li>{@link io.murmur.jcache.MurmurCachingProvider} and {@code JCacheManager}: manage connections and caches.
+ *   <li>{@code JCache}: expresses each operation as an {@code EntryStep}, which {@code EntryChanges} applies
+ *       atomically.
+ *   <li>{@code StoredEntries}: reads and writes entries in the cluster.
+ *   <li>{@code ExpiryRules}, {@code EntryListeners}, {@code CacheCounters}, {@code LoaderAndWriter}: expiry, events,
+ *       statistics, read-through and write-through.
+ *   <li>{@code RemoteChangeConsumer} and {@code KnownEntries}: produce the events for expiries and remote changes.
  * </ul>
  */
 @NullMarked

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
-/** The cluster that all tests of this module use, those of JCache's own kit as well: it is what the default URI names. */
+/** Starts one embedded node for all tests of this module, including the JCache TCK, and makes it the default URI. */
 public final class ClusterOfTests implements LauncherSessionListener {
 
     private @Nullable EmbeddedMurmur murmur;

@@ -20,7 +20,7 @@ import javax.cache.integration.CompletionListenerFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Cases that JCache's own kit does not have: callers who meet, and values that cannot be read. */
+/** Tests cases that the JCache TCK omits: concurrent callers and undecodable values. */
 class ConcurrencyTest {
 
     private static final String NAME = "meeting";
@@ -58,7 +58,7 @@ class ConcurrencyTest {
     }
 
     @Test
-    void noLoadBringsBackWhatIsRemovedMeanwhile() throws Exception {
+    void loadDoesNotRestoreConcurrentlyRemovedEntry() throws Exception {
         cache.put("replaced", 1);
         whileLoading = key -> {
             if (!key.equals("kept")) {
@@ -74,7 +74,7 @@ class ConcurrencyTest {
     }
 
     @Test
-    void noLoadBuriesWhatIsPutMeanwhile() throws Exception {
+    void loadDoesNotOverwriteConcurrentPut() throws Exception {
         cache.put("replaced", 1);
         whileLoading = key -> cache.put(key, 2);
 
@@ -92,7 +92,7 @@ class ConcurrencyTest {
     }
 
     @Test
-    void processorsOfOneKeyRunOneAfterTheOther() {
+    void entryProcessorsAreAtomic() {
         cache.put("count", 0);
         Runnable adding = () -> IntStream.range(0, 25)
                 .forEach(turn -> cache.invoke("count", (entry, arguments) -> {
@@ -109,7 +109,7 @@ class ConcurrencyTest {
     }
 
     @Test
-    void aValueThatCannotBeReadAnyMoreIsMissing() {
+    void treatsUndecodableValueAsAbsent() {
         manager.unwrap(MurmurClient.class)
                 .cache(NAME, Codec.string(), Codec.string())
                 .blocking()

@@ -26,7 +26,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What callers get when a writer or the cluster fails, or a call takes long. */
+/** Tests writer failures, cluster failures and slow cache creation. */
 class FailuresTest {
 
     private static final String NAME = "failing";
@@ -49,7 +49,7 @@ class FailuresTest {
             if (entry.getKey().equals("removed")) {
                 client.cache(NAME, Codec.string(), Codec.string()).blocking().delete("removed");
             }
-            throw new IllegalStateException("the database is away");
+            throw new IllegalStateException("the database is down");
         }
 
         @Override
@@ -59,7 +59,7 @@ class FailuresTest {
 
         @Override
         public void delete(Object key) {
-            throw new IllegalStateException("the database is away");
+            throw new IllegalStateException("the database is down");
         }
 
         @Override
@@ -69,7 +69,7 @@ class FailuresTest {
     }
 
     @Test
-    void aFailedWriterUndoesItsOwnChangeAndNoOther() {
+    void writerFailureRollsBackOnlyItsOwnChange() {
         Cache<String, String> cache =
                 manager.createCache(NAME, texts.setWriteThrough(true).setCacheWriterFactory(FailingWriter::new));
         client.cache(NAME, Codec.string(), Codec.string())
@@ -86,7 +86,7 @@ class FailuresTest {
         assertThat(cache.getAll(Set.of("kept", "absent", "removed"))).isEqualTo(Map.of("kept", "former"));
     }
 
-    /** A loader during which the cache is dropped. */
+    /** A loader that drops the cache during the load. */
     private final class DroppingLoader implements CacheLoader<String, String> {
         @Override
         public String load(String key) {
@@ -101,7 +101,7 @@ class FailuresTest {
     }
 
     @Test
-    void aFailureOfTheClusterIsACacheException() {
+    void wrapsClusterFailureInCacheException() {
         Cache<String, String> cache =
                 manager.createCache(NAME, texts.setReadThrough(true).setCacheLoaderFactory(DroppingLoader::new));
 
@@ -118,7 +118,7 @@ class FailuresTest {
     }
 
     @Test
-    void theManagerAnswersWhileACacheRegistersItsListener() {
+    void listenerRegistrationDoesNotBlockManager() {
         CacheEntryCreatedListener<String, String> listener = events -> {};
         texts.addCacheEntryListenerConfiguration(new MutableCacheEntryListenerConfiguration<>(
                 () -> {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Changes of the own process that meet what the follower has read. */
+/** Tests races between local changes and the change feed. */
 class KnownEntriesTest {
 
     private static final Key KEY = Key.of("cache", "key");
@@ -22,8 +22,8 @@ class KnownEntriesTest {
     }
 
     @Test
-    void whatWasReadBeforeAnOwnChangeIsNoEvent() {
-        known.beginTurn();
+    void ignoresStatePolledBeforeLocalChange() {
+        known.startPoll();
         known.change(KEY, value("own"), () -> true);
 
         assertThat(known.compare(KEY, value("older"), () -> value("own"))).isNull();
@@ -31,9 +31,9 @@ class KnownEntriesTest {
     }
 
     @Test
-    void theLeaseOfAnOwnLoadIsNoRemoval() {
+    void doesNotReportLoadLeaseAsRemoval() {
         known.change(KEY, value("loaded"), () -> true);
-        known.beginTurn();
+        known.startPoll();
         Stored lease = new Stored(Marker.lease(UUID.randomUUID()), Optional.empty());
 
         assertThat(known.compare(KEY, lease, () -> lease)).isNull();

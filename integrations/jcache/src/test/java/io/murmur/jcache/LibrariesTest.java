@@ -20,13 +20,12 @@ import org.hibernate.cfg.Configuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Libraries that use a JCache provider, as they come. */
+/** Tests unmodified third-party libraries that use a JCache provider. */
 @Timeout(60)
 class LibrariesTest {
 
     private final CacheManager manager = Caching.getCachingProvider().getCacheManager();
 
-    /** An entity of Hibernate. */
     @Entity
     @Cacheable
     static class Town {
@@ -48,7 +47,7 @@ class LibrariesTest {
     }
 
     @Test
-    void bucket4jCountsWhatIsLeft() {
+    void bucket4jTracksRemainingTokens() {
         Cache<String, byte[]> cache = manager.createCache("buckets", new MutableConfiguration<>());
         try {
             Bucket bucket = Bucket4jJCache.entryProcessorBasedBuilder(cache)

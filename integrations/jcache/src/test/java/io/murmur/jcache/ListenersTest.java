@@ -34,7 +34,7 @@ import javax.cache.integration.CacheLoader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Listeners of one cache manager, while another manager with a client of its own changes the cache. */
+/** Tests the listeners of one cache manager while a second manager, with its own client, changes the cache. */
 class ListenersTest {
 
     private final String name = "heard-" + UUID.randomUUID();
@@ -42,8 +42,8 @@ class ListenersTest {
     private final CacheManager other = manager();
     private final MurmurClient client = other.unwrap(MurmurClient.class);
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
-    private final Cache<String, String> here = cache(listening);
-    private final Cache<String, String> there = cache(other);
+    private final Cache<String, String> local = cache(listening);
+    private final Cache<String, String> remote = cache(other);
     private volatile Consumer<String> whileLoading = key -> {};
 
     private static CacheManager manager() {
@@ -104,27 +104,27 @@ class ListenersTest {
     private MutableCacheEntryListenerConfiguration<String, String> listen() {
         MutableCacheEntryListenerConfiguration<String, String> listener =
                 new MutableCacheEntryListenerConfiguration<>(Recorder::new, null, true, true);
-        here.registerCacheEntryListener(listener);
+        local.registerCacheEntryListener(listener);
         return listener;
     }
 
     private String next() {
         try {
-            return Objects.requireNonNull(events.poll(30, TimeUnit.SECONDS), "no event has come");
+            return Objects.requireNonNull(events.poll(30, TimeUnit.SECONDS), "no event arrived within 30 s");
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
     }
 
-    /** Returns the events of all changes so far: they come before that of a later change. */
-    private List<String> heard() {
+    /** Writes a sentinel key, and returns all events that arrive before the sentinel's. */
+    private List<String> receivedEvents() {
         String last = "last-" + UUID.randomUUID();
-        there.put(last, "");
-        List<String> heard = new ArrayList<>();
+        remote.put(last, "");
+        List<String> receivedEvents = new ArrayList<>();
         for (String event = next(); !event.contains(last); event = next()) {
-            heard.add(event);
+            receivedEvents.add(event);
         }
-        return heard;
+        return receivedEvents;
     }
 
     @AfterEach
@@ -135,21 +135,21 @@ class ListenersTest {
     }
 
     @Test
-    void changesOfAnotherProcessAreHeardWithTheirOldValues() {
-        there.put("before", "1");
+    void reportsRemoteChangesWithOldValues() {
+        remote.put("before", "1");
         listen();
 
-        there.put("before", "2");
+        remote.put("before", "2");
         assertThat(next()).isEqualTo("updated before=2, was 1");
-        there.put("new", "1");
+        remote.put("new", "1");
         assertThat(next()).isEqualTo("created new=1");
-        there.remove("new");
+        remote.remove("new");
         assertThat(next()).isEqualTo("removed new, was 1");
     }
 
     @Test
-    void anExpiryIsHeard() {
-        there.put("short", "1");
+    void reportsExpiry() {
+        remote.put("short", "1");
         listen();
 
         client.cache(name, Codec.string(), Codec.string())
@@ -160,17 +160,17 @@ class ListenersTest {
     }
 
     @Test
-    void ownChangesAreHeardOnce() {
-        there.put("gone", "1");
+    void reportsLocalChangesOnce() {
+        remote.put("gone", "1");
         listen();
 
-        here.put("put", "1");
-        here.put("put", "2");
-        here.remove("gone");
-        here.get("one");
-        here.getAll(Set.of("many"));
+        local.put("put", "1");
+        local.put("put", "2");
+        local.remove("gone");
+        local.get("one");
+        local.getAll(Set.of("many"));
 
-        assertThat(heard())
+        assertThat(receivedEvents())
                 .containsExactly(
                         "created put=1",
                         "updated put=2, was 1",
@@ -180,43 +180,43 @@ class ListenersTest {
     }
 
     @Test
-    void aLoadOfAnotherProcessIsOneEvent() {
+    void reportsRemoteLoadAsOneEvent() {
         listen();
-        whileLoading = key -> assertThat(heard()).isEmpty();
+        whileLoading = key -> assertThat(receivedEvents()).isEmpty();
 
-        there.get("one");
+        remote.get("one");
 
         assertThat(next()).isEqualTo("created one=loaded");
     }
 
     @Test
-    void anOwnLoadThatWasNotStoredIsNoEvent() {
+    void doesNotReportDiscardedLoad() {
         listen();
         whileLoading = key -> {
             client.cache(name, Codec.string(), Codec.string()).blocking().put(key, "newer");
             assertThat(next()).isEqualTo("created one=newer");
         };
 
-        here.get("one");
-        there.put("one", "newest");
+        local.get("one");
+        remote.put("one", "newest");
 
-        assertThat(heard()).containsExactly("updated one=newest, was newer");
+        assertThat(receivedEvents()).containsExactly("updated one=newest, was newer");
     }
 
     @Test
-    void aValueThatIsLoadedAgainIsCreatedAgain() {
-        here.get("one");
+    void reportsReloadAsCreation() {
+        local.get("one");
         listen();
-        there.remove("one");
+        remote.remove("one");
 
-        here.get("one");
+        local.get("one");
 
-        assertThat(heard()).containsExactlyInAnyOrder("removed one, was loaded", "created one=loaded");
+        assertThat(receivedEvents()).containsExactlyInAnyOrder("removed one, was loaded", "created one=loaded");
     }
 
     @Test
-    void aClearIsNoEventAndWhatIsPutAfterItIsCreated() {
-        there.put("cleared", "1");
+    void clearIsSilentAndNextPutIsCreation() {
+        remote.put("cleared", "1");
         listen();
 
         try (ChangeFeed<String, String> feed =
@@ -224,27 +224,27 @@ class ListenersTest {
             Iterator<EntryChange<String, String>> changes = feed.iterator();
             assertThat(changes.next()).isInstanceOf(EntryChange.StartedOver.class);
             assertThat(changes.next()).isInstanceOf(EntryChange.Put.class);
-            there.clear();
-            // Followers hear of a clear later than of a put.
+            remote.clear();
+            // A clear reaches the change feed more slowly than a put.
             assertThat(changes.next()).isInstanceOf(EntryChange.StartedOver.class);
         }
-        assertThat(heard()).isEmpty();
-        there.put("cleared", "1");
+        assertThat(receivedEvents()).isEmpty();
+        remote.put("cleared", "1");
 
         assertThat(next()).isEqualTo("created cleared=1");
     }
 
     @Test
-    void evictedEntriesAreNotRememberedForEver() {
+    void eventuallyReportsEvictedEntriesAsRemoved() {
         client.changeCache(name, CacheOptions.DEFAULT.withMaxEntries(100)).join();
         listen();
 
         int removed = 0;
         for (int batch = 0; batch < 200 && removed == 0; batch++) {
             for (int i = 0; i < 25; i++) {
-                there.put(batch + "-" + i, "1");
+                remote.put(batch + "-" + i, "1");
             }
-            removed += (int) heard().stream()
+            removed += (int) receivedEvents().stream()
                     .filter(event -> event.startsWith("removed"))
                     .count();
         }
@@ -253,19 +253,19 @@ class ListenersTest {
     }
 
     @Test
-    void theCacheIsFollowedOnlyWhileItHasAListener() throws InterruptedException {
-        assertThat(followers()).isEmpty();
+    void consumesChangeFeedOnlyWhileListenerIsRegistered() throws InterruptedException {
+        assertThat(consumerThreads()).isEmpty();
         MutableCacheEntryListenerConfiguration<String, String> listener = listen();
-        assertThat(heard()).isEmpty();
-        List<Thread> following = followers();
+        assertThat(receivedEvents()).isEmpty();
+        List<Thread> following = consumerThreads();
         assertThat(following).hasSize(1);
 
-        here.deregisterCacheEntryListener(listener);
+        local.deregisterCacheEntryListener(listener);
 
         assertThat(following.get(0).join(Duration.ofSeconds(30))).isTrue();
     }
 
-    private List<Thread> followers() {
+    private List<Thread> consumerThreads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().endsWith(name))
                 .toList();

@@ -15,7 +15,7 @@ import javax.cache.expiry.Duration;
 import javax.cache.spi.CachingProvider;
 import org.junit.jupiter.api.Test;
 
-/** The example of docs/jcache.md stands here, and runs. */
+/** Runs a copy of the example in docs/guides/jcache.md, and checks that the two match. */
 class PageTest {
 
     private static final String URI_OF_PAGE = "murmur://127.0.0.1:7101";
@@ -33,7 +33,7 @@ class PageTest {
 
         stock.put("tea", 3);
         stock.invoke("tea", (entry, arguments) -> {
-            entry.setValue(entry.getValue() - 1); // by one process after the other
+            entry.setValue(entry.getValue() - 1); // atomic across all processes
             return entry.getValue();
         });
 
@@ -42,14 +42,15 @@ class PageTest {
     }
 
     @Test
-    void thePageShowsTheSame() throws IOException {
-        String page = squeezed(Files.readString(Path.of("../../docs/jcache.md")).split("```(java\n)?")[1]);
-        String source = squeezed(Files.readString(Path.of("src/test/java/io/murmur/jcache/PageTest.java")));
+    void guideMatchesTestedExample() throws IOException {
+        String page = withoutWhitespace(
+                Files.readString(Path.of("../../docs/guides/jcache.md")).split("```(java\n)?")[1]);
+        String source = withoutWhitespace(Files.readString(Path.of("src/test/java/io/murmur/jcache/PageTest.java")));
 
         assertThat(source).contains(page.replace("URI.create(\"" + URI_OF_PAGE + "\")", "URI.create(uri)"));
     }
 
-    private static String squeezed(String code) {
+    private static String withoutWhitespace(String code) {
         return code.replaceAll("\\s+", "");
     }
 }

@@ -98,14 +98,20 @@ record ChangeEvent(SinkRecord record) {
                                 .allMatch(column -> mayBeSubstitute(before.field(column.name()))));
     }
 
-    /** Only {@code REPLICA IDENTITY FULL} includes nullable columns, so a value in one proves that the old row is complete. */
+    /**
+     * Only {@code REPLICA IDENTITY FULL} includes nullable columns, so a value in one proves that the old row is
+     * complete.
+     */
     private boolean hasOldNullableColumn() {
         ConnectData before = before();
         return before.fields().stream()
                 .anyMatch(column -> column.schema().isOptional() && !isNullOrDefault(before.field(column.name())));
     }
 
-    /** Returns whether a value is or contains a substitute for an omitted old column: null, the column's default, or zero. */
+    /**
+     * Returns whether a value is or contains a substitute for an omitted old column: null, the column's default, or
+     * zero.
+     */
     static boolean mayBeSubstitute(ConnectData data) {
         if (isNullOrDefault(data)) {
             return true;

@@ -73,7 +73,10 @@ record ConnectData(@Nullable Schema schema, @Nullable Object value) {
         return plain instanceof byte[] bytes ? bytes : JSON.encode(plain);
     }
 
-    /** Converts the value to JDK types: decimals to {@link BigDecimal}, dates and times to ISO 8601 text, structs to maps. */
+    /**
+     * Converts the value to JDK types: decimals to {@link BigDecimal}, dates and times to ISO 8601 text, structs to
+     * maps.
+     */
     @Nullable
     Object plain() {
         if (value == null) {

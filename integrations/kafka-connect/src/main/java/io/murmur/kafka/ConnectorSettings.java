@@ -12,7 +12,7 @@ import org.apache.kafka.common.config.ConfigDef.ValidString;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 
-/** Settings of a connector. */
+/** Defines and validates the settings of the source and sink connectors. */
 final class ConnectorSettings extends AbstractConfig {
 
     static final String VERSION =
@@ -32,26 +32,27 @@ final class ConnectorSettings extends AbstractConfig {
     private static final String USER = "murmur.user";
     private static final String PASSWORD = "murmur.password";
 
-    /** @throws ConfigException that names the setting which is wrong */
+    /** @throws ConfigException if a setting is invalid */
     ConnectorSettings(ConfigDef definition, Map<String, String> given) {
         super(definition, given, false);
     }
 
     static ConfigDef ofSource() {
-        return common().define(TOPIC, ConfigDef.Type.STRING, Importance.HIGH, "The topic that gets the changes.")
+        return common().define(TOPIC, ConfigDef.Type.STRING, Importance.HIGH, "The topic to publish changes to.")
                 .define(
                         GROUP,
                         ConfigDef.Type.STRING,
                         null,
                         Importance.LOW,
-                        "The group whose place the cluster keeps; by default kafka-TOPIC.")
+                        "The Murmur consumer group that stores the position. Defaults to kafka-TOPIC.")
                 .define(
                         MISSED_DELETIONS,
                         ConfigDef.Type.STRING,
                         "fail",
                         ValidString.in("fail", "warn"),
                         Importance.MEDIUM,
-                        "What a task does that is further behind than the cluster remembers deletions: fail, or warn and send all entries again.");
+                        "The action when a task lags by more than hint-window and may have missed deletions:"
+                                + " fail, or warn and send all entries again.");
     }
 
     static ConfigDef ofSink() {
@@ -61,21 +62,21 @@ final class ConnectorSettings extends AbstractConfig {
                         "<key>",
                         (name, text) -> KeyTemplate.parse((String) text),
                         Importance.HIGH,
-                        "The cache's key: text with <key>, <key.FIELD>, <value.FIELD> and <topic>.")
+                        "The cache key template: text with <key>, <key.FIELD>, <value.FIELD> and <topic>.")
                 .define(
                         MODE,
                         ConfigDef.Type.STRING,
                         "invalidate",
                         ValidString.in("refresh", "invalidate"),
                         Importance.HIGH,
-                        "Whether a record's value is put, or its key is deleted.")
+                        "Whether to store each record's value (refresh) or delete its key (invalidate).")
                 .define(
                         ENVELOPE,
                         ConfigDef.Type.STRING,
                         "none",
                         ValidString.in("none", "debezium"),
                         Importance.HIGH,
-                        "Whether values are change events of Debezium.")
+                        "Whether record values are Debezium change events.")
                 .define(
                         UNCERTAIN_KEYS,
                         ConfigDef.Type.STRING,
@@ -87,25 +88,25 @@ final class ConnectorSettings extends AbstractConfig {
 
     private static ConfigDef common() {
         return new ConfigDef()
-                .define(SEEDS, ConfigDef.Type.LIST, Importance.HIGH, "Some nodes, as host:port.")
-                .define(CACHE, ConfigDef.Type.STRING, Importance.HIGH, "The cache.")
-                .define(TLS, ConfigDef.Type.BOOLEAN, false, Importance.MEDIUM, "Whether the nodes speak TLS.")
+                .define(SEEDS, ConfigDef.Type.LIST, Importance.HIGH, "Seed nodes, as host:port.")
+                .define(CACHE, ConfigDef.Type.STRING, Importance.HIGH, "The name of the cache.")
+                .define(TLS, ConfigDef.Type.BOOLEAN, false, Importance.MEDIUM, "Whether to connect with TLS.")
                 .define(
                         TRUST,
                         ConfigDef.Type.STRING,
                         null,
                         Importance.MEDIUM,
-                        "A PEM file of the authorities to trust; turns TLS on.")
+                        "A PEM file of trusted CA certificates. Enables TLS.")
                 .define(
                         USER,
                         ConfigDef.Type.STRING,
                         null,
                         Importance.MEDIUM,
                         "A user who may read and write the cache.")
-                .define(PASSWORD, ConfigDef.Type.PASSWORD, "", Importance.MEDIUM, "That user's password.");
+                .define(PASSWORD, ConfigDef.Type.PASSWORD, "", Importance.MEDIUM, "The user's password.");
     }
 
-    /** Returns a new client, though no node may answer yet: a task that fails at its start is not started again. */
+    /** Creates a client without waiting for a node, because Connect does not restart a task that fails at startup. */
     MurmurClient connect() {
         MurmurClient.Builder builder =
                 MurmurClient.builder().clientName("kafka-connect").startWithoutNodes();
@@ -121,7 +122,7 @@ final class ConnectorSettings extends AbstractConfig {
         return builder.build();
     }
 
-    /** Returns the exception by which Connect knows whether to try again. */
+    /** Wraps a failure in a Connect exception, which is retriable if the failure is transient. */
     static ConnectException forConnect(MurmurException failure) {
         return failure.isTransient() ? new RetriableException(failure) : new ConnectException(failure);
     }

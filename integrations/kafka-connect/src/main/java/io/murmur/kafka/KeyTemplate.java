@@ -15,15 +15,16 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Template of a cache's keys, as {@code product:<key.id>}. Not with braces, which are hash tags in keys, and variables to Connect.
+ * A template for cache keys, such as {@code product:<key.id>}. It uses angle brackets because braces mean hash tags in
+ * keys, and variables in Connect.
  *
- * @param parts text and placeholders in turn, text first
+ * @param parts alternating literal text and placeholders, starting with text
  */
 record KeyTemplate(List<String> parts) {
 
     private static final Pattern WHOLE = Pattern.compile("[^<>]*(<(topic|(key|value)(\\.[^.<>]+)*)>[^<>]*)+");
 
-    /** @throws ConfigException when the text is no template */
+    /** Parses a template, or throws a {@link ConfigException} if it is invalid. */
     static KeyTemplate parse(@Nullable String text) {
         if (text == null || !WHOLE.matcher(text).matches()) {
             throw new ConfigException(

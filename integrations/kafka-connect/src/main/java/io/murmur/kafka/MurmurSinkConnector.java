@@ -7,7 +7,10 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.sink.SinkConnector;
 
-/** Connector that refreshes or invalidates entries of a cache by the records of topics, plain ones or those of Debezium. */
+/**
+ * A sink connector that refreshes or invalidates cache entries from Kafka records, either plain or Debezium change
+ * events.
+ */
 public final class MurmurSinkConnector extends SinkConnector {
 
     private Map<String, String> settings = Map.of();

@@ -25,12 +25,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Task that writes records to a cache. All of them are at a quorum when {@link #put} returns, so Connect commits no offset of a record that could be lost. */
+/**
+ * Writes records to a cache. A quorum has stored all of them when {@link #put} returns, so Connect never commits the
+ * offset of a record that could be lost.
+ */
 public final class MurmurSinkTask extends SinkTask {
 
     private static final Logger LOG = LoggerFactory.getLogger(MurmurSinkTask.class);
     private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
-    private static final int AT_ONCE = 256;
+    private static final int MAX_BATCH_SIZE = 256;
     private static final long RETRY_MILLIS = 1000;
 
     private @Nullable Target target;
@@ -82,7 +85,7 @@ public final class MurmurSinkTask extends SinkTask {
     public void put(Collection<SinkRecord> records) {
         Target to = Objects.requireNonNull(target);
         try {
-            records.forEach(record -> take(to, record));
+            records.forEach(record -> buffer(to, record));
             write(to.cache);
         } catch (MurmurException e) {
             context.timeout(RETRY_MILLIS);
@@ -93,7 +96,7 @@ public final class MurmurSinkTask extends SinkTask {
         }
     }
 
-    private void take(Target to, SinkRecord record) {
+    private void buffer(Target to, SinkRecord record) {
         try {
             if (to.mapping.clears(record)) {
                 scheduleClear(position(record) + ": the table was truncated");
@@ -104,7 +107,7 @@ public final class MurmurSinkTask extends SinkTask {
         } catch (DataException e) {
             onUnmappedRecord(to, record, e);
         }
-        if (unwritten.size() >= AT_ONCE) {
+        if (unwritten.size() >= MAX_BATCH_SIZE) {
             write(to.cache);
         }
     }
@@ -113,7 +116,7 @@ public final class MurmurSinkTask extends SinkTask {
         String reason = position(record) + ": " + cause.getMessage();
         boolean isChange = to.mapping.isDebezium() && (record.value() == null || ChangeEvent.isChangeEvent(record));
         if (!isChange) {
-            refuse(record, cause);
+            reject(record, cause);
         } else if (to.clearsIfUncertain) {
             scheduleClear(reason);
         } else {
@@ -135,7 +138,7 @@ public final class MurmurSinkTask extends SinkTask {
         return "record " + record.kafkaOffset() + " of " + record.topic() + "-" + record.kafkaPartition();
     }
 
-    /** Each key is there once, so their order does not matter. */
+    /** Sends the pending writes concurrently. Each key occurs once, so their order does not matter. */
     private void write(Cache<byte[], byte[]> cache) {
         if (clearReason != null) {
             LOG.warn("Clearing the whole cache because of {}", clearReason);
@@ -151,12 +154,12 @@ public final class MurmurSinkTask extends SinkTask {
                 calls.get(i).join();
             } catch (CompletionException e) {
                 if (!(e.getCause() instanceof MurmurException.BadRequest bad)) {
-                    throw e.getCause() instanceof MurmurException named ? named : e;
+                    throw e.getCause() instanceof MurmurException failure ? failure : e;
                 }
-                // A cache that is not there fails the task, and not each record.
+                // If the cache does not exist, this read fails the task instead of rejecting every record.
                 cache.blocking().get(new byte[0]);
-                forget(cache, writes.get(i).state.key());
-                refuse(writes.get(i).record, bad);
+                invalidate(cache, writes.get(i).state.key());
+                reject(writes.get(i).record, bad);
             }
         }
     }
@@ -166,25 +169,25 @@ public final class MurmurSinkTask extends SinkTask {
         return value == null ? cache.delete(state.key(), QUORUM) : cache.put(state.key(), value, QUORUM);
     }
 
-    /** The former value must not stay when the new one is too long. */
-    private static void forget(Cache<byte[], byte[]> cache, byte[] key) {
+    /** Deletes a key whose new value was rejected, for example as too large, so that no stale value remains. */
+    private static void invalidate(Cache<byte[], byte[]> cache, byte[] key) {
         try {
             cache.blocking().delete(key, QUORUM);
         } catch (MurmurException.BadRequest ignored) {
-            // No value can have this key.
+            // The key itself is invalid, so it has no value.
         }
     }
 
-    private void refuse(SinkRecord record, RuntimeException why) {
+    private void reject(SinkRecord record, RuntimeException cause) {
         ErrantRecordReporter reporter = context.errantRecordReporter();
         if (reporter == null) {
             throw new DataException(
                     position(record) + ": "
-                            + why.getMessage()
-                            + "; to go past such records set errors.tolerance=all and a dead letter queue",
-                    why);
+                            + cause.getMessage()
+                            + "; to skip such records set errors.tolerance=all and a dead letter queue",
+                    cause);
         }
-        reporter.report(record, why);
+        reporter.report(record, cause);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.murmur.kafka;
 
-import io.murmur.protocol.feed.FollowerGroup;
+import io.murmur.protocol.feed.ConsumerGroupState;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +8,10 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.source.SourceConnector;
 
-/** Connector that sends every change to a cache to a topic, removals as tombstones. Its tasks share the keys. */
+/**
+ * A source connector that publishes a cache's changes to a topic, with removals as tombstones. Its tasks divide the
+ * keys among themselves.
+ */
 public final class MurmurSourceConnector extends SourceConnector {
 
     private Map<String, String> settings = Map.of();
@@ -35,7 +38,7 @@ public final class MurmurSourceConnector extends SourceConnector {
 
     @Override
     public List<Map<String, String>> taskConfigs(int maxTasks) {
-        return Collections.nCopies(Math.min(maxTasks, FollowerGroup.SHARES), settings);
+        return Collections.nCopies(Math.min(maxTasks, ConsumerGroupState.SHARES), settings);
     }
 
     @Override

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Member of the group that follows a cache for a topic. It asks for more when Kafka has all that came before, so the group's place in Murmur stands for Connect's offsets. */
+/**
+ * Publishes a cache's changes as a member of a Murmur consumer group. It polls again only after Kafka has acknowledged
+ * all earlier records, so the group's position replaces Connect's offsets.
+ */
 public final class MurmurSourceTask extends SourceTask {
 
     private static final Logger LOG = LoggerFactory.getLogger(MurmurSourceTask.class);
@@ -74,22 +77,25 @@ public final class MurmurSourceTask extends SourceTask {
             records.add(record);
         } else if (change instanceof EntryChange.Removed<byte[], byte[]> removed) {
             records.add(record(removed.key(), null));
-        } else if (change instanceof EntryChange.Unreadable<byte[], byte[]> odd) {
+        } else if (change instanceof EntryChange.Unreadable<byte[], byte[]> unreadable) {
             LOG.warn(
                     "'{}' is not sent to topic {}: {}",
-                    odd.key(),
+                    unreadable.key(),
                     topic,
-                    odd.why().getMessage());
+                    unreadable.why().getMessage());
         } else if (change instanceof EntryChange.StartedOver<byte[], byte[]> start) {
             startOver(start.reason());
         }
     }
 
-    /** Logs why all entries follow, or fails the task. The group's position then stays, so a restarted task fails as well. */
+    /**
+     * Logs why a full snapshot follows, or fails the task. The group's position is then unchanged, so a restarted task
+     * also fails.
+     */
     private void startOver(EntryChange.Reason reason) {
         if (reason == EntryChange.Reason.FELL_BEHIND && failsOnMissedDeletions) {
             throw new ConnectException("topic " + topic
-                    + " may lack tombstones: the connector was further behind than the cluster remembers deletions (hint-window). To send all entries again without them, set "
+                    + " may lack tombstones: the connector lagged by more than the cluster retains deletions (hint-window). To send all entries again without them, set "
                     + ConnectorSettings.MISSED_DELETIONS + "=warn");
         }
         String why = switch (reason) {
@@ -98,13 +104,13 @@ public final class MurmurSourceTask extends SourceTask {
             case FELL_BEHIND -> "the connector was more than hint-window behind";
         };
         LOG.warn(
-                "all entries are sent to topic {}, because {}; keys that the cache has lost before get no tombstone",
+                "sending all entries to topic {}, because {}; keys that were removed earlier get no tombstone",
                 topic,
                 why);
     }
 
     private SourceRecord record(byte[] key, byte @Nullable [] value) {
-        // With a schema some converters would wrap the null, and it would be no tombstone.
+        // With a schema, some converters would wrap the null, and the record would not be a tombstone.
         return new SourceRecord(
                 Map.of("topic", topic),
                 Map.of(),

@@ -8,8 +8,8 @@ import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply;
-import io.murmur.protocol.feed.FollowerEntry;
-import io.murmur.protocol.feed.FollowerGroup;
+import io.murmur.protocol.feed.ConsumerGroupState;
+import io.murmur.protocol.feed.ConsumerStateEntry;
 import io.murmur.testsupport.EmbeddedMurmur;
 import java.util.HashMap;
 import java.util.List;
@@ -19,20 +19,20 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Task against a node, without Kafka. With a broker and a worker: {@code KafkaConnectTest}. */
+/** Tests the source task against a node, without Kafka. {@code KafkaConnectTest} uses a real broker and worker. */
 @Timeout(60)
 class MurmurSourceTaskTest {
 
     private static final ChangePosition LONG_AGO = new ChangePosition(1, 1, 1, ClientReply.Keys.NO_SLOT, null, 0);
 
     @Test
-    void aTaskThatMayHaveMissedDeletionsFailsUntilItIsToldToGoOn() throws Exception {
+    void failsOnMissedDeletionsUnlessSetToWarn() throws Exception {
         try (EmbeddedMurmur murmur = EmbeddedMurmur.start(Map.of());
                 MurmurClient client = murmur.client()) {
             BlockingCache<byte[], byte[]> cache =
                     client.cache("default", Codec.bytes(), Codec.bytes()).blocking();
-            FollowerEntry<FollowerGroup> group = FollowerEntry.group("default", "kafka-copy");
-            cache.put(group.key().bytes(), group.encode(FollowerGroup.at(LONG_AGO)));
+            ConsumerStateEntry<ConsumerGroupState> group = ConsumerStateEntry.group("default", "kafka-copy");
+            cache.put(group.key().bytes(), group.encode(ConsumerGroupState.at(LONG_AGO)));
             cache.put(new byte[] {1}, new byte[] {2});
             Map<String, String> settings =
                     new HashMap<>(Map.of("murmur.seeds", murmur.address(), "murmur.cache", "default", "topic", "copy"));

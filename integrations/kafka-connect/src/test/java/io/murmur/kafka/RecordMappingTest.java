@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What records do to a cache. With a real worker: {@code KafkaConnectTest}. */
+/** Tests the translation of records to cache writes. {@code KafkaConnectTest} uses a real worker. */
 class RecordMappingTest {
 
     private static final Map<String, Object> ID = Map.of("id", 7);
@@ -45,14 +45,14 @@ class RecordMappingTest {
     }
 
     @Test
-    void textAndBytesStayAsTheyAreAndATombstoneDeletes() {
+    void passesTextAndBytesThroughAndDeletesOnTombstone() {
         assertThat(states(plain("<key>"), "a", ByteBuffer.wrap(new byte[] {'x', 'y'}, 1, 1)))
                 .containsExactly("a=y");
         assertThat(states(plain("{<topic>}<key.id><key.id>!"), ID, null)).containsExactly("{shop}77!=gone");
     }
 
     @Test
-    void aNullInAStructIsNotItsColumnsDefault() {
+    void doesNotReplaceNullWithColumnDefault() {
         Schema row = SchemaBuilder.struct()
                 .field(
                         "colour",
@@ -88,7 +88,7 @@ class RecordMappingTest {
     }
 
     @Test
-    void whatDoesNotFitIsNamed() {
+    void reportsMissingFieldAndWrongEnvelope() {
         assertThatThrownBy(() -> states(plain("<key.name>"), ID, "x"))
                 .isInstanceOf(DataException.class)
                 .hasMessageContaining("no <key.name>");
@@ -99,7 +99,7 @@ class RecordMappingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "${id}", "<id>", "<key.>", "<key><"})
-    void aWrongTemplateIsRefusedWithTheSettings(String template) {
+    void rejectsInvalidKeyTemplate(String template) {
         assertThatThrownBy(() -> new ConnectorSettings(
                         ConnectorSettings.ofSink(),
                         Map.of("murmur.seeds", "a:1", "murmur.cache", "a", "murmur.key", template)))

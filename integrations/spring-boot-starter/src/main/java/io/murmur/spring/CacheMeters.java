@@ -8,13 +8,13 @@ import io.murmur.client.MurmurClient;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Meters of the client and of each cache, by Micrometer's names for caches. */
+/** Registers Micrometer meters for the client and for each cache, using the standard cache meter names. */
 final class CacheMeters implements MeterBinder {
 
     private final @Nullable SpringCaches caches;
     private final MurmurClient client;
 
-    /** @param caches null where the application has a cache manager of its own */
+    /** @param caches null if the application defines its own cache manager */
     CacheMeters(@Nullable SpringCaches caches, MurmurClient client) {
         this.caches = caches;
         this.client = client;
@@ -26,10 +26,10 @@ final class CacheMeters implements MeterBinder {
                 .description("Nodes that the client is connected to")
                 .register(registry);
         FunctionCounter.builder("murmur.client.retries", client, MurmurClient::retries)
-                .description("How many times calls were sent again")
+                .description("Number of request retries")
                 .register(registry);
         if (caches != null) {
-            caches.each(cache -> bind(cache, registry));
+            caches.onEachCache(cache -> bind(cache, registry));
         }
     }
 
@@ -45,7 +45,7 @@ final class CacheMeters implements MeterBinder {
             SpringCache cache, String result, ToLongFunction<SpringCache> number, MeterRegistry registry) {
         counter(cache, "cache.gets", number)
                 .tag("result", result)
-                .description("How often the cache was asked for a value")
+                .description("Number of cache lookups")
                 .register(registry);
     }
 

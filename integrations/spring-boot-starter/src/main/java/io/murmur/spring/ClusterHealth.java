@@ -9,15 +9,15 @@ import io.murmur.spring.MurmurProperties.OnFailure;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Health of an application, as far as its cluster goes. */
+/** The result of the Actuator health check for the Murmur cluster. */
 record ClusterHealth(String status, Map<String, Object> details) {
 
-    private static final String AWAY = "is away";
+    private static final String UNREACHABLE = "is away";
 
     /**
-     * Reads one key, as the application would. An application that does without its cache is up when that fails.
+     * Checks the cluster by reading one key. With {@code on-failure=miss}, the status is UP even if the read fails.
      *
-     * @param caches null where the application has a cache manager of its own
+     * @param caches null if the application defines its own cache manager
      */
     static ClusterHealth check(MurmurClient client, @Nullable SpringCaches caches, MurmurProperties properties) {
         String cache = caches == null
@@ -25,23 +25,23 @@ record ClusterHealth(String status, Map<String, Object> details) {
                 : caches.getCacheNames().stream().sorted().findFirst().orElse("default");
         int nodes = client.connectedNodes();
         CallOptions options = CallOptions.DEFAULT.withTimeout(properties.getHealthTimeout());
-        String cluster = nodes > 0 ? ask(client, cache, options) : AWAY;
+        String cluster = nodes > 0 ? probe(client, cache, options) : UNREACHABLE;
         return new ClusterHealth(
-                !cluster.equals(AWAY) || properties.getOnFailure() == OnFailure.MISS ? "UP" : "DOWN",
+                !cluster.equals(UNREACHABLE) || properties.getOnFailure() == OnFailure.MISS ? "UP" : "DOWN",
                 Map.of("cluster", cluster, "connectedNodes", nodes));
     }
 
-    private static String ask(MurmurClient client, String cache, CallOptions options) {
+    private static String probe(MurmurClient client, String cache, CallOptions options) {
         try {
             client.cache(CacheNames.of(cache), Codec.string(), Codec.stored())
                     .blocking()
                     .get("murmur-health", options);
             return "answers";
         } catch (MurmurException e) {
-            // A cache that does not exist, or that this user may not read, tells nothing of the cluster.
+            // A missing cache or permission does not show whether the cluster is healthy.
             return e instanceof MurmurException.BadRequest || e instanceof MurmurException.Forbidden
                     ? "is connected"
-                    : AWAY;
+                    : UNREACHABLE;
         }
     }
 }

@@ -13,101 +13,108 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keys of one cache that could not be evicted, since the cluster was away. This process takes them for missing, and evicts them once the cluster is back: otherwise it would answer with values
- * that were replaced long ago. Safe from any thread.
+ * Tracks the keys of one cache whose eviction failed during an outage. This process treats them as misses and retries
+ * the evictions, so that it serves no stale values when the cluster returns. Thread-safe.
  */
 final class FailedEvictions implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(FailedEvictions.class);
 
-    /** A round ends after so many failures: each may take a timeout, while other caches wait for the thread. */
-    private static final int FAILURES_OF_A_ROUND = 2;
+    /** A retry round stops after this many failures, because each may block the shared thread until it times out. */
+    private static final int MAX_FAILURES_PER_ROUND = 2;
 
-    /** Past so many keys the whole cache is cleared. */
+    /** Beyond this number of keys, the whole cache is cleared instead. */
     private static final int MAX_KEYS = 10_000;
 
-    /** What stands for all keys. No other key waits beside it. */
+    /** A sentinel for a pending clear, which replaces all individual keys. */
     private static final Object ALL = new Object();
 
     private final String cache;
     private final Consumer<Object> evict;
     private final Runnable clear;
-    private final Consumer<MurmurException> refused;
+    private final Consumer<MurmurException> onRejected;
     private final Executor retries;
 
-    /** How often each was tried again. Each failure has a count of its own: a key that fails anew during its retry is not forgotten. */
-    private final Map<Object, AtomicInteger> waiting = new ConcurrentHashMap<>();
+    /**
+     * The retry count per key. Each failed eviction gets a new counter object, so a concurrent successful retry does
+     * not remove it.
+     */
+    private final Map<Object, AtomicInteger> pending = new ConcurrentHashMap<>();
 
     private boolean isScheduled;
 
     /**
-     * @param refused is told of a failure that no retry would mend; the eviction is given up
-     * @param retries runs a task after a pause
+     * @param onRejected receives permanent failures, after which the eviction is abandoned
+     * @param retries runs a task after a delay
      */
     FailedEvictions(
-            String cache, Consumer<Object> evict, Runnable clear, Consumer<MurmurException> refused, Executor retries) {
+            String cache,
+            Consumer<Object> evict,
+            Runnable clear,
+            Consumer<MurmurException> onRejected,
+            Executor retries) {
         this.cache = cache;
         this.evict = evict;
         this.clear = clear;
-        this.refused = refused;
+        this.onRejected = onRejected;
         this.retries = retries;
     }
 
     boolean has(Object key) {
-        return !waiting.isEmpty() && (waiting.containsKey(key) || waiting.containsKey(ALL));
+        return !pending.isEmpty() && (pending.containsKey(key) || pending.containsKey(ALL));
     }
 
     synchronized void add(Object key) {
-        if (waiting.size() >= MAX_KEYS || waiting.containsKey(ALL)) {
+        if (pending.size() >= MAX_KEYS || pending.containsKey(ALL)) {
             addAll();
         } else {
-            waiting.put(key, new AtomicInteger());
+            pending.put(key, new AtomicInteger());
             schedule();
         }
     }
 
     synchronized void addAll() {
-        if (waiting.put(ALL, new AtomicInteger()) == null) {
-            LOG.warn("the cache '{}' is cleared when the cluster answers again", cache);
-            waiting.keySet().removeIf(key -> !ALL.equals(key));
+        if (pending.put(ALL, new AtomicInteger()) == null) {
+            LOG.warn("the cache '{}' will be cleared when the cluster is reachable again", cache);
+            pending.keySet().removeIf(key -> !ALL.equals(key));
         }
         schedule();
     }
 
     private synchronized void schedule() {
-        if (!isScheduled && !waiting.isEmpty()) {
+        if (!isScheduled && !pending.isEmpty()) {
             isScheduled = true;
             retries.execute(this::retry);
         }
     }
 
     private void retry() {
-        evictWaiting();
+        evictPending();
         synchronized (this) {
             isScheduled = false;
             schedule();
         }
     }
 
-    /** Begins with the keys that were tried least: some may have lost their owners, and others not. */
-    private void evictWaiting() {
-        List<Map.Entry<Object, AtomicInteger>> round = new ArrayList<>(waiting.entrySet());
-        round.sort(Comparator.comparingInt(one -> one.getValue().get()));
+    /** Retries the least-tried keys first, because only some keys' replicas may be down. */
+    private void evictPending() {
+        List<Map.Entry<Object, AtomicInteger>> round = new ArrayList<>(pending.entrySet());
+        round.sort(Comparator.comparingInt(entry -> entry.getValue().get()));
         int failures = 0;
-        for (Map.Entry<Object, AtomicInteger> one : round) {
-            if (isSettled(one.getKey())) {
-                waiting.remove(one.getKey(), one.getValue());
+        for (Map.Entry<Object, AtomicInteger> entry : round) {
+            if (tryEvict(entry.getKey())) {
+                pending.remove(entry.getKey(), entry.getValue());
             } else {
-                one.getValue().incrementAndGet();
-                if (++failures == FAILURES_OF_A_ROUND) {
+                entry.getValue().incrementAndGet();
+                if (++failures == MAX_FAILURES_PER_ROUND) {
                     return;
                 }
             }
         }
     }
 
-    /** Evicts a key. Returns false when that has to be tried again. */
-    private boolean isSettled(Object key) {
+    /** Evicts a key. Returns false if the eviction must be retried. */
+    private boolean tryEvict(Object key) {
         try {
             if (ALL.equals(key)) {
                 clear.run();
@@ -115,25 +122,23 @@ final class FailedEvictions implements AutoCloseable {
                 evict.accept(key);
             }
         } catch (MurmurException e) {
-            // Nodes that are back may not know the user yet.
+            // Restarted nodes may not know the user yet.
             if (e.isTransient() || e instanceof MurmurException.NotAuthenticated) {
                 return false;
             }
-            refused.accept(e);
+            onRejected.accept(e);
         } catch (RuntimeException e) {
             LOG.error("a key of the cache '{}' cannot be evicted", cache, e);
         }
         return true;
     }
 
-    /** Tries once more what is left. */
+    /** Retries the pending evictions one last time. */
     @Override
     public void close() {
-        evictWaiting();
-        if (!waiting.isEmpty()) {
-            LOG.warn(
-                    "keys of the cache '{}' were not evicted, since the cluster is away: it keeps their former values",
-                    cache);
+        evictPending();
+        if (!pending.isEmpty()) {
+            LOG.warn("cannot evict keys of cache '{}' because the cluster is unreachable; stale values remain", cache);
         }
     }
 }

@@ -18,7 +18,10 @@ import org.springframework.cache.CacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Beans of Spring Boot: a client, a cache manager unless the application has one, its health, its meters and its spans. */
+/**
+ * Auto-configures a Murmur client, a health indicator, metrics, tracing, and a cache manager unless the application
+ * defines one.
+ */
 @AutoConfiguration(
         beforeName = {
             "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration",
@@ -34,7 +37,7 @@ import org.springframework.context.annotation.Configuration;
 @EnableConfigurationProperties(MurmurProperties.class)
 public class MurmurAutoConfiguration {
 
-    /** Does not wait for nodes: an application starts without its cache. */
+    /** Creates the client without waiting for a node, so that the application can start while the cluster is down. */
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     MurmurClient murmurClient(MurmurProperties properties, ObjectProvider<CallObserver> observers) {

@@ -8,43 +8,43 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
-/** Settings under {@code spring.murmur}. Spring sets them while it starts. */
+/** The configuration properties under {@code spring.murmur}. */
 @ConfigurationProperties("spring.murmur")
 public class MurmurProperties {
 
-    /** What becomes of a call when the cluster does not answer. */
+    /** How cache operations behave when the cluster is unavailable. */
     public enum OnFailure {
-        /** It goes on as if the cache held nothing. */
+        /** Treats the failure as a cache miss, so that the application continues. */
         MISS,
-        /** It fails. */
+        /** Throws the exception to the caller. */
         FAIL
     }
 
-    /** Nodes to learn the cluster from, as host:port. */
+    /** Nodes from which to discover the cluster, as host:port. */
     private List<String> seeds = List.of("127.0.0.1:7101");
 
-    /** A user of the cluster, if it has any. */
+    /** User name, if the cluster requires authentication. */
     private @Nullable String user;
 
     /** The user's password. */
     private @Nullable String password;
 
-    /** Whether to speak TLS. */
+    /** Whether to connect with TLS. */
     private boolean tls;
 
-    /** How long a call of the cache may take. */
+    /** Timeout of each cache operation. */
     private Duration timeout = Duration.ofSeconds(1);
 
-    /** How long the read of a health check may take. The default is less than the second that Kubernetes gives a probe. */
+    /** Timeout of the health check's read. The default is below the one-second probe timeout of Kubernetes. */
     private Duration healthTimeout = Duration.ofMillis(800);
 
-    /** What becomes of a call when the cluster does not answer. */
+    /** How cache operations behave when the cluster is unavailable. */
     private OnFailure onFailure = OnFailure.MISS;
 
-    /** Settings of all caches. Each holds where a cache does not have that setting itself. */
+    /** Default settings for all caches. Each can be overridden per cache. */
     private CacheProperties defaults = new CacheProperties();
 
-    /** Settings of single caches, by name. */
+    /** Settings of individual caches, by name. */
     private Map<String, CacheProperties> caches = new HashMap<>();
 
     public List<String> getSeeds() {
@@ -92,7 +92,7 @@ public class MurmurProperties {
     }
 
     public void setHealthTimeout(Duration healthTimeout) {
-        // What no call would take is refused at the start, and not by each check.
+        // Reject an invalid timeout at startup, instead of in every health check.
         CallOptions.DEFAULT.withTimeout(healthTimeout);
         this.healthTimeout = healthTimeout;
     }
@@ -121,7 +121,7 @@ public class MurmurProperties {
         this.caches = caches;
     }
 
-    /** Settings that hold for a cache. */
+    /** The effective settings of a cache. */
     record CacheSettings(
             @Nullable Duration timeToLive,
             Duration staleWhileRevalidate,
@@ -129,7 +129,7 @@ public class MurmurProperties {
             long nearBytes,
             Duration nearStaleness) {}
 
-    /** Returns each setting as the cache has it, else as the defaults have it, else as it is built in. */
+    /** Resolves each setting from the cache's properties, then the configured defaults, then the built-in default. */
     CacheSettings of(String cache) {
         CacheProperties own = caches.getOrDefault(cache, defaults);
         return new CacheSettings(
@@ -147,22 +147,22 @@ public class MurmurProperties {
         return ofDefaults != null ? ofDefaults : builtIn;
     }
 
-    /** Settings of a cache; null for those that are not set. */
+    /** The properties of one cache. Unset properties are null. */
     public static class CacheProperties {
 
-        /** For how long values stay; as long as the cluster's cache says if nothing is said. */
+        /** TTL of cached values. Defaults to the TTL of the cache in the cluster. */
         private @Nullable Duration timeToLive;
 
-        /** For so long after its time to live a value is still answered, while one caller loads it anew. */
+        /** How long after its TTL a value is still returned while it is reloaded in the background. */
         private @Nullable Duration staleWhileRevalidate;
 
-        /** By up to so much of it each time to live is shorter, at random, 0 to 0.9. */
+        /** Maximum fraction, 0 to 0.9, by which each TTL is randomly shortened. */
         private @Nullable Double jitter;
 
-        /** Bytes of values that each process holds itself; 0 for none. */
+        /** Size limit of the in-process near cache, in bytes; 0 disables it. */
         private @Nullable Long nearBytes;
 
-        /** How old a value may be that a process holds itself; 1s if nothing is said. */
+        /** Maximum staleness of values in the near cache. Defaults to 1s. */
         private @Nullable Duration nearStaleness;
 
         public @Nullable Duration getTimeToLive() {

@@ -29,7 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cache.support.AbstractValueAdaptingCache;
 
-/** A cache behind {@code @Cacheable}. With {@code sync = true} one caller in the whole cluster calls the method for each miss. Safe from any thread. */
+/**
+ * The cache implementation for {@code @Cacheable}. With {@code sync = true}, each miss invokes the method once across
+ * all application instances. Thread-safe.
+ */
 final class SpringCache extends AbstractValueAdaptingCache {
 
     private static final Logger LOG = LoggerFactory.getLogger(SpringCache.class);
@@ -41,71 +44,73 @@ final class SpringCache extends AbstractValueAdaptingCache {
     private final LoadingOptions options;
     private final BlockingCache<Object, Object> atomic;
     private final SpringThreads threads;
-    private final AtomicBoolean isMaking = new AtomicBoolean();
+    private final AtomicBoolean isCreating = new AtomicBoolean();
     private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARNING_PAUSE_NANOS);
     private final LongAdder atomicPuts = new LongAdder();
     private final LoadingCache<Object, Object> cache;
     private final @Nullable NearCache<Object, Object> near;
     private final FailedEvictions failedEvictions;
-    private final boolean doesWithout;
+    private final boolean treatsFailureAsMiss;
     private final LongAdder hits = new LongAdder();
     private final LongAdder misses = new LongAdder();
 
     SpringCache(String name, MurmurClient client, MurmurProperties properties, SpringThreads threads) {
         super(true);
-        CacheSettings own = properties.of(name);
+        CacheSettings settings = properties.of(name);
         this.name = name;
         this.client = client;
         this.threads = threads;
-        this.doesWithout = properties.getOnFailure() == OnFailure.MISS;
-        this.options = options(own);
+        this.treatsFailureAsMiss = properties.getOnFailure() == OnFailure.MISS;
+        this.options = options(settings);
         Cache<Object, Object> stored = client.cache(CacheNames.of(name), SpringKeys.CODEC, Codec.serialized(classes()));
         this.atomic = stored.blocking();
         this.cache = stored.loading(options);
-        this.near = own.nearBytes() > 0 ? cache.near(own.nearBytes(), own.nearStaleness()) : null;
-        this.failedEvictions = new FailedEvictions(name, this::delete, this::deleteAll, this::refused, threads::retry);
+        this.near = settings.nearBytes() > 0 ? cache.near(settings.nearBytes(), settings.nearStaleness()) : null;
+        this.failedEvictions =
+                new FailedEvictions(name, this::delete, this::deleteAll, this::onRejected, threads::retry);
     }
 
     private static ClassLoader classes() {
-        ClassLoader ofThread = Thread.currentThread().getContextClassLoader();
-        return ofThread == null ? SpringCache.class.getClassLoader() : ofThread;
+        ClassLoader contextLoader = Thread.currentThread().getContextClassLoader();
+        return contextLoader == null ? SpringCache.class.getClassLoader() : contextLoader;
     }
 
-    private LoadingOptions options(CacheSettings own) {
+    private LoadingOptions options(CacheSettings settings) {
         LoadingOptions chosen = LoadingOptions.DEFAULT;
-        Duration timeToLive = own.timeToLive();
+        Duration timeToLive = settings.timeToLive();
         if (timeToLive != null) {
             chosen = chosen.withTimeToLive(timeToLive)
-                    .withStaleWhileRevalidate(own.staleWhileRevalidate())
-                    .withJitter(own.jitter());
-        } else if (own.jitter() != 0 || !own.staleWhileRevalidate().isZero()) {
+                    .withStaleWhileRevalidate(settings.staleWhileRevalidate())
+                    .withJitter(settings.jitter());
+        } else if (settings.jitter() != 0 || !settings.staleWhileRevalidate().isZero()) {
             throw new IllegalArgumentException("jitter and stale-while-revalidate of the cache '" + name
                     + "' need spring.murmur.caches." + name + ".time-to-live");
         }
-        return doesWithout ? chosen : chosen.withoutLoadsWhenAway();
+        return treatsFailureAsMiss ? chosen : chosen.withoutLoadsWhenAway();
     }
 
-    /** Makes the cache in the cluster, unless the cluster has it. Completes after one attempt, and never fails; tries again while the cluster is away. */
-    CompletableFuture<Void> make() {
+    /**
+     * Creates the cache in the cluster if it is absent. The future completes normally after the first attempt;
+     * transient failures are retried in the background.
+     */
+    CompletableFuture<Void> create() {
         return client.createCacheIfAbsent(CacheNames.of(name), CacheOptions.DEFAULT)
                 .exceptionally(failure -> {
-                    warn(
-                            "the cluster has not made the cache '{}': {}",
-                            failure.getCause() == null ? failure : failure.getCause());
-                    if (failure.getCause() instanceof MurmurException named && named.isTransient()) {
-                        threads.retry(this::make);
+                    warn("cannot create the cache '{}': {}", failure.getCause() == null ? failure : failure.getCause());
+                    if (failure.getCause() instanceof MurmurException cause && cause.isTransient()) {
+                        threads.retry(this::create);
                     }
                     return null;
                 });
     }
 
-    /** Warns of a call that the cluster has refused, and makes the cache again if the cluster has none of its name. */
-    private void refused(MurmurException e) {
-        warn("the cluster refuses a call of the cache '{}': {}", e);
-        if (e instanceof MurmurException.BadRequest && isMaking.compareAndSet(false, true)) {
+    /** Logs a rejected request, and recreates the cache if it no longer exists in the cluster. */
+    private void onRejected(MurmurException e) {
+        warn("the cluster rejected a request for cache '{}': {}", e);
+        if (e instanceof MurmurException.BadRequest && isCreating.compareAndSet(false, true)) {
             client.describeCache(CacheNames.of(name))
-                    .thenCompose(found -> found.isPresent() ? CompletableFuture.<Void>completedFuture(null) : make())
-                    .whenComplete((ignored, failure) -> isMaking.set(false));
+                    .thenCompose(found -> found.isPresent() ? CompletableFuture.<Void>completedFuture(null) : create())
+                    .whenComplete((ignored, failure) -> isCreating.set(false));
         }
     }
 
@@ -130,7 +135,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
         return cache;
     }
 
-    /** Calls that found something, be it in this process. */
+    /** Returns the number of hits, including near-cache hits. */
     long hits() {
         return hits.sum();
     }
@@ -154,27 +159,27 @@ final class SpringCache extends AbstractValueAdaptingCache {
             (found == null ? misses : hits).increment();
             return found;
         } catch (MurmurException e) {
-            doWithout(e);
+            handleFailure(e);
             misses.increment();
             return null;
         }
     }
 
-    private void doWithout(MurmurException e) {
+    private void handleFailure(MurmurException e) {
         if (!e.isTransient()) {
-            refused(e);
+            onRejected(e);
         }
-        if (!doesWithout) {
+        if (!treatsFailureAsMiss) {
             throw e;
         }
-        LOG.debug("the application does without its cache", e);
+        LOG.debug("cache operation failed; continuing without the cache", e);
     }
 
     @Override
     @SuppressWarnings("unchecked")
     public <T> @Nullable T get(Object key, Callable<T> valueLoader) {
         if (failedEvictions.has(key)) {
-            return called(key, valueLoader);
+            return invokeLoader(key, valueLoader);
         }
         boolean[] isCalled = {false};
         CacheLoader<Object, Object> loader = missing -> {
@@ -189,9 +194,9 @@ final class SpringCache extends AbstractValueAdaptingCache {
             if (isCalled[0]) {
                 throw e;
             }
-            // The cluster has yet to make the cache, or does not let this application in.
-            doWithout(e);
-            return called(key, valueLoader);
+            // The cache does not exist yet, or the cluster denies this application access.
+            handleFailure(e);
+            return invokeLoader(key, valueLoader);
         } catch (CompletionException e) {
             throw new ValueRetrievalException(key, valueLoader, e.getCause() == null ? e : e.getCause());
         } catch (RuntimeException e) {
@@ -199,7 +204,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
         }
     }
 
-    private static <T> T called(Object key, Callable<T> valueLoader) {
+    private static <T> T invokeLoader(Object key, Callable<T> valueLoader) {
         try {
             return valueLoader.call();
         } catch (Exception e) {
@@ -209,51 +214,54 @@ final class SpringCache extends AbstractValueAdaptingCache {
 
     @Override
     public CompletableFuture<?> retrieve(Object key) {
-        Object held = nearHit(key);
-        return held != null
-                ? CompletableFuture.completedFuture(toValueWrapper(held))
+        Object localValue = nearHit(key);
+        return localValue != null
+                ? CompletableFuture.completedFuture(toValueWrapper(localValue))
                 : CompletableFuture.supplyAsync(() -> get(key), threads.calls());
     }
 
     @Override
     @SuppressWarnings("unchecked")
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
-        Object held = nearHit(key);
-        if (held != null) {
-            return CompletableFuture.completedFuture((T) fromStoreValue(held));
+        Object localValue = nearHit(key);
+        if (localValue != null) {
+            return CompletableFuture.completedFuture((T) fromStoreValue(localValue));
         }
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
                         return get(key, () -> valueLoader.get().join());
                     } catch (ValueRetrievalException e) {
-                        throw e.getCause() instanceof CompletionException ofMethod
-                                ? ofMethod
+                        throw e.getCause() instanceof CompletionException methodFailure
+                                ? methodFailure
                                 : new CompletionException(e.getCause());
                     }
                 },
                 threads.calls());
     }
 
-    /** Returns what the near cache holds, and counts the hit; null when the cluster has to be asked. Never waits. */
+    /** Returns the near cache's value and counts the hit, or returns null on a local miss. Never blocks. */
     private @Nullable Object nearHit(Object key) {
-        Object held = near == null || failedEvictions.has(key)
+        Object localValue = near == null || failedEvictions.has(key)
                 ? null
                 : near.getIfHeld(key).orElse(null);
-        if (held != null) {
+        if (localValue != null) {
             hits.increment();
         }
-        return held;
+        return localValue;
     }
 
-    /** Stores the value unless the key has one, as one atomic operation. Without the cluster it stores nothing, and returns null. */
+    /**
+     * Stores the value unless the key has one, as one atomic operation. Without the cluster it stores nothing, and
+     * returns null.
+     */
     @Override
     public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
         if (failedEvictions.has(key)) {
             return null;
         }
         try {
-            // The read fails at once during an outage, and removes a value that cannot be read any more.
+            // The read fails fast during an outage, and removes an undecodable value.
             Optional<Object> found = cache.getIfPresent(key);
             if (found.isEmpty()) {
                 found = atomic.putIfAbsent(key, toStoreValue(value), options.ofValues())
@@ -264,7 +272,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
             }
             return toValueWrapper(found.orElse(null));
         } catch (MurmurException e) {
-            doWithout(e);
+            handleFailure(e);
             return null;
         } finally {
             if (near != null) {
@@ -298,12 +306,14 @@ final class SpringCache extends AbstractValueAdaptingCache {
         }
     }
 
-    /** When it fails, the cluster may go on to hold what was there before. */
+    /**
+     * Runs a write. If it fails, queues the key for eviction, because the cluster may still hold the previous value.
+     */
     private void change(Object key, Runnable change) {
         try {
             change.run();
         } catch (MurmurException e) {
-            doWithout(e);
+            handleFailure(e);
             failedEvictions.add(key);
         }
     }
@@ -313,7 +323,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
         try {
             deleteAll();
         } catch (MurmurException e) {
-            doWithout(e);
+            handleFailure(e);
             failedEvictions.addAll();
         }
     }
@@ -326,7 +336,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
         }
     }
 
-    /** Tries once more the evictions that have failed. */
+    /** Retries the failed evictions one last time. */
     void close() {
         failedEvictions.close();
     }

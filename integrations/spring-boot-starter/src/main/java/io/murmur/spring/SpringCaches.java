@@ -12,7 +12,10 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 
-/** Spring's cache manager of a cluster. A cache is there when it is first named: it is made in the cluster if that has none of its name. Safe from any thread. */
+/**
+ * The Spring cache manager for a Murmur cluster. A cache that does not exist in the cluster is created on first use.
+ * Thread-safe.
+ */
 public final class SpringCaches implements CacheManager, DisposableBean {
 
     private final MurmurClient client;
@@ -27,7 +30,7 @@ public final class SpringCaches implements CacheManager, DisposableBean {
         properties.getCaches().keySet().forEach(name -> {
             SpringCache cache = new SpringCache(name, client, properties, threads);
             caches.put(name, cache);
-            cache.make();
+            cache.create();
         });
     }
 
@@ -37,16 +40,16 @@ public final class SpringCaches implements CacheManager, DisposableBean {
         if (known != null) {
             return known;
         }
-        SpringCache made = new SpringCache(name, client, properties, threads);
-        SpringCache before = caches.putIfAbsent(name, made);
+        SpringCache created = new SpringCache(name, client, properties, threads);
+        SpringCache before = caches.putIfAbsent(name, created);
         if (before != null) {
             return before;
         }
-        made.make()
+        created.create()
                 .completeOnTimeout(null, properties.getTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .join();
-        watchers.forEach(watcher -> watcher.accept(made));
-        return made;
+        watchers.forEach(watcher -> watcher.accept(created));
+        return created;
     }
 
     @Override
@@ -54,8 +57,8 @@ public final class SpringCaches implements CacheManager, DisposableBean {
         return List.copyOf(caches.keySet());
     }
 
-    /** Tells of each cache, also of those that are yet to be. */
-    void each(Consumer<SpringCache> watcher) {
+    /** Passes each existing and future cache to the callback. */
+    void onEachCache(Consumer<SpringCache> watcher) {
         watchers.add(watcher);
         caches.values().forEach(watcher);
     }

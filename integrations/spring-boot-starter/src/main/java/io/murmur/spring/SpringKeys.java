@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.util.ReflectionUtils;
 
-/** Keys of {@code @Cacheable} as the cluster has them: text where that says all, so that people and Redis clients can read them, and serialized objects for all else. */
+/**
+ * Encodes {@code @Cacheable} keys. Simple types become text, which people and Redis clients can read; all other keys
+ * are serialized.
+ */
 final class SpringKeys {
 
     private static final Set<Class<?>> TEXTS =
@@ -23,7 +26,7 @@ final class SpringKeys {
     private static final @Nullable Field ARGUMENTS = arguments();
 
     static final Codec<Object> CODEC = Codec.of(SpringKeys::encode, bytes -> {
-        throw new UnsupportedOperationException("keys are not read back");
+        throw new UnsupportedOperationException("Spring cache keys cannot be decoded");
     });
 
     private SpringKeys() {}
@@ -48,7 +51,10 @@ final class SpringKeys {
         }
     }
 
-    /** A {@link SimpleKey} serializes the class of its array, such as {@code String[]}, which its {@code equals} ignores. */
+    /**
+     * A {@link SimpleKey} serializes the class of its array, such as {@code String[]}, which its {@code equals}
+     * ignores.
+     */
     private static Object withObjectArray(Object key) {
         if (ARGUMENTS != null
                 && key.getClass() == SimpleKey.class

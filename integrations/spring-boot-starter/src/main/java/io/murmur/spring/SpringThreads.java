@@ -7,7 +7,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Threads of a cache manager. Each starts when it is first needed. */
+/** The executors of a cache manager. Their threads start on demand. */
 final class SpringThreads implements AutoCloseable {
 
     private static final int PAUSE_MILLIS = 500;
@@ -28,7 +28,7 @@ final class SpringThreads implements AutoCloseable {
         retries.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** Runs a task in a moment, unless this is closed by then. */
+    /** Runs a task after the retry delay, unless the executors are closed first. */
     void retry(Runnable task) {
         retries.schedule(task, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -49,7 +49,7 @@ final class SpringThreads implements AutoCloseable {
         return calls;
     }
 
-    /** Lets the calls end that are under way, and tries nothing again. */
+    /** Lets running operations finish, and cancels pending retries. */
     @Override
     public void close() {
         calls.shutdown();

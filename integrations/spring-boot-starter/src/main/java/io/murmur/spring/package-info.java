@@ -1,11 +1,11 @@
 /**
- * Murmur behind Spring's {@code @Cacheable}. In reading order:
+ * The Spring Boot starter, which backs {@code @Cacheable} with Murmur. In reading order:
  *
  * <ul>
- *   <li>{@link io.murmur.spring.MurmurProperties}: what an application can say.
- *   <li>{@link io.murmur.spring.MurmurAutoConfiguration}: the beans that Spring Boot makes of it.
- *   <li>{@link io.murmur.spring.SpringCaches} and {@code SpringCache}: the caches.
- *   <li>{@code FailedEvictions}: keys that could not be evicted while the cluster was away.
+ *   <li>{@link io.murmur.spring.MurmurProperties}: the configuration properties.
+ *   <li>{@link io.murmur.spring.MurmurAutoConfiguration}: the auto-configured beans.
+ *   <li>{@link io.murmur.spring.SpringCaches} and {@code SpringCache}: the cache manager and its caches.
+ *   <li>{@code FailedEvictions}: retries evictions that failed during an outage.
  * </ul>
  */
 @NullMarked

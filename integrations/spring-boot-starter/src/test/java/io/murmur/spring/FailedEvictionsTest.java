@@ -13,22 +13,22 @@ import java.util.Queue;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
 
-/** Which evictions are tried again, and in which order. */
+/** Tests which failed evictions are retried, and in which order. */
 class FailedEvictionsTest {
 
     private final Queue<Runnable> retries = new ArrayDeque<>();
     private final List<Object> tried = new ArrayList<>();
-    private final List<MurmurException> refusals = new ArrayList<>();
+    private final List<MurmurException> rejections = new ArrayList<>();
 
     @Test
-    void keysThatFailHoldUpNeitherTheThreadNorTheOtherKeys() {
-        MurmurException away = failureOfAClosedClient();
+    void failingKeysDoNotStarveOtherKeys() {
+        MurmurException unreachable = failureOfAClosedClient();
         FailedEvictions evictions = new FailedEvictions(
                 "cache",
                 key -> {
                     tried.add(key);
                     if ((Integer) key < 6) {
-                        throw away;
+                        throw unreachable;
                     }
                 },
                 () -> {},
@@ -49,7 +49,7 @@ class FailedEvictionsTest {
     }
 
     @Test
-    void aKeyIsKeptWhileTheNodesDoNotKnowTheUser() throws ReflectiveOperationException {
+    void retriesAfterAuthenticationFailure() throws ReflectiveOperationException {
         FailedEvictions evictions = failingOnceWith(failure(MurmurException.NotAuthenticated.class));
         evictions.add("key");
 
@@ -59,28 +59,28 @@ class FailedEvictionsTest {
 
         assertThat(evictions.has("key")).isFalse();
         assertThat(tried).containsExactly("key", "key");
-        assertThat(refusals).isEmpty();
+        assertThat(rejections).isEmpty();
     }
 
     @Test
-    void anEvictionThatIsForbiddenIsGivenUp() throws ReflectiveOperationException {
+    void abandonsForbiddenEviction() throws ReflectiveOperationException {
         assertGivenUp(failure(MurmurException.Forbidden.class));
     }
 
     @Test
-    void anEvictionThatIsWrongIsGivenUp() throws ReflectiveOperationException {
+    void abandonsInvalidEviction() throws ReflectiveOperationException {
         assertGivenUp(failure(MurmurException.BadRequest.class));
     }
 
-    private void assertGivenUp(MurmurException refusal) {
-        FailedEvictions evictions = failingOnceWith(refusal);
+    private void assertGivenUp(MurmurException rejection) {
+        FailedEvictions evictions = failingOnceWith(rejection);
         evictions.add("key");
 
         retries.remove().run();
 
         assertThat(evictions.has("key")).isFalse();
         assertThat(retries).isEmpty();
-        assertThat(refusals).containsExactly(refusal);
+        assertThat(rejections).containsExactly(rejection);
     }
 
     private FailedEvictions failingOnceWith(MurmurException failure) {
@@ -93,7 +93,7 @@ class FailedEvictionsTest {
                     }
                 },
                 () -> {},
-                refusals::add,
+                rejections::add,
                 retries::add);
     }
 

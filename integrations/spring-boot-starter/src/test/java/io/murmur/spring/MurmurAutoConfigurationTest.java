@@ -40,7 +40,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import reactor.core.publisher.Mono;
 
-/** What an application gets that has the starter and says where the nodes are. */
+/** Tests the auto-configured beans in an application that uses the starter. */
 class MurmurAutoConfigurationTest {
 
     private static @Nullable EmbeddedMurmur murmur;
@@ -52,7 +52,7 @@ class MurmurAutoConfigurationTest {
     @BeforeAll
     static void start() {
         murmur = EmbeddedMurmur.start();
-        // An application does not wait for a cache that its settings name, and its first calls may be misses.
+        // Configured caches are created asynchronously, so create this one now to avoid early misses.
         try (MurmurClient client = MurmurClient.builder().seed(murmur.address()).build()) {
             client.createCache("people", CacheOptions.DEFAULT).join();
         }
@@ -73,7 +73,7 @@ class MurmurAutoConfigurationTest {
 
     record Person(String name) implements Serializable {}
 
-    /** What is slow. */
+    /** A service with cached methods. */
     static class People {
         private final AtomicInteger calls = new AtomicInteger();
 
@@ -82,7 +82,7 @@ class MurmurAutoConfigurationTest {
             return Mono.fromSupplier(() -> new Person("person " + calls.incrementAndGet()));
         }
 
-        /** Its proxy has no fields. */
+        /** Returns the invocation count. Tests cannot read the field through Spring's proxy. */
         public int calls() {
             return calls.get();
         }
@@ -106,7 +106,7 @@ class MurmurAutoConfigurationTest {
 
         @Cacheable(cacheNames = "people", sync = true)
         public Person fail(long id) {
-            throw new IllegalStateException("the database is away");
+            throw new IllegalStateException("the database is down");
         }
     }
 
@@ -120,7 +120,7 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    void aMethodIsCalledOnceForEachKey() {
+    void cachesResultUntilEvicted() {
         connected().run(context -> {
             assertThat(context).hasSingleBean(SpringCaches.class);
             People people = context.getBean(People.class);
@@ -136,7 +136,7 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    void thatThereIsNothingIsCachedAsWell() {
+    void cachesNullResult() {
         connected().run(context -> {
             People people = context.getBean(People.class);
 
@@ -147,16 +147,16 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    void theMethodsOwnFailureIsTheCallers() {
+    void propagatesMethodException() {
         connected()
                 .run(context -> assertThatThrownBy(
                                 () -> context.getBean(People.class).fail(3))
                         .isInstanceOf(IllegalStateException.class)
-                        .hasMessage("the database is away"));
+                        .hasMessage("the database is down"));
     }
 
     @Test
-    void keysAreTextForOtherClients() {
+    void storesSimpleKeysAsText() {
         connected().run(context -> {
             context.getBean(People.class).find(7);
             assertThat(context.getBean(MurmurClient.class)
@@ -168,7 +168,7 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    void anApplicationStartsAndRunsWithoutItsCache() {
+    void applicationRunsWhileClusterIsDown() {
         runner.withPropertyValues("spring.murmur.seeds=127.0.0.1:1", "spring.murmur.timeout=100ms")
                 .run(context -> {
                     People people = context.getBean(People.class);
@@ -184,7 +184,7 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    void whoSaysSoHearsThatTheCacheIsAway() {
+    void failModeThrowsWhileClusterIsDown() {
         runner.withPropertyValues(
                         "spring.murmur.seeds=127.0.0.1:1",
                         "spring.murmur.timeout=100ms",
@@ -199,7 +199,7 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    void aProcessHoldsWhatItIsToldTo() {
+    void usesNearCacheWhenConfigured() {
         connected("spring.murmur.caches.people.near-bytes=1000000", "spring.murmur.caches.people.near-staleness=1m")
                 .run(context -> {
                     People people = context.getBean(People.class);
@@ -207,7 +207,7 @@ class MurmurAutoConfigurationTest {
                     Person first = people.find(1);
 
                     assertThat(people.find(1)).isEqualTo(first);
-                    // Nobody tells this process.
+                    // This delete bypasses the near cache.
                     context.getBean(MurmurClient.class)
                             .cache("people", Codec.string(), Codec.bytes())
                             .blocking()
@@ -219,7 +219,7 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    void aStaleValueIsAnsweredWhileItsMethodIsCalledAgain() {
+    void servesStaleValueWhileRevalidating() {
         connected(
                         "spring.murmur.caches.people.time-to-live=50ms",
                         "spring.murmur.caches.people.stale-while-revalidate=10m")
@@ -231,7 +231,9 @@ class MurmurAutoConfigurationTest {
                     long end = System.nanoTime() + 20_000_000_000L;
                     Person latest = first;
                     while (latest.equals(first)) {
-                        assertThat(System.nanoTime() - end).as("patience").isNegative();
+                        assertThat(System.nanoTime() - end)
+                                .as("nanoseconds past the deadline")
+                                .isNegative();
                         latest = people.find(1);
                     }
                     assertThat(latest.name()).startsWith("person 1, call ");
@@ -239,7 +241,7 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    void whatRestsOnATimeToLiveIsRefusedWithoutOne() {
+    void rejectsJitterWithoutTtl() {
         connected("spring.murmur.caches.people.jitter=0.1")
                 .run(context -> assertThatThrownBy(
                                 () -> context.getBean(People.class).find(1))
@@ -247,7 +249,7 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    void whatAMonoGivesIsCached() {
+    void cachesMonoResult() {
         connected().run(context -> {
             People people = context.getBean(People.class);
             Person first = people.findLater(1).block();
@@ -258,7 +260,7 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    void callsAreSpansWhereThereIsOpenTelemetry() {
+    void recordsOpenTelemetrySpans() {
         InMemorySpanExporter spans = InMemorySpanExporter.create();
         OpenTelemetry telemetry = OpenTelemetrySdk.builder()
                 .setTracerProvider(SdkTracerProvider.builder()
@@ -266,7 +268,7 @@ class MurmurAutoConfigurationTest {
                         .build())
                 .build();
         connected().withBean(OpenTelemetry.class, () -> telemetry).run(context -> {
-            // A span may end a moment after its caller goes on, but before the client's next call does.
+            // A span may end just after its operation returns, but always before the next operation completes.
             context.getBean(People.class).find(1);
             context.getBean(People.class).find(1);
 
@@ -277,7 +279,7 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    void cachesAreMetered() {
+    void recordsCacheMetrics() {
         connected().withBean(SimpleMeterRegistry.class).run(context -> {
             SimpleMeterRegistry registry = context.getBean(SimpleMeterRegistry.class);
             context.getBean(CacheMeters.class).bindTo(registry);
@@ -307,7 +309,7 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    void aCacheTakesEachSettingThatItLacksFromTheDefaults() {
+    void cacheInheritsDefaultSettings() {
         connected("spring.murmur.defaults.time-to-live=10m", "spring.murmur.caches.people.near-bytes=1000000")
                 .run(context -> {
                     context.getBean(People.class).find(14);
@@ -322,7 +324,7 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    void aClusterWithoutAQuorumIsDown() throws IOException {
+    void healthIsDownWithoutQuorum() throws IOException {
         List<String> ports = List.of(Nodes.freePort(), Nodes.freePort());
         String seeds = "127.0.0.1:" + ports.get(0) + ",127.0.0.1:" + ports.get(1);
         List<CompletableFuture<EmbeddedMurmur>> nodes = ports.stream()
@@ -346,7 +348,7 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    void aClusterThatAnswersIsUp() {
+    void healthIsUpWhenClusterResponds() {
         connected("spring.murmur.on-failure=fail").run(context -> {
             context.getBean(People.class).find(1);
 
@@ -357,7 +359,7 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    void aClusterThatLacksTheCacheOfTheHealthCheckIsConnected() {
+    void healthIsUpWhenProbedCacheIsMissing() {
         connected("spring.murmur.on-failure=fail").run(context -> {
             HealthIndicator indicator = context.getBean(HealthIndicator.class);
             context.getBean(SpringCaches.class).getCache("dropped");
@@ -372,14 +374,14 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    void whoHasAnotherKindOfCacheHasNoneOfThese() {
+    void backsOffWhenDisabledOrCacheTypeDiffers() {
         connected("spring.cache.type=none").run(context -> assertThat(context).doesNotHaveBean(SpringCaches.class));
         connected("spring.murmur.enabled=false")
                 .run(context -> assertThat(context).doesNotHaveBean(MurmurClient.class));
     }
 
     @Test
-    void anApplicationsOwnCacheManagerStays() {
+    void backsOffForCustomCacheManager() {
         connected()
                 .withBean(CacheManager.class, ConcurrentMapCacheManager::new)
                 .run(context -> assertThat(context).doesNotHaveBean(SpringCaches.class));

@@ -21,7 +21,9 @@ final class Nodes {
     static void await(BooleanSupplier condition) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime() - end).as("patience").isNegative();
+            assertThat(System.nanoTime() - end)
+                    .as("nanoseconds past the deadline")
+                    .isNegative();
             LockSupport.parkNanos(5_000_000);
         }
     }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.Cache.ValueWrapper;
 
-/** Spring's calls of a cache that no plain {@code @Cacheable} method makes, and what happens after failures. */
+/** Tests the cache operations that plain {@code @Cacheable} methods do not use, and recovery from failures. */
 @Timeout(90)
 class SpringCachesTest {
 
@@ -79,12 +79,12 @@ class SpringCachesTest {
     }
 
     @Test
-    void aMethodThatReturnsAFutureRunsOnAThreadOfTheCacheManager() throws InterruptedException {
+    void asyncLoaderRunsOnManagerThread() throws InterruptedException {
         Queue<Thread> threads = new ConcurrentLinkedQueue<>();
 
         CompletableFuture<String> loaded = near().retrieve("future", () -> {
             threads.add(Thread.currentThread());
-            // This future completes on the client's own thread, which must not wait.
+            // This future completes on the client's event loop, which must not block.
             return client.listCaches().thenApply(all -> "loaded");
         });
 
@@ -95,7 +95,7 @@ class SpringCachesTest {
     }
 
     @Test
-    void aNearHitNeedsNoOtherThread() {
+    void nearCacheHitCompletesSynchronously() {
         near().put("held", "value");
         caches.destroy();
 
@@ -107,7 +107,7 @@ class SpringCachesTest {
     }
 
     @Test
-    void onceTheCacheManagerIsDestroyedTheCallersThreadAnswers() {
+    void runsOnCallingThreadAfterManagerIsDestroyed() {
         Queue<Thread> threads = new ConcurrentLinkedQueue<>();
         caches.destroy();
 
@@ -124,8 +124,8 @@ class SpringCachesTest {
     }
 
     @Test
-    void aFutureTellsOfAMissAndOfItsMethodsFailure() {
-        IOException failure = new IOException("the database is away");
+    void retrieveReportsMissAndLoaderFailure() {
+        IOException failure = new IOException("the database is down");
 
         assertThat(requireNonNull(near().retrieve("missing")).join()).isNull();
         assertThatThrownBy(near().retrieve("failing", () -> CompletableFuture.failedFuture(failure))::join)
@@ -134,7 +134,7 @@ class SpringCachesTest {
     }
 
     @Test
-    void putIfAbsentKeepsWhatAnotherProcessPutsJustBefore() {
+    void putIfAbsentPreservesConcurrentWrite() {
         BlockingCache<String, Object> other = client.cache(
                         "default", Codec.string(), Codec.serialized(getClass().getClassLoader()))
                 .blocking();
@@ -150,7 +150,7 @@ class SpringCachesTest {
     }
 
     @Test
-    void whatPutIfAbsentStoresIsSeenAtOnce() {
+    void putIfAbsentIsVisibleImmediately() {
         assertThat(near().get("free")).isNull();
 
         assertThat(near().putIfAbsent("free", "ours")).isNull();
@@ -159,7 +159,7 @@ class SpringCachesTest {
     }
 
     @Test
-    void aCacheThatWasDroppedIsMadeAgain() {
+    void recreatesDroppedCache() {
         Cache cache = caches.getCache("dropped");
         client.dropCache("dropped").join();
 
@@ -168,34 +168,34 @@ class SpringCachesTest {
     }
 
     @Test
-    void cachesThatAreNamedWhileTheClusterIsAwayAreMadeOnceItIsThere() throws IOException {
+    void createsCachesOnceClusterIsReachable() throws IOException {
         String port = Nodes.freePort();
         String address = "127.0.0.1:" + port;
         MurmurProperties properties = properties();
         properties.setCaches(Map.of("configured", new MurmurProperties.CacheProperties()));
-        // There is room for one call. So the first cache waits for a node, and the second fails at once and is tried
-        // again.
+        // Only one request may be in flight. The first cache waits for a node; the second fails immediately and is
+        // retried.
         try (MurmurClient early = MurmurClient.builder()
                 .seed(address)
                 .startWithoutNodes()
                 .maxInFlight(1)
                 .build()) {
-            SpringCaches own = new SpringCaches(early, properties);
-            own.getCache("named");
+            SpringCaches manager = new SpringCaches(early, properties);
+            manager.getCache("named");
 
             EmbeddedMurmur node = EmbeddedMurmur.start(Map.of("port", port, "seeds", address));
             try (MurmurClient other = MurmurClient.builder().seed(address).build()) {
                 await(() -> other.describeCache("configured").join().isPresent());
                 await(() -> other.describeCache("named").join().isPresent());
             } finally {
-                own.destroy();
+                manager.destroy();
                 node.close();
             }
         }
     }
 
     @Test
-    void aWriteThatTheClusterRefusesIsLoggedOnceAndGivenUp() {
+    void logsRejectedWriteOnceAndAbandonsIt() {
         String tooLong = "k".repeat(101);
         Logger logger = (Logger) LoggerFactory.getLogger(SpringCache.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -204,7 +204,7 @@ class SpringCachesTest {
         try {
             near().put(tooLong, "value");
 
-            // The cluster is not asked for a key that waits for its eviction.
+            // A key with a pending eviction is not read from the cluster.
             await(() -> near().get(tooLong) == null && calls.contains("get"));
         } finally {
             logger.detachAppender(log);
@@ -213,7 +213,7 @@ class SpringCachesTest {
     }
 
     @Test
-    void failedEvictionsAreDoneAfterAnOutageAndOverflowForEachCacheAlone(@TempDir Path data) throws IOException {
+    void retriesEvictionsAfterOutageAndClearsOnlyOverflowedCache(@TempDir Path data) throws IOException {
         String port = Nodes.freePort();
         String address = "127.0.0.1:" + port;
         Map<String, String> settings = Map.of("port", port, "seeds", address, "data", data.toString());
@@ -224,9 +224,9 @@ class SpringCachesTest {
                         .callTimeout(Duration.ofMillis(300))
                         .build()) {
             List<BlockingCache<String, Object>> stored = List.of(filled(patient, "busy"), filled(patient, "quiet"));
-            SpringCaches own = new SpringCaches(brief, properties());
-            Cache busy = own.getCache("busy");
-            Cache quiet = own.getCache("quiet");
+            SpringCaches manager = new SpringCaches(brief, properties());
+            Cache busy = manager.getCache("busy");
+            Cache quiet = manager.getCache("quiet");
             node.close();
 
             IntStream.rangeClosed(0, 10_000).forEach(busy::evict);
@@ -236,7 +236,7 @@ class SpringCachesTest {
             await(() -> stored.stream().allMatch(cache -> cache.get("changed").isEmpty()));
             assertThat(stored.get(1).get("other")).contains("former");
             await(() -> quiet.get("other") != null);
-            own.destroy();
+            manager.destroy();
         } finally {
             node.close();
         }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.interceptor.SimpleKey;
 
-/** Which arguments are one key in the cluster. */
+/** Tests which method arguments are encoded as the same cache key. */
 class SpringKeysTest {
 
     private static byte[] bytes(Object key) {
@@ -22,7 +22,7 @@ class SpringKeysTest {
     }
 
     @Test
-    void equalArgumentsAreOneKeyWhateverObjectsTheyAre() {
+    void keyIgnoresObjectIdentity() {
         byte[] same = bytes(new SimpleKey("EUR", "EUR"));
 
         assertThat(bytes(new SimpleKey(new String("EUR"), new String("EUR")))).isEqualTo(same);
@@ -68,7 +68,7 @@ class SpringKeysTest {
     }
 
     @Test
-    void rejectsAMapThatMayBeMoreThanItsEntries() {
+    void rejectsCustomMapSubclass() {
         assertThatThrownBy(() -> bytes(new Query("a")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll("Query", "Map of java.util", "@Cacheable(key");
@@ -93,12 +93,12 @@ class SpringKeysTest {
     }
 
     @Test
-    void anEnumIsItsName() {
+    void encodesEnumByName() {
         assertThat(bytes(Size.SMALL)).asString().isEqualTo("SMALL");
     }
 
     @Test
-    void aKeyThatIsNotSerializableSaysWhatToDo() {
+    void rejectsNonSerializableKeyWithAdvice() {
         assertThatThrownBy(() -> bytes(new Object()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("implement Serializable");

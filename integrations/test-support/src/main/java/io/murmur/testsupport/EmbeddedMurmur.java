@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A cluster of one node, in this process and on ports of its own. Its data is in a temporary folder, and is deleted when it is closed. For tests: what is written is kept once.
+ * An in-process, single-node cluster for tests. It listens on free ports and does not replicate. Its data is in a
+ * temporary directory, which is deleted on close.
  *
  * <pre>{@code
  * try (EmbeddedMurmur murmur = EmbeddedMurmur.start(); MurmurClient client = murmur.client()) {
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
  */
 public final class EmbeddedMurmur implements AutoCloseable {
 
-    private static final int SECONDS_TO_BE_READY = 30;
+    private static final int READY_TIMEOUT_SECONDS = 30;
 
     private final Path folder;
     private final Node node;
@@ -39,20 +40,20 @@ public final class EmbeddedMurmur implements AutoCloseable {
         this.port = port;
     }
 
-    /** Starts one for Java clients, with a cache of the name 'default'. Returns when it serves. */
+    /** Starts a node for Java clients, with a cache named {@code default}, and waits until it is ready. */
     public static EmbeddedMurmur start() {
         return start(Map.of());
     }
 
-    /** Starts one that serves Redis clients as well, which takes longer the first time in a JVM. */
+    /** Starts a node that also serves Redis clients. This makes the first start in a JVM slower. */
     public static EmbeddedMurmur startWithRedisPort() {
         return start(Map.of("resp.enabled", "true"));
     }
 
     /**
-     * Starts one. Returns when it serves.
+     * Starts a node with custom settings, and waits until it is ready.
      *
-     * @param settings of the node's configuration, as {@code Map.of("limits.max-value-bytes", "64KiB")}
+     * @param settings node settings, such as {@code Map.of("limits.max-value-bytes", "64KiB")}
      */
     public static EmbeddedMurmur start(Map<String, String> settings) {
         try {
@@ -63,10 +64,10 @@ public final class EmbeddedMurmur implements AutoCloseable {
                         throw new IllegalStateException(reason, cause);
                     });
             EmbeddedMurmur murmur = new EmbeddedMurmur(folder, node, port);
-            if (!node.awaitReady(SECONDS_TO_BE_READY, TimeUnit.SECONDS)) {
-                String why = node.readiness().whyNot();
+            if (!node.awaitReady(READY_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                String notReadyReason = node.readiness().notReadyReason();
                 murmur.close();
-                throw new IllegalStateException("the node does not serve: " + why);
+                throw new IllegalStateException("the embedded node did not become ready: " + notReadyReason);
             }
             return murmur;
         } catch (IOException e) {
@@ -84,7 +85,7 @@ public final class EmbeddedMurmur implements AutoCloseable {
         flags.put("host", "127.0.0.1");
         flags.put("port", Integer.toString(port));
         flags.put("http.port", "0");
-        // That port and its commands would be a third of the first start in a JVM.
+        // The Redis port and its commands would account for a third of the first startup time in a JVM.
         flags.put("resp.enabled", "false");
         flags.put("resp.port", "0");
         flags.put("resp.hold-sockets", "false");
@@ -103,7 +104,7 @@ public final class EmbeddedMurmur implements AutoCloseable {
         }
     }
 
-    /** Where clients find it, as {@code host:port}. */
+    /** Returns the seed address for Java clients, as {@code host:port}. */
     public String address() {
         return "127.0.0.1:" + port;
     }
@@ -111,7 +112,7 @@ public final class EmbeddedMurmur implements AutoCloseable {
     /**
      * Returns the port for Redis clients.
      *
-     * @throws IllegalStateException unless it was started {@linkplain #startWithRedisPort() with one}
+     * @throws IllegalStateException if the node was not started {@linkplain #startWithRedisPort() with a Redis port}
      */
     public int redisPort() {
         if (node.respPort() == 0) {
@@ -121,7 +122,7 @@ public final class EmbeddedMurmur implements AutoCloseable {
         return node.respPort();
     }
 
-    /** A new client of it, to be closed by the caller. */
+    /** Returns a new client connected to this node. The caller must close it. */
     public MurmurClient client() {
         return MurmurClient.builder().seed(address()).build();
     }

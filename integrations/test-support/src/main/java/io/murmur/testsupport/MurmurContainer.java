@@ -9,10 +9,11 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
 
 /**
- * A cluster of one node in a container, for tests with Testcontainers 2, which the application adds itself. Its data is deleted when it stops.
+ * A single-node cluster in a container, for tests. The application must add the Testcontainers 2 dependency. The data
+ * is deleted when the container stops.
  *
- * <p>A node tells its clients its own address. So the node has the same ports inside the container as outside, and names the Docker host. The ports are two that are free on
- * this machine.
+ * <p>A node advertises its address to clients. The container therefore advertises the Docker host, and uses the same
+ * two port numbers inside and outside, chosen from this machine's free ports.
  *
  * <pre>{@code
  * try (MurmurContainer murmur = new MurmurContainer("murmur:local")) {
@@ -31,9 +32,10 @@ public final class MurmurContainer extends GenericContainer<MurmurContainer> {
     private int redisPort;
 
     /**
-     * Makes a container that is not started yet. Settings of the node are its environment, as {@code withEnv("MURMUR_LIMITS_MAX_VALUE_BYTES", "64KiB")}.
+     * Creates a container without starting it. Configure the node with environment variables, such as
+     * {@code withEnv("MURMUR_LIMITS_MAX_VALUE_BYTES", "64KiB")}.
      *
-     * @param image of Murmur, as {@code murmur:local}, which {@code docker/image} makes
+     * @param image a Murmur image, such as {@code murmur:local}, which {@code docker/image} builds
      */
     public MurmurContainer(String image) {
         super(image);
@@ -60,7 +62,7 @@ public final class MurmurContainer extends GenericContainer<MurmurContainer> {
         withEnv("MURMUR_RESP_PORT", Integer.toString(redisPort));
     }
 
-    /** Returns where clients find the started node, as {@code host:port}. */
+    /** Returns the started node's seed address for Java clients, as {@code host:port}. */
     public String address() {
         return getHost() + ":" + port;
     }
@@ -70,7 +72,7 @@ public final class MurmurContainer extends GenericContainer<MurmurContainer> {
         return redisPort;
     }
 
-    /** Returns a new client of the started node, to be closed by the caller. */
+    /** Returns a new client connected to the started node. The caller must close it. */
     public MurmurClient client() {
         return MurmurClient.builder().seed(address()).build();
     }

@@ -1,4 +1,7 @@
-/** A cluster of one node for tests: {@link io.murmur.testsupport.EmbeddedMurmur} in their own process, {@link io.murmur.testsupport.MurmurContainer} in a container. */
+/**
+ * Single-node clusters for tests: {@link io.murmur.testsupport.EmbeddedMurmur} runs in the test's JVM, and
+ * {@link io.murmur.testsupport.MurmurContainer} in a container.
+ */
 @NullMarked
 package io.murmur.testsupport;
 

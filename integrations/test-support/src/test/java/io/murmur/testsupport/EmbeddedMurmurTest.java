@@ -14,13 +14,13 @@ import java.net.Socket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A node in the test's own process. */
+/** Tests starting, using and closing an embedded node. */
 @Timeout(60)
 class EmbeddedMurmurTest {
 
-    /** Prints how long the start took; run alone, that is the first start in a JVM. */
+    /** Also prints the startup time. Run this test alone to measure a cold start. */
     @Test
-    void itServesJavaClients() {
+    void servesJavaClients() {
         long startNanos = System.nanoTime();
         try (EmbeddedMurmur murmur = EmbeddedMurmur.start()) {
             System.out.println("started in " + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
@@ -33,7 +33,7 @@ class EmbeddedMurmurTest {
     }
 
     @Test
-    void itServesRedisClientsWhenAskedTo() throws IOException {
+    void servesRedisClientsWhenEnabled() throws IOException {
         try (EmbeddedMurmur murmur = EmbeddedMurmur.startWithRedisPort();
                 MurmurClient client = murmur.client();
                 Socket redis = new Socket(InetAddress.getLoopbackAddress(), murmur.redisPort())) {

@@ -18,59 +18,68 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A backup, as its list says.
+ * The manifest of a backup.
  *
- * @param name the moment, in UTC: all that was acknowledged before is in it
- * @param files of the tables of all nodes, by the names that they have in the backups' folder; data and facts of a table in turn
- * @param caches with their settings, as the page {@code /caches} has them
- * @param spread so long after its moment all nodes had made their snapshots
+ * @param name the start time in UTC; the backup contains every write acknowledged before it
+ * @param files the SSTable files of all nodes, as named in the backup location; each data file is followed by its
+ *     metadata file
+ * @param caches the cache definitions, in the format of the {@code /caches} endpoint
+ * @param snapshotDuration the time from the start until all nodes had created their snapshots
  */
 public record Backup(
-        String name, String cluster, List<SavedFile> files, ArrayNode caches, BackupOwners owners, Duration spread) {
+        String name,
+        String cluster,
+        List<SavedFile> files,
+        ArrayNode caches,
+        BackupOwners owners,
+        Duration snapshotDuration) {
 
-    /** What a file is called: its node's id, its checksum, and its name there. */
+    /** Matches the name of a backup file: node id, checksum and original file name. */
     private static final Pattern FILE = Pattern.compile("(.+)-[0-9a-f]{8}-[^-]+");
 
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern(
                     "yyyy-MM-dd'T'HH-mm-ss-SSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
-    /** Returns the name of a backup that begins at this moment. Names sort as their moments do. */
-    public static String nameAt(Instant moment) {
-        return NAME.format(moment);
+    /** Returns the name for a backup that starts at the given time. Names sort chronologically. */
+    public static String nameAt(Instant startTime) {
+        return NAME.format(startTime);
     }
 
-    /** Returns whether it has nothing that was written after a moment. */
-    public boolean isWhollyBefore(Instant other) {
-        return !moment().plus(spread).isAfter(other);
+    /** Returns whether this backup is certain to contain no write later than {@code other}. */
+    public boolean isEntirelyBefore(Instant other) {
+        return !startTime().plus(snapshotDuration).isAfter(other);
     }
 
-    /** Returns when it began. */
-    public Instant moment() {
+    /** Returns the start time of this backup. */
+    public Instant startTime() {
         return NAME.parse(name, Instant::from);
     }
 
-    /** Returns the name that a node's file has in a backups' folder. A node that came back without its data may use a name again. */
+    /**
+     * Returns the name under which a node's file is backed up. It includes the checksum, because a node that has lost
+     * its data may reuse file names.
+     */
     public static String nameOf(String node, int checksum, String file) {
         return node + "-" + String.format(Locale.ROOT, "%08x", checksum) + "-" + file;
     }
 
-    /** Returns whether what a file says of a key counts: its node owned it. */
-    boolean counts(SavedFile file, Key key) {
+    /** Returns whether a file came from a replica of {@code key}. A restore ignores the key in other files. */
+    boolean isFromReplica(SavedFile file, Key key) {
         Matcher name = FILE.matcher(file.name());
         return name.matches() && owners.isOwner(name.group(1), key.slot(), replicasOf(ClearMark.cacheOf(key.cache())));
     }
 
     private int replicasOf(String cache) {
-        for (JsonNode one : caches) {
-            if (one.path("name").asText().equals(cache)) {
-                return one.path("replicas").asInt();
+        for (JsonNode definition : caches) {
+            if (definition.path("name").asText().equals(cache)) {
+                return definition.path("replicas").asInt();
             }
         }
         return Integer.MAX_VALUE;
     }
 
-    /** Returns what it has to fetch and keep, in bytes. */
+    /** Returns the total size of this backup's files. */
     public long bytes() {
         return files.stream().mapToLong(SavedFile::bytes).sum();
     }
@@ -78,12 +87,12 @@ public record Backup(
     ObjectNode toJson() {
         ObjectNode json =
                 JsonNodeFactory.instance.objectNode().put("backup", name).put("cluster", cluster);
-        json.put("spreadMillis", spread.toMillis());
+        json.put("spreadMillis", snapshotDuration.toMillis());
         json.set("caches", caches);
         json.set("owners", owners.toJson());
-        ArrayNode lines = json.putArray("files");
+        ArrayNode entries = json.putArray("files");
         for (SavedFile file : files) {
-            lines.addObject()
+            entries.addObject()
                     .put("name", file.name())
                     .put("bytes", file.bytes())
                     .put("crc32c", Integer.toUnsignedLong(file.checksum()));

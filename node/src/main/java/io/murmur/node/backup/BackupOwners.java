@@ -11,16 +11,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Owners of all partitions when a backup was made. What a node holds of a partition that it does not own is not what the cluster holds: its deletions may have been forgotten since.
+ * The owners of all partitions at the time of a backup. A restore ignores data from nodes that did not own its
+ * partition, because the owners may since have deleted that data and purged the tombstones.
  *
- * @param ofPartition the nodes of each, in the order of the ring
+ * @param byPartition the owners of each partition, in ring order
  */
-public record BackupOwners(List<List<Owner>> ofPartition) {
+public record BackupOwners(List<List<Owner>> byPartition) {
 
-    /** An owner: the id of the node, and its region. */
+    /** The node id and region of a partition owner. */
     public record Owner(String node, String region) {}
 
-    /** Reads them from the page {@code /ring}, where owners have their names. */
+    /** Parses the response of the {@code /ring} endpoint, which lists owners by their node names. */
     public static BackupOwners ofRing(JsonNode ring) {
         Map<String, Owner> members = new HashMap<>();
         for (JsonNode member : ring.path("members")) {
@@ -50,34 +51,38 @@ public record BackupOwners(List<List<Owner>> ofPartition) {
 
     ArrayNode toJson() {
         ArrayNode json = JsonNodeFactory.instance.arrayNode();
-        for (List<Owner> owners : ofPartition) {
+        for (List<Owner> owners : byPartition) {
             ArrayNode partition = json.addArray();
             for (Owner owner : owners) {
-                ObjectNode one = partition.addObject();
-                one.put("node", owner.node()).put("region", owner.region());
+                ObjectNode entry = partition.addObject();
+                entry.put("node", owner.node()).put("region", owner.region());
             }
         }
         return json;
     }
 
-    /** Returns the owners of a partition's keys in a cache with so many replicas: the first ones of each region. */
-    private static List<Owner> first(List<Owner> owners, int replicas) {
-        Map<String, Integer> ofRegion = new HashMap<>();
+    /** Returns the first {@code replicas} owners in each region. */
+    private static List<Owner> replicasOf(List<Owner> owners, int replicas) {
+        Map<String, Integer> countByRegion = new HashMap<>();
         return owners.stream()
-                .filter(owner -> ofRegion.merge(owner.region(), 1, Integer::sum) <= replicas)
+                .filter(owner -> countByRegion.merge(owner.region(), 1, Integer::sum) <= replicas)
                 .toList();
     }
 
-    /** Returns whether a node owns the keys of a slot in a cache with so many replicas. */
+    /** Returns whether a node is a replica of a slot, for a cache with the given replication factor. */
     public boolean isOwner(String node, int slot, int replicas) {
-        List<Owner> owners = ofPartition.get(slot / (Slots.COUNT / ofPartition.size()));
-        return first(owners, replicas).stream().anyMatch(owner -> owner.node().equals(node));
+        List<Owner> owners = byPartition.get(slot / (Slots.COUNT / byPartition.size()));
+        return replicasOf(owners, replicas).stream()
+                .anyMatch(owner -> owner.node().equals(node));
     }
 
-    /** Returns whether more than half of the owners of any key are among these nodes: then what a majority has acknowledged may be missing. */
-    public boolean areTooMany(List<String> missing, int replicas) {
-        return ofPartition.stream()
-                .map(owners -> first(owners, replicas))
+    /**
+     * Returns whether {@code missing} includes a majority of the replicas of any partition. If so, the backup may lack
+     * writes that a quorum has acknowledged.
+     */
+    public boolean isMajorityMissing(List<String> missing, int replicas) {
+        return byPartition.stream()
+                .map(owners -> replicasOf(owners, replicas))
                 .anyMatch(owners -> 2
                                 * owners.stream()
                                         .filter(owner -> missing.contains(owner.node()))

@@ -10,22 +10,25 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 
-/** Place for files that are written once: a local folder or a bucket. A name is a path with slashes, as {@code tables/x}, and is the same in both. All methods block. */
+/**
+ * Stores write-once backup files in a local directory or an S3 bucket. File names are slash-separated paths such as
+ * {@code tables/x}. All methods block.
+ */
 interface BackupStore {
 
-    /** Returns the path or URL of a file or folder, for messages. The empty name stands for the whole store. */
+    /** Returns the path or URL of a file or directory, for messages. An empty name denotes the root. */
     String locate(String name);
 
-    /** Returns the names of the files and folders in a folder, sorted; none when the folder is not there. */
+    /** Returns the sorted names of a directory's entries, or an empty list if it does not exist. */
     List<String> list(String folder) throws IOException;
 
-    /** Returns the sizes of the files in a folder, by their names there; none when the folder is not there. */
+    /** Returns the name and size of each file in a directory, or an empty map if it does not exist. */
     SortedMap<String, Long> sizes(String folder) throws IOException;
 
-    /** Returns whether a table's file is there already, so that a backup need not fetch it. */
+    /** Returns whether an SSTable file is already stored, so that a backup can skip it. */
     boolean has(String name, SavedFile file) throws IOException;
 
-    /** Copies a file to a stream. Throws {@link NoSuchFileException} when the file is not there. */
+    /** Copies a file to a stream. Throws {@link NoSuchFileException} if the file does not exist. */
     void read(String name, OutputStream to) throws IOException;
 
     /** Returns the bytes of a small file. */
@@ -35,44 +38,49 @@ interface BackupStore {
         return bytes.toByteArray();
     }
 
-    /** Makes a file readable at a local path, by a link or a copy. When the file is not there, the path cannot be read or {@link NoSuchFileException} is thrown. */
-    void makeLocal(String name, Path at) throws IOException;
+    /**
+     * Links or copies a file to a local path. If the file does not exist, this either creates a dangling link or throws
+     * {@link NoSuchFileException}.
+     */
+    void linkOrCopy(String name, Path target) throws IOException;
 
-    /** Begins a file of this many bytes. */
-    Draft create(String name, long bytes) throws IOException;
+    /** Starts writing a file of the given size. */
+    PendingFile create(String name, long bytes) throws IOException;
 
-    /** Writes a small file, wholly or not at all. */
+    /** Writes a small file atomically. */
     default void write(String name, byte[] bytes) throws IOException {
-        try (Draft draft = create(name, bytes.length)) {
-            draft.append(bytes);
-            draft.finish();
+        try (PendingFile pending = create(name, bytes.length)) {
+            pending.append(bytes);
+            pending.finish();
         }
     }
 
-    /** Deletes those of these files that are there. */
+    /** Deletes files, ignoring any that do not exist. */
     void delete(List<String> names) throws IOException;
 
-    /** Makes this process the one that writes to a folder. */
+    /** Acquires the write lock of a directory for this process. */
     Lock lock(String folder) throws IOException;
 
-    /** File that is being written. Readers do not see it before it is finished, and closing it earlier discards it. */
-    interface Draft extends Closeable {
+    /**
+     * A file that is being written. It is invisible to readers until {@link #finish}; closing it earlier discards it.
+     */
+    interface PendingFile extends Closeable {
         void append(byte[] bytes) throws IOException;
 
-        /** Makes the file durable, and gives it its name. */
+        /** Makes the file durable and visible under its final name. */
         void finish() throws IOException;
     }
 
-    /** Right to write to a folder. */
+    /** The write lock of a directory. */
     interface Lock extends Closeable {
-        /** Throws {@link TakenOverException} when another process has taken the folder over. To be called before each write. */
+        /** Throws {@link TakenOverException} if another process has taken the lock. Call it before each write. */
         default void check() throws IOException {}
 
         @Override
         default void close() throws IOException {}
     }
 
-    /** Failure to reach or use the store, which says nothing about the state of a file. */
+    /** Thrown when the store cannot be accessed. Does not imply that a file is damaged or missing. */
     final class Unavailable extends IOException {
         private static final long serialVersionUID = 1L;
 

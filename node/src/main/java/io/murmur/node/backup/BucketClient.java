@@ -21,12 +21,15 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.endpoints.S3EndpointProvider;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** Client of S3 with the user's AWS settings. Turns each failure into one line that says what to do, and has no secret. */
+/**
+ * An S3 client that uses the user's AWS settings. Converts failures to one-line messages that suggest a fix and contain
+ * no secrets.
+ */
 final class BucketClient {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Ends an upload that the store no longer reads: sockets have no timeout for writing. */
+    /** Aborts stalled uploads, since sockets have no write timeout. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(10);
 
     private final String bucket;
@@ -43,22 +46,22 @@ final class BucketClient {
                     .region(region())
                     .httpClientBuilder(UrlConnectionHttpClient.builder().connectionTimeout(CONNECT_TIMEOUT))
                     .overrideConfiguration(settings -> settings.apiCallAttemptTimeout(REQUEST_TIMEOUT))
-                    // Stores other than Amazon's seldom have a host name for each bucket.
-                    .endpointProvider(asked -> endpoints.resolveEndpoint(asked.toBuilder()
-                            .forcePathStyle(asked.endpoint() != null)
+                    // S3-compatible services rarely support virtual-hosted bucket names.
+                    .endpointProvider(parameters -> endpoints.resolveEndpoint(parameters.toBuilder()
+                            .forcePathStyle(parameters.endpoint() != null)
                             .build()))
-                    // Many of them know neither bodies in chunks nor the newer checksums. Uploads have a Content-MD5.
+                    // Many support neither chunked encoding nor the newer checksums. Uploads send Content-MD5 instead.
                     .serviceConfiguration(
                             settings -> settings.chunkedEncodingEnabled(false).expectContinueEnabled(false))
                     .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                     .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                    // They ask for a Content-MD5 also when several objects are deleted at once.
+                    // They also require Content-MD5 for batch deletes.
                     .addPlugin(LegacyMd5Plugin.create())
                     .build();
         } catch (RuntimeException e) {
             throw new IOException(
-                    "the settings for S3 are wrong (" + e.getMessage()
-                            + "); check ~/.aws/config, and that AWS_ENDPOINT_URL is like https://host:port",
+                    "invalid S3 settings (" + e.getMessage()
+                            + "); check ~/.aws/config, and that AWS_ENDPOINT_URL has the form https://host:port",
                     e);
         }
     }
@@ -70,18 +73,19 @@ final class BucketClient {
             credentials.resolveCredentials();
             return credentials;
         } catch (RuntimeException e) {
-            // The library's message is a page long, and may quote the output of a credential_process.
+            // Omit the SDK's message: it is very long, and may quote the output of a credential_process.
             throw new IOException(
-                    "no usable credentials for S3 were found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE",
+                    "no usable credentials for S3 were found; set AWS_ACCESS_KEY_ID and"
+                            + " AWS_SECRET_ACCESS_KEY, or AWS_PROFILE",
                     e);
         }
     }
 
-    /** Returns the region as the AWS command line finds it. The library knows neither AWS_DEFAULT_REGION nor a default. */
+    /** Resolves the region as the AWS CLI does. The SDK ignores AWS_DEFAULT_REGION and has no default region. */
     private static Region region() {
-        String byDefault = System.getenv("AWS_DEFAULT_REGION");
-        if (Strings.isNullOrEmpty(System.getenv("AWS_REGION")) && !Strings.isNullOrEmpty(byDefault)) {
-            return Region.of(byDefault);
+        String defaultRegion = System.getenv("AWS_DEFAULT_REGION");
+        if (Strings.isNullOrEmpty(System.getenv("AWS_REGION")) && !Strings.isNullOrEmpty(defaultRegion)) {
+            return Region.of(defaultRegion);
         }
         try {
             return new DefaultAwsRegionProviderChain().getRegion();
@@ -91,10 +95,10 @@ final class BucketClient {
     }
 
     /**
-     * Returns the answer to a request. The library repeats a request that fails on the way.
+     * Executes a request and returns its response. The SDK retries transient failures.
      *
-     * @param verb what the request does to the object, as "read"
-     * @throws NoSuchFileException when there is no such object
+     * @param verb describes the request in error messages, for example "read"
+     * @throws NoSuchFileException if the object does not exist
      */
     <T> T call(String verb, String key, Function<S3Client, T> request) throws IOException {
         String url = "s3://" + bucket + "/" + key;
@@ -109,39 +113,40 @@ final class BucketClient {
             throw new BackupStore.Unavailable(failed + explain(e, code), e);
         } catch (SdkException e) {
             Throwable cause = Throwables.getRootCause(e);
-            String why = (cause instanceof UnknownHostException ? "unknown host " : "") + cause.getMessage();
+            String reason = (cause instanceof UnknownHostException ? "unknown host " : "") + cause.getMessage();
             throw new BackupStore.Unavailable(
-                    failed + "the request to " + endpoint() + " failed (" + why
+                    failed + "the request to " + endpoint() + " failed (" + reason
                             + "); check AWS_ENDPOINT_URL and the network",
                     e);
         } catch (IllegalArgumentException e) {
-            // The message may quote a header with the session's token.
+            // Omit the exception's message: it may quote a header that contains the session token.
             throw new BackupStore.Unavailable(
                     failed + "the bucket's name or the credentials have characters that are not allowed; check them",
                     e);
         }
     }
 
-    private String explain(S3Exception refusal, String code) {
+    private String explain(S3Exception error, String code) {
         return switch (code) {
             case "NoSuchBucket" ->
                 "there is no bucket '" + bucket + "' at " + endpoint() + "; create it, or correct its name";
             case "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidToken", "ExpiredToken" ->
-                endpoint() + " refused the credentials (" + code
+                endpoint() + " rejected the credentials (" + code
                         + "); check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or AWS_PROFILE";
             case "AccessDenied", "HTTP 403" ->
-                endpoint() + " denied access (" + code + "); check the credentials, and their rights for this bucket";
+                endpoint() + " denied access (" + code
+                        + "); check the credentials, and their permissions for this bucket";
             case "PermanentRedirect", "AuthorizationHeaderMalformed", "IllegalLocationConstraintException" ->
                 "the bucket is not in region " + s3.serviceClientConfiguration().region() + " (" + code
                         + "); set AWS_REGION to "
-                        + refusal.awsErrorDetails()
+                        + error.awsErrorDetails()
                                 .sdkHttpResponse()
                                 .firstMatchingHeader("x-amz-bucket-region")
                                 .orElse("its region");
             default ->
-                endpoint() + " answered " + code + " ("
-                        + Objects.requireNonNullElse(refusal.awsErrorDetails().errorMessage(), "no reason")
-                        + "); check that it is a store of S3, and look at its log";
+                endpoint() + " returned " + code + " ("
+                        + Objects.requireNonNullElse(error.awsErrorDetails().errorMessage(), "no reason")
+                        + "); check that it is an S3-compatible service, and see its log";
         };
     }
 

@@ -28,7 +28,10 @@ import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
-/** Objects with the files of backups, under one prefix in a bucket of S3. Large objects travel in parts, so a broken connection costs one part. */
+/**
+ * Stores backup files as objects under one prefix in an S3 bucket. Large objects are transferred in parts, so only one
+ * part is repeated after a connection failure.
+ */
 final class BucketStore implements BackupStore {
 
     static final int PART_BYTES = 8 << 20;
@@ -36,13 +39,13 @@ final class BucketStore implements BackupStore {
     private static final Pattern URL = Pattern.compile("[sS]3://([\\w.-]+)(?:/+(.*?))?/*");
     private static final int RANGE_NOT_SATISFIABLE = 416;
 
-    /** The most that S3 takes in one request. */
-    private static final int DELETED_AT_ONCE = 1000;
+    /** Maximum number of objects that S3 deletes in one request. */
+    private static final int MAX_DELETE_BATCH = 1000;
 
     private final BucketClient client;
     private final String bucket;
 
-    /** Empty, or ends with a slash. */
+    /** The object key prefix, which is empty or ends with a slash. */
     private final String prefix;
 
     private BucketStore(String bucket, String prefix) throws IOException {
@@ -51,13 +54,16 @@ final class BucketStore implements BackupStore {
         this.prefix = prefix;
     }
 
-    /** Returns the store at {@code s3://bucket/prefix}. Throws when the bucket cannot be listed: before a backup pauses the nodes. */
+    /**
+     * Opens the store at {@code s3://bucket/prefix}. Lists the bucket, so that access errors surface before a backup
+     * pauses the nodes.
+     */
     static BackupStore open(String url) throws IOException {
         Matcher parts = URL.matcher(url);
         if (!parts.matches()) {
-            // Not quoted: it may have a password.
-            throw new IOException("a bucket's URL is s3://BUCKET/PREFIX, without a host or credentials;"
-                    + " set those by AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+            // Do not include the URL in the message: it may contain a password.
+            throw new IOException("a bucket URL must be s3://BUCKET/PREFIX, without a host or credentials;"
+                    + " set those with AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
         }
         String path = parts.group(2);
         BucketStore store = new BucketStore(parts.group(1), path == null || path.isEmpty() ? "" : path + "/");
@@ -81,7 +87,7 @@ final class BucketStore implements BackupStore {
                         page.contents().stream().map(S3Object::key),
                         page.commonPrefixes().stream().map(CommonPrefix::prefix)))
                 .map(key -> nameIn(folder, key))
-                // Some tools make an object for the folder itself.
+                // Some tools create an object for the directory itself.
                 .filter(name -> !name.isEmpty())
                 .distinct()
                 .sorted()
@@ -114,13 +120,19 @@ final class BucketStore implements BackupStore {
         return key.substring((prefix + folder + "/").length()).replace("/", "");
     }
 
-    /** Compares only the size: the name has the checksum, and a comparison of the bytes would download all tables for each backup. */
+    /**
+     * Compares only the size. The name already includes the checksum, and comparing content would download every
+     * SSTable for each backup.
+     */
     @Override
     public boolean has(String name, SavedFile file) throws IOException {
         return size(prefix + name) == file.bytes();
     }
 
-    /** Returns the size of an object; -1 when there is none. Asks by a listing, since a refused HEAD has no body that says why. */
+    /**
+     * Returns the size of an object, or -1 if it does not exist. Uses a list request, because a failed HEAD request has
+     * no error details.
+     */
     private long size(String key) throws IOException {
         return client
                 .call(
@@ -138,22 +150,22 @@ final class BucketStore implements BackupStore {
 
     @Override
     public void read(String name, OutputStream to) throws IOException {
-        long place = 0;
+        long offset = 0;
         byte[] part;
         do {
-            long from = place;
+            long from = offset;
             part = client.call("read", prefix + name, s3 -> readPart(s3, prefix + name, from));
             to.write(part);
-            place += part.length;
+            offset += part.length;
         } while (part.length == PART_BYTES);
     }
 
-    /** Returns the part that begins at a place; empty at the end of the object. */
+    /** Returns the part at a byte offset, or an empty array at the end of the object. */
     private byte[] readPart(S3Client s3, String key, long from) {
         try {
             return s3.getObject(
                     get -> get.bucket(bucket).key(key).range("bytes=" + from + "-" + (from + PART_BYTES - 1)),
-                    BucketStore::wholeBody);
+                    BucketStore::readFullBody);
         } catch (S3Exception e) {
             if (e.statusCode() == RANGE_NOT_SATISFIABLE) {
                 return new byte[0];
@@ -162,21 +174,21 @@ final class BucketStore implements BackupStore {
         }
     }
 
-    /** Returns the body of an answer. Has the request repeated when the body ends early, which would look like a damaged object. */
-    private static byte[] wholeBody(GetObjectResponse answer, AbortableInputStream body) {
+    /** Reads a response body. Triggers a retry if it is truncated, so that it is not mistaken for a damaged object. */
+    private static byte[] readFullBody(GetObjectResponse response, AbortableInputStream body) {
         try {
             byte[] bytes = body.readAllBytes();
-            if (answer.contentLength() != null && bytes.length != answer.contentLength()) {
-                throw new IOException("the answer ended early");
+            if (response.contentLength() != null && bytes.length != response.contentLength()) {
+                throw new IOException("the response was truncated");
             }
             return bytes;
         } catch (IOException e) {
-            throw RetryableException.create("a part of an object did not come", e);
+            throw RetryableException.create("failed to download part of an object", e);
         }
     }
 
     @Override
-    public void makeLocal(String name, Path at) throws IOException {
+    public void linkOrCopy(String name, Path at) throws IOException {
         try (OutputStream out = Files.newOutputStream(at)) {
             read(name, out);
         } catch (Unavailable | NoSuchFileException e) {
@@ -184,40 +196,41 @@ final class BucketStore implements BackupStore {
         } catch (IOException e) {
             throw new IOException(
                     "cannot download " + locate(name) + " to " + at + " (" + e.getMessage()
-                            + "); choose a folder with room for the whole backup by --temp-folder",
+                            + "); set --temp-folder to a directory with enough space for the whole backup",
                     e);
         }
     }
 
     @Override
-    public Draft create(String name, long bytes) {
+    public PendingFile create(String name, long bytes) {
         return new BucketUpload(client, bucket, prefix + name, bytes);
     }
 
     @Override
     public void delete(List<String> names) throws IOException {
-        for (List<String> batch : Lists.partition(names, DELETED_AT_ONCE)) {
+        for (List<String> batch : Lists.partition(names, MAX_DELETE_BATCH)) {
             List<ObjectIdentifier> objects = batch.stream()
                     .map(name -> ObjectIdentifier.builder().key(prefix + name).build())
                     .toList();
-            DeleteObjectsResponse answer = client.call(
+            DeleteObjectsResponse response = client.call(
                     "delete",
                     prefix + batch.getFirst(),
                     s3 -> s3.deleteObjects(request -> request.bucket(bucket)
                             .delete(delete -> delete.objects(objects).quiet(true))));
-            // The request succeeds also when objects are refused.
-            for (S3Error refusal : answer.errors()) {
-                if (!"NoSuchKey".equals(refusal.code())) {
-                    throw new IOException("cannot delete s3://" + bucket + "/" + refusal.key() + ": the store answered "
-                            + refusal.code() + "; check the rights for this bucket");
+            // The request succeeds even if some objects were not deleted.
+            for (S3Error error : response.errors()) {
+                if (!"NoSuchKey".equals(error.code())) {
+                    throw new IOException("cannot delete s3://" + bucket + "/" + error.key() + ": the service returned "
+                            + error.code() + "; check the permissions for this bucket");
                 }
             }
         }
     }
 
     /**
-     * Takes the folder over. A bucket has no lock that ends with its process, so the process that came last wins: each writes a random id to the object {@code lock}, and
-     * stops when it reads another. A process that has just read its own id still writes one more file, however long that takes.
+     * Takes the directory's lock from any previous holder. S3 has no lock that is released when a process dies, so the
+     * latest process wins: each writes a random id to the object {@code lock}, and stops when it reads a different id.
+     * The previous holder may still write one more file, after an unbounded delay.
      */
     @Override
     public Lock lock(String folder) throws IOException {

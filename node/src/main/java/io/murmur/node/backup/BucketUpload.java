@@ -9,10 +9,13 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.utils.Md5Utils;
 
-/** Upload of one object: by one request when the object is small, else by a multipart upload. Keeps one part in memory, and nothing on the disk. */
-final class BucketUpload implements BackupStore.Draft {
+/**
+ * Uploads one object to S3, with a single request if it is small and a multipart upload otherwise. Buffers one part in
+ * memory and uses no disk space.
+ */
+final class BucketUpload implements BackupStore.PendingFile {
 
-    /** The limit of S3. */
+    /** Maximum number of parts that S3 allows in a multipart upload. */
     private static final int MAX_PARTS = 10_000;
 
     private final BucketClient client;
@@ -23,7 +26,7 @@ final class BucketUpload implements BackupStore.Draft {
     private final List<CompletedPart> sent = new ArrayList<>();
 
     /** Id of the multipart upload, while one is open. */
-    private @Nullable String upload;
+    private @Nullable String uploadId;
 
     BucketUpload(BucketClient client, String bucket, String key, long bytes) {
         this.client = client;
@@ -32,23 +35,25 @@ final class BucketUpload implements BackupStore.Draft {
         this.partBytes = Math.toIntExact(Math.max(BucketStore.PART_BYTES, Math.ceilDiv(bytes, MAX_PARTS)));
     }
 
-    /** Sends full parts. All but the last have one size, which some stores demand. */
+    /**
+     * Buffers data and uploads each full part. All parts except the last have the same size, as some services require.
+     */
     @Override
     public void append(byte[] bytes) throws IOException {
-        int taken = 0;
-        while (taken < bytes.length) {
+        int offset = 0;
+        while (offset < bytes.length) {
             if (unsent.size() == partBytes) {
                 sendPart();
             }
-            int length = Math.min(bytes.length - taken, partBytes - unsent.size());
-            unsent.write(bytes, taken, length);
-            taken += length;
+            int length = Math.min(bytes.length - offset, partBytes - unsent.size());
+            unsent.write(bytes, offset, length);
+            offset += length;
         }
     }
 
     private void sendPart() throws IOException {
-        if (upload == null) {
-            upload = client.call(
+        if (uploadId == null) {
+            uploadId = client.call(
                             "write",
                             key,
                             s3 -> s3.createMultipartUpload(
@@ -63,7 +68,7 @@ final class BucketUpload implements BackupStore.Draft {
                         s3 -> s3.uploadPart(
                                 part -> part.bucket(bucket)
                                         .key(key)
-                                        .uploadId(upload)
+                                        .uploadId(uploadId)
                                         .partNumber(number)
                                         .contentMD5(Md5Utils.md5AsBase64(bytes)),
                                 RequestBody.fromBytes(bytes)))
@@ -74,7 +79,7 @@ final class BucketUpload implements BackupStore.Draft {
 
     @Override
     public void finish() throws IOException {
-        if (upload == null) {
+        if (uploadId == null) {
             byte[] bytes = unsent.toByteArray();
             client.call(
                     "write",
@@ -89,20 +94,20 @@ final class BucketUpload implements BackupStore.Draft {
                 "write",
                 key,
                 s3 -> s3.completeMultipartUpload(complete ->
-                        complete.bucket(bucket).key(key).uploadId(upload).multipartUpload(all -> all.parts(sent))));
-        upload = null;
+                        complete.bucket(bucket).key(key).uploadId(uploadId).multipartUpload(all -> all.parts(sent))));
+        uploadId = null;
     }
 
     /** Discards the parts of an unfinished upload, which the store would keep and charge for. */
     @Override
     public void close() throws IOException {
-        if (upload != null) {
+        if (uploadId != null) {
             client.call(
                     "abort the upload of",
                     key,
                     s3 -> s3.abortMultipartUpload(
-                            abort -> abort.bucket(bucket).key(key).uploadId(upload)));
-            upload = null;
+                            abort -> abort.bucket(bucket).key(key).uploadId(uploadId)));
+            uploadId = null;
         }
     }
 }

@@ -11,11 +11,13 @@ import java.util.SortedMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** Folder with the changes to one cache, by which a backup is brought forward to a later moment. All of it blocks. */
+/**
+ * The archived changes of one cache, which are replayed over a backup for point-in-time recovery. All methods block.
+ */
 public final class ChangeArchive {
 
-    /** A moment can be restored when something was saved so shortly before. */
-    private static final Duration MAX_GAP = ChangeArchiver.IDLE.multipliedBy(2);
+    /** Maximum time between the last usable segment (or the backup) and the restore target. */
+    private static final Duration MAX_GAP = ChangeArchiver.IDLE_FLUSH_INTERVAL.multipliedBy(2);
 
     private final BackupStore store;
     private final String folder;
@@ -36,12 +38,12 @@ public final class ChangeArchive {
         return store;
     }
 
-    /** Returns the name that a file of this folder has in the store. */
+    /** Returns the path of one of this archive's files within the store. */
     String nameOf(String file) {
         return folder + "/" + file;
     }
 
-    /** Makes this process the one that saves the changes. */
+    /** Acquires this archive's write lock. */
     BackupStore.Lock lock() throws IOException {
         return store.lock(folder);
     }
@@ -52,16 +54,16 @@ public final class ChangeArchive {
 
     private List<ChangeSegment> segments(Collection<String> names) {
         return names.stream()
-                .flatMap(name -> ChangeSegment.named(this, name).stream())
+                .flatMap(name -> ChangeSegment.parseName(this, name).stream())
                 .toList();
     }
 
-    /** Returns the newest file. */
+    /** Returns the newest segment. */
     public Optional<ChangeSegment> last() throws IOException {
         return segments().reversed().stream().findFirst();
     }
 
-    /** Reads all files, and returns a line for each that is damaged or missing. */
+    /** Verifies all segments, and returns a message for each damaged, missing or duplicate one. */
     public List<String> faults() throws IOException {
         return faults(segments());
     }
@@ -73,7 +75,7 @@ public final class ChangeArchive {
             long step = i == 0 ? 1 : segment.number() - segments.get(i - 1).number();
             if (step == 0) {
                 faults.add(segment.location()
-                        + " has the number of the file before it: two processes saved changes at once");
+                        + " has a duplicate sequence number: two processes archived changes concurrently");
             } else if (step != 1) {
                 faults.add(missingBefore(segment));
             }
@@ -93,19 +95,19 @@ public final class ChangeArchive {
     }
 
     /**
-     * Changes that are written over a backup.
+     * The segments to apply on top of a backup.
      *
-     * @param completeUntil with them the cache has all that was written until then
+     * @param completeUntil the replay restores every write up to this time
      */
     public record Replay(String cache, List<ChangeSegment> segments, Instant completeUntil) {
 
-        /** Returns whether they have all entries, so that those of the backup are void. */
-        public boolean startsOver() {
-            return !segments.isEmpty() && segments.getFirst().startsOver();
+        /** Returns whether the segments start with a full snapshot, which supersedes the backup's entries. */
+        public boolean startsWithSnapshot() {
+            return !segments.isEmpty() && segments.getFirst().startsSnapshot();
         }
 
-        /** Writes them, behind all that the writer was given before. */
-        public void writeTo(EntryWriter writer) throws IOException, InterruptedException {
+        /** Applies the segments in order, after all earlier writes of {@code writer} have completed. */
+        public void writeTo(BulkEntryWriter writer) throws IOException, InterruptedException {
             for (ChangeSegment segment : segments) {
                 writer.finish();
                 for (ChangeSegment.State state : segment.read().states()) {
@@ -116,61 +118,63 @@ public final class ChangeArchive {
     }
 
     /**
-     * Returns the changes that bring a backup as near to a moment as can be, and not past it.
+     * Returns the changes that roll a backup forward as close as possible to the target time, without passing it.
      *
-     * @throws IOException when they end long before that moment, or a file is damaged or missing
+     * @throws IOException if the archive ends too long before that time, or a segment is damaged or missing
      */
-    public Replay between(Instant backup, Instant moment) throws IOException {
+    public Replay between(Instant backup, Instant target) throws IOException {
         List<ChangeSegment> all = segments();
-        // Changes that are complete only until before the backup would put older values over its own.
+        // Changes that are complete only up to a time before the backup would overwrite it with older values.
         int last = lastIndex(
                 all,
-                one -> !one.savedAt().isAfter(moment)
-                        && one.savedAt().isAfter(backup)
-                        && one.completeUntil().isAfter(backup)
-                        && one.completeUntil().plus(MAX_GAP).isAfter(one.savedAt()));
+                segment -> !segment.savedAt().isAfter(target)
+                        && segment.savedAt().isAfter(backup)
+                        && segment.completeUntil().isAfter(backup)
+                        && segment.completeUntil().plus(MAX_GAP).isAfter(segment.savedAt()));
         Instant reached = last < 0 ? backup : all.get(last).savedAt();
-        if (reached.plus(MAX_GAP).isBefore(moment)) {
-            throw new IOException(
-                    "nothing was restored: of cache '" + cache + "' nothing whole was saved between " + reached
-                            + " and " + moment + "; say --to " + reached + ", or restore the other caches by --cache");
+        if (reached.plus(MAX_GAP).isBefore(target)) {
+            throw new IOException("nothing was restored: the change archive of cache '" + cache
+                    + "' is incomplete between " + reached + " and " + target + "; use --to " + reached
+                    + ", or restore the other caches with --cache");
         }
         if (last < 0) {
             return new Replay(cache, List.of(), backup);
         }
         List<ChangeSegment> until = all.subList(0, last + 1);
         int first = Math.max(
-                lastIndex(until, one -> !one.savedAt().isAfter(backup)) + 1,
-                lastIndex(until, ChangeSegment::startsOver));
+                lastIndex(until, segment -> !segment.savedAt().isAfter(backup)) + 1,
+                lastIndex(until, ChangeSegment::startsSnapshot));
         Replay replay = new Replay(
                 cache, until.subList(first, last + 1), until.getLast().completeUntil());
         List<String> faults = faults(replay.segments);
-        if (!replay.startsOver()
+        if (!replay.startsWithSnapshot()
                 && (first == 0
                         || all.get(first - 1).number() + 1 != all.get(first).number())) {
             faults.add(missingBefore(all.get(first)));
         }
         if (!faults.isEmpty()) {
-            throw new IOException("nothing was restored: " + String.join(", ", faults) + "; choose an earlier moment");
+            throw new IOException("nothing was restored: " + String.join(", ", faults) + "; choose an earlier time");
         }
         return replay;
     }
 
-    private static int lastIndex(List<ChangeSegment> segments, Predicate<ChangeSegment> isIt) {
+    private static int lastIndex(List<ChangeSegment> segments, Predicate<ChangeSegment> predicate) {
         return IntStream.range(0, segments.size())
-                .filter(i -> isIt.test(segments.get(i)))
+                .filter(i -> predicate.test(segments.get(i)))
                 .max()
                 .orElse(-1);
     }
 
-    /** Removes what no backup of this moment or a later one needs, and returns how many bytes that has made free. */
+    /** Deletes the segments that backups from the given time onward do not need. Returns the number of bytes freed. */
     long removeBefore(Instant backup) throws IOException {
         SortedMap<String, Long> sizes = store.sizes(folder);
         List<ChangeSegment> all = segments(sizes.keySet());
-        // The last one stays: it shows that none is missing behind it.
-        List<ChangeSegment> old =
-                all.subList(0, Math.max(0, lastIndex(all, one -> !one.savedAt().isAfter(backup))));
+        // Keep the last segment before the backup: its number proves that no later segment is missing.
+        List<ChangeSegment> old = all.subList(
+                0, Math.max(0, lastIndex(all, segment -> !segment.savedAt().isAfter(backup))));
         store.delete(old.stream().map(ChangeSegment::file).toList());
-        return old.stream().mapToLong(one -> sizes.getOrDefault(one.name(), 0L)).sum();
+        return old.stream()
+                .mapToLong(segment -> sizes.getOrDefault(segment.name(), 0L))
+                .sum();
     }
 }

@@ -15,13 +15,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Follower that saves the changes to a cache in its {@link ChangeArchive}. Each file has the position behind it, so a process that is killed goes on without a gap. For one thread; blocks. */
+/**
+ * Consumes a cache's change feed and writes it to a {@link ChangeArchive}. Each segment stores its feed position, so
+ * archiving resumes without a gap after a crash. Not thread-safe. All methods block.
+ */
 public final class ChangeArchiver implements AutoCloseable {
 
-    /** Without changes a file is written so often, which shows that there were none. */
-    static final Duration IDLE = Duration.ofMinutes(1);
+    /** How often an empty segment is written to record that there were no changes. */
+    static final Duration IDLE_FLUSH_INTERVAL = Duration.ofMinutes(1);
 
-    private static final Duration EVERY = Duration.ofSeconds(2);
+    private static final Duration FLUSH_INTERVAL = Duration.ofSeconds(2);
     private static final long MAX_BYTES = 16 << 20;
 
     private final ChangeArchive archive;
@@ -30,9 +33,9 @@ public final class ChangeArchiver implements AutoCloseable {
     private final Map<ByteBuffer, ChangeSegment.State> unsaved = new LinkedHashMap<>();
     private ChangeSegment last;
     private long bytes;
-    private boolean startsOver;
+    private boolean startsSnapshot;
 
-    /** @throws IOException when another process saves to this archive, or its last file is damaged */
+    /** @throws IOException if another process holds the archive's lock, or the last segment is damaged */
     public ChangeArchiver(MurmurClient client, ChangeArchive archive) throws IOException {
         this.archive = archive;
         this.lock = archive.lock();
@@ -48,56 +51,59 @@ public final class ChangeArchiver implements AutoCloseable {
     }
 
     /**
-     * Takes the next changes, and saves them when it is time.
+     * Polls the change feed, and writes a segment if one is due.
      *
-     * @return whether more may follow at once
-     * @throws io.murmur.client.MurmurException when the cluster fails a call; after a transient one the next step goes on
+     * @return whether more changes may be available immediately
+     * @throws io.murmur.client.MurmurException if a request fails; after a transient failure, call this method again to
+     *     resume
      */
     public boolean step() throws IOException {
         List<EntryChange<byte[], byte[]>> changes = feed.next(Duration.ZERO);
         for (EntryChange<byte[], byte[]> change : changes) {
-            take(change);
+            apply(change);
         }
         ChangePosition position = ChangePosition.parse(feed.position());
         Instant now = Instant.now();
-        boolean hasNews = startsOver
+        boolean hasUpdates = startsSnapshot
                 || !unsaved.isEmpty()
-                || last.completeUntil().plus(EVERY).isBefore(last.savedAt());
-        boolean hasBegun = startsOver || last.number() > 0;
-        if (hasBegun
+                || last.completeUntil().plus(FLUSH_INTERVAL).isBefore(last.savedAt());
+        boolean hasStarted = startsSnapshot || last.number() > 0;
+        if (hasStarted
                 && (bytes > MAX_BYTES
-                        || last.savedAt().plus(hasNews ? EVERY : IDLE).isBefore(now))) {
+                        || last.savedAt()
+                                .plus(hasUpdates ? FLUSH_INTERVAL : IDLE_FLUSH_INTERVAL)
+                                .isBefore(now))) {
             lock.check();
             last = new ChangeSegment(
-                    archive, last.number() + 1, now, Instant.ofEpochMilli(position.heardUntilMillis()), startsOver);
+                    archive, last.number() + 1, now, Instant.ofEpochMilli(position.caughtUpToMillis()), startsSnapshot);
             last.write(new ChangeSegment.Content(position.toString(), unsaved.values()));
-            forget(false);
+            resetBuffer(false);
         }
-        return !changes.isEmpty() || position.isLookingThrough();
+        return !changes.isEmpty() || position.isScanning();
     }
 
-    private void take(EntryChange<byte[], byte[]> change) {
+    private void apply(EntryChange<byte[], byte[]> change) {
         switch (change) {
             case EntryChange.Put<byte[], byte[]> put ->
-                keep(
+                buffer(
                         put.key(),
                         put.value(),
                         put.expiresAt().map(Instant::toEpochMilli).orElse(Cell.NEVER));
-            case EntryChange.Removed<byte[], byte[]> removed -> keep(removed.key(), null, Cell.NEVER);
-            case EntryChange.StartedOver<byte[], byte[]> ignored -> forget(true);
-            case EntryChange.Unreadable<byte[], byte[]> refused -> throw refused.why();
+            case EntryChange.Removed<byte[], byte[]> removed -> buffer(removed.key(), null, Cell.NEVER);
+            case EntryChange.StartedOver<byte[], byte[]> ignored -> resetBuffer(true);
+            case EntryChange.Unreadable<byte[], byte[]> unreadable -> throw unreadable.why();
         }
     }
 
-    private void keep(byte[] key, byte @Nullable [] value, long expiresAtMillis) {
+    private void buffer(byte[] key, byte @Nullable [] value, long expiresAtMillis) {
         unsaved.put(ByteBuffer.wrap(key), new ChangeSegment.State(key, value, expiresAtMillis));
         bytes += key.length + (value == null ? 0 : value.length);
     }
 
-    private void forget(boolean allFollow) {
+    private void resetBuffer(boolean isSnapshotStart) {
         unsaved.clear();
         bytes = 0;
-        startsOver = allFollow;
+        startsSnapshot = isSnapshotStart;
     }
 
     @Override

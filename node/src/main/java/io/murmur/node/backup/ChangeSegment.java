@@ -21,25 +21,27 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * File of a {@link ChangeArchive}, which is written once: a follower's position, and the last state of each key that has changed since the file before. Compressed by gzip, whose checksum shows damage. Its
- * name says the rest.
+ * An immutable file of a {@link ChangeArchive}. It contains a change-feed position and the latest state of each key
+ * that changed since the previous segment. The content is gzipped, and the gzip checksum detects corruption. The
+ * metadata is encoded in the file name.
  *
- * @param number one more than that of the file before
- * @param savedAt nothing in it is newer
- * @param completeUntil with the files before, it has all changes until then; the Unix epoch while not all entries have been told
- * @param startsOver whether all before it is void, and all entries follow
+ * @param number the consecutive sequence number
+ * @param savedAt the time of writing; no change in the segment is newer
+ * @param completeUntil this and the earlier segments contain all changes up to this time; the Unix epoch while a
+ *     snapshot is incomplete
+ * @param startsSnapshot whether this segment starts a full snapshot, which supersedes all earlier data
  */
 public record ChangeSegment(
-        ChangeArchive archive, long number, Instant savedAt, Instant completeUntil, boolean startsOver) {
+        ChangeArchive archive, long number, Instant savedAt, Instant completeUntil, boolean startsSnapshot) {
 
     private static final Pattern NAME = Pattern.compile("(\\d{12})-(\\d{1,15})-(\\d{1,15})(-all)?\\.gz");
 
-    /** @param value as the nodes hold it; null when the key holds nothing */
+    /** @param value the value in its stored encoding, or null if the key was removed */
     record State(byte[] key, byte @Nullable [] value, long expiresAtMillis) {}
 
     record Content(String position, Collection<State> states) {}
 
-    static Optional<ChangeSegment> named(ChangeArchive archive, String name) {
+    static Optional<ChangeSegment> parseName(ChangeArchive archive, String name) {
         Matcher parts = NAME.matcher(name);
         return parts.matches()
                 ? Optional.of(new ChangeSegment(
@@ -55,17 +57,17 @@ public record ChangeSegment(
         return Instant.ofEpochMilli(Long.parseLong(millis));
     }
 
-    /** Returns its path or URL. */
+    /** Returns the segment's full path or URL. */
     String location() {
         return archive.store().locate(file());
     }
 
-    /** Returns its name in the store. */
+    /** Returns the segment's path within the store. */
     String file() {
         return archive.nameOf(name());
     }
 
-    /** Returns its name in the archive's folder. */
+    /** Returns the segment's file name. */
     String name() {
         return String.format(
                 Locale.ROOT,
@@ -73,12 +75,12 @@ public record ChangeSegment(
                 number,
                 savedAt.toEpochMilli(),
                 completeUntil.toEpochMilli(),
-                startsOver ? "-all" : "");
+                startsSnapshot ? "-all" : "");
     }
 
     void write(Content content) throws IOException {
-        ByteArrayOutputStream packed = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(packed)))) {
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(compressed)))) {
             write(out, content.position.getBytes(StandardCharsets.UTF_8));
             for (State state : content.states) {
                 write(out, state.key);
@@ -89,7 +91,7 @@ public record ChangeSegment(
                 out.writeLong(state.expiresAtMillis);
             }
         }
-        archive.store().write(file(), packed.toByteArray());
+        archive.store().write(file(), compressed.toByteArray());
     }
 
     private static void write(DataOutputStream out, byte[] bytes) throws IOException {
@@ -97,11 +99,11 @@ public record ChangeSegment(
         out.write(bytes);
     }
 
-    /** @throws IOException that names the file, when it is damaged */
+    /** @throws IOException if the file is damaged */
     Content read() throws IOException {
-        try (InputStream packed = new ByteArrayInputStream(archive.store().read(file()));
-                InputStream unpacked = new GZIPInputStream(packed)) {
-            DataInputStream in = new DataInputStream(new ByteArrayInputStream(unpacked.readAllBytes()));
+        try (InputStream compressed = new ByteArrayInputStream(archive.store().read(file()));
+                InputStream decompressed = new GZIPInputStream(compressed)) {
+            DataInputStream in = new DataInputStream(new ByteArrayInputStream(decompressed.readAllBytes()));
             String position = new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
             List<State> states = new ArrayList<>();
             while (in.available() > 0) {

@@ -22,16 +22,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
-/** Local folder with the files of backups. A file's name ends in {@code .part} until the file is whole and on the disk. */
+/** Stores backup files in a local directory. A file has the suffix {@code .part} until it is complete and synced. */
 final class FolderStore implements BackupStore {
 
     private static final String PART = ".part";
 
-    /** A draft that has not grown for so long is of a killed process. Should that process live after all, its next write fails. */
+    /**
+     * A partial file that is unmodified for this time is assumed to be left over from a crash, and is deleted. If its
+     * writer is still running, the next write fails.
+     */
     private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
 
     private final Path root;
-    private final Set<Path> swept = ConcurrentHashMap.newKeySet();
+    private final Set<Path> cleanedDirectories = ConcurrentHashMap.newKeySet();
 
     FolderStore(Path root) {
         this.root = root;
@@ -67,7 +70,7 @@ final class FolderStore implements BackupStore {
     /** Compares the checksum too, so the next backup replaces a damaged file. */
     @Override
     public boolean has(String name, SavedFile file) throws IOException {
-        return file.isAt(root.resolve(name));
+        return file.matches(root.resolve(name));
     }
 
     @Override
@@ -76,26 +79,26 @@ final class FolderStore implements BackupStore {
     }
 
     @Override
-    public void makeLocal(String name, Path at) throws IOException {
+    public void linkOrCopy(String name, Path at) throws IOException {
         try {
             Files.createSymbolicLink(at, root.resolve(name).toAbsolutePath());
         } catch (UnsupportedOperationException | FileSystemException e) {
-            // Some file systems have no links.
+            // Some file systems do not support symbolic links.
             Files.copy(root.resolve(name), at);
         }
     }
 
-    /** Each draft has a name of its own, since two processes may write the same file at once. */
+    /** Uses a unique temporary name, because two processes may write the same file concurrently. */
     @Override
-    public Draft create(String name, long bytes) throws IOException {
+    public PendingFile create(String name, long bytes) throws IOException {
         Path part = root.resolve(name + "." + UUID.randomUUID() + PART);
         Path folder = Files.createDirectories(part.getParent());
-        if (swept.add(folder)) {
-            deleteAbandonedDrafts(folder);
+        if (cleanedDirectories.add(folder)) {
+            deleteAbandonedFiles(folder);
         }
         Files.createFile(part);
         CRC32C checksum = new CRC32C();
-        return new Draft() {
+        return new PendingFile() {
             @Override
             public void append(byte[] next) throws IOException {
                 Files.write(part, next, StandardOpenOption.APPEND);
@@ -107,7 +110,7 @@ final class FolderStore implements BackupStore {
                 try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
                     channel.force(true);
                 }
-                if (!new SavedFile(name, bytes, (int) checksum.getValue()).isAt(part)) {
+                if (!new SavedFile(name, bytes, (int) checksum.getValue()).matches(part)) {
                     throw new IOException(part + " does not have the bytes that were written to it; check the disk");
                 }
                 Files.move(
@@ -121,13 +124,13 @@ final class FolderStore implements BackupStore {
         };
     }
 
-    private static void deleteAbandonedDrafts(Path folder) throws IOException {
+    private static void deleteAbandonedFiles(Path folder) throws IOException {
         Instant limit = Instant.now().minus(ABANDONED_AFTER);
-        try (DirectoryStream<Path> drafts = Files.newDirectoryStream(folder, "*" + PART)) {
-            for (Path draft : drafts) {
-                // Of a draft that was finished just now this is 0, and there is nothing to delete.
-                if (draft.toFile().lastModified() < limit.toEpochMilli()) {
-                    Files.deleteIfExists(draft);
+        try (DirectoryStream<Path> partialFiles = Files.newDirectoryStream(folder, "*" + PART)) {
+            for (Path partialFile : partialFiles) {
+                // If the file has just been renamed, lastModified() returns 0 and the deletion is a no-op.
+                if (partialFile.toFile().lastModified() < limit.toEpochMilli()) {
+                    Files.deleteIfExists(partialFile);
                 }
             }
         }
@@ -140,14 +143,14 @@ final class FolderStore implements BackupStore {
         }
     }
 
-    /** Takes a lock of the file system, so a second process is refused. Deletes the drafts that a killed process has left. */
+    /** Acquires a file lock, or fails if another process holds it. Deletes partial files left over from a crash. */
     @Override
     public Lock lock(String folder) throws IOException {
         Path path = Files.createDirectories(root.resolve(folder));
         FileChannel lock = FileChannel.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (lock.tryLock() == null) {
-                throw new IOException("another process saves changes to " + path);
+                throw new IOException("another process is archiving changes to " + path);
             }
             for (String name : list(folder)) {
                 if (name.endsWith(PART)) {

@@ -17,24 +17,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Snapshots of this node's tables, one at a time, for a backup to fetch: links to their files in the data folder, which take no room until the store merges
- * these tables. From any thread; what reads or writes files blocks.
+ * Manages the snapshot of this node's SSTables that a backup downloads. At most one snapshot exists at a time. It
+ * consists of hard links in the data directory, so it uses no extra space until the SSTables are compacted.
+ *
+ * <p>Thread-safe. Methods that access files block.
  */
 public final class Snapshots {
 
-    /** Whoever has not asked for so long has gone. */
-    static final Duration PATIENCE = Duration.ofMinutes(2);
+    /** A snapshot that is not accessed for this time is considered abandoned. */
+    static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
-    /** Of one answer. */
+    /** Maximum size of the chunk returned by one read. */
     public static final int MAX_PART_BYTES = 4 << 20;
 
     private final ReplicaStore store;
     private final Path folder;
     private final LongSupplier nanos;
-    private @Nullable Snapshot last;
+    private @Nullable Snapshot current;
     private long number;
 
-    /** What is there to be fetched. */
     private static final class Snapshot {
         final String id;
         final Path folder;
@@ -48,87 +49,92 @@ public final class Snapshots {
     }
 
     /**
-     * A snapshot that has been made.
+     * Describes a newly created snapshot.
      *
-     * @param files of all tables
+     * @param files the files of all its SSTables
      */
-    public record Made(String id, List<SavedFile> files) {}
+    public record SnapshotInfo(String id, List<SavedFile> files) {}
 
     /**
-     * @param data the node's data folder
+     * @param data the node's data directory
      * @param nanos a monotonic clock
      */
     public Snapshots(ReplicaStore store, Path data, LongSupplier nanos) {
         this.store = store;
         this.folder = data.resolve("snapshots");
         this.nanos = nanos;
-        // Of a former life of this node.
-        removeAll(folder);
+        // Delete snapshots left over from a previous run.
+        deleteRecursively(folder);
     }
 
-    /** Removes the snapshot if nobody has asked for it for long. Blocks. */
-    public synchronized void endIfForgotten() {
-        if (last != null && nanos.getAsLong() - last.usedNanos >= PATIENCE.toNanos()) {
-            end(last.id);
+    /** Deletes the snapshot if it has not been accessed for {@link #IDLE_TIMEOUT}. Blocks. */
+    public synchronized void releaseIfIdle() {
+        if (current != null && nanos.getAsLong() - current.usedNanos >= IDLE_TIMEOUT.toNanos()) {
+            release(current.id);
         }
     }
 
     /**
-     * Makes a snapshot, with all that this node has acknowledged by now.
+     * Creates a snapshot that contains every write this node has acknowledged so far.
      *
-     * @throws IOException when another one is being fetched
+     * @throws IOException if another snapshot is in use
      */
-    public synchronized CompletableFuture<Made> make() throws IOException {
-        Snapshot former = last;
-        if (former != null && nanos.getAsLong() - former.usedNanos < PATIENCE.toNanos()) {
-            throw new IOException("another backup is under way at this node; wait for it to end, or for "
-                    + PATIENCE.toSeconds() + " s after it was given up");
+    public synchronized CompletableFuture<SnapshotInfo> create() throws IOException {
+        Snapshot previous = current;
+        if (previous != null && nanos.getAsLong() - previous.usedNanos < IDLE_TIMEOUT.toNanos()) {
+            throw new IOException("another backup is in progress on this node; wait until it finishes, or for "
+                    + IDLE_TIMEOUT.toSeconds() + " s if it was aborted");
         }
-        removeAll(folder);
+        deleteRecursively(folder);
         String id = String.format(Locale.ROOT, "%x-%d", nanos.getAsLong(), ++number);
         Snapshot next = new Snapshot(id, Files.createDirectories(folder.resolve(id)), nanos.getAsLong());
-        last = next;
-        // After a failure the caller has no id by which it could end the snapshot.
-        return save(next).whenComplete((made, failure) -> {
+        current = next;
+        // Clean up on failure, because the caller has no id with which to release the snapshot.
+        return save(next).whenComplete((info, failure) -> {
             if (failure != null) {
-                end(id);
+                release(id);
             }
         });
     }
 
-    /** Makes a snapshot anew under its id, with all that this node has acknowledged by now. Throws when there is no such snapshot. After a failure the id stays valid, so that the backup can end its pause. */
-    public synchronized CompletableFuture<Made> renew(String id) throws IOException {
-        if (last == null || !last.id.equals(id)) {
+    /**
+     * Recreates a snapshot under the same id, with every write acknowledged so far. The id stays valid after a failure,
+     * so that the backup can still end its pause of transactions.
+     *
+     * @throws IOException if the snapshot does not exist
+     */
+    public synchronized CompletableFuture<SnapshotInfo> renew(String id) throws IOException {
+        if (current == null || !current.id.equals(id)) {
             throw new IOException("there is no snapshot '" + id + "'");
         }
-        last.usedNanos = nanos.getAsLong();
-        removeAll(last.folder);
-        Files.createDirectories(last.folder);
-        return save(last);
+        current.usedNanos = nanos.getAsLong();
+        deleteRecursively(current.folder);
+        Files.createDirectories(current.folder);
+        return save(current);
     }
 
-    private CompletableFuture<Made> save(Snapshot snapshot) {
-        return store.save(snapshot.folder).thenApply(files -> new Made(snapshot.id, files));
+    private CompletableFuture<SnapshotInfo> save(Snapshot snapshot) {
+        return store.snapshot(snapshot.folder).thenApply(files -> new SnapshotInfo(snapshot.id, files));
     }
 
-    /** Returns whether the snapshot of this id is there. */
+    /** Returns whether a snapshot with this id exists. */
     public synchronized boolean has(String id) {
-        return last != null && last.id.equals(id);
+        return current != null && current.id.equals(id);
     }
 
     /**
-     * Returns a part of a file, {@link #MAX_PART_BYTES} at most; empty at its end. Blocks.
+     * Reads up to {@link #MAX_PART_BYTES} of a snapshot file. Blocks.
      *
-     * @return null when there is no such snapshot or file
+     * @return the bytes, an empty array at the end of the file, or null if the snapshot or file does not exist
      */
     public byte @Nullable [] read(String id, String name, long from) throws IOException {
         Path file;
         synchronized (this) {
-            if (last == null || !last.id.equals(id) || !name.matches("[0-9]+\\.[a-z]+")) {
+            if (current == null || !current.id.equals(id) || !name.matches("[0-9]+\\.[a-z]+")) {
                 return null;
             }
-            last.usedNanos = nanos.getAsLong();
-            file = last.folder.resolve(name);
+            current.usedNanos = nanos.getAsLong();
+            file = current.folder.resolve(name);
         }
         if (!Files.exists(file)) {
             return null;
@@ -136,22 +142,22 @@ public final class Snapshots {
         try (FileChannel channel = FileChannel.open(file)) {
             ByteBuffer part = ByteBuffer.allocate((int) Math.max(0, Math.min(MAX_PART_BYTES, channel.size() - from)));
             while (part.hasRemaining() && channel.read(part, from + part.position()) >= 0) {
-                // Until it is full.
+                // Read until the buffer is full.
             }
             return part.array();
         }
     }
 
-    /** Removes a snapshot: it has been fetched. Blocks. */
-    public synchronized void end(String id) {
+    /** Deletes a snapshot that is no longer needed. Blocks. */
+    public synchronized void release(String id) {
         if (has(id)) {
-            last = null;
-            removeAll(folder);
+            current = null;
+            deleteRecursively(folder);
         }
     }
 
-    /** Removes a folder and all in it; without effect when there is none. */
-    static void removeAll(Path folder) {
+    /** Deletes a directory recursively, if it exists. */
+    static void deleteRecursively(Path folder) {
         if (!Files.exists(folder)) {
             return;
         }

@@ -2,12 +2,15 @@ package io.murmur.node.backup;
 
 import java.io.IOException;
 
-/** Sign that another process saves the changes now. To start this one again would displace the other in turn. */
+/**
+ * Thrown when another process has taken over a change archive. Do not restart this archiver: it would displace the
+ * other one in turn.
+ */
 public final class TakenOverException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
     TakenOverException(String location) {
-        super("another process saves changes to " + location + " now; run only one backup follow for it");
+        super("another process is archiving changes to " + location + "; run only one 'backup follow' per location");
     }
 }

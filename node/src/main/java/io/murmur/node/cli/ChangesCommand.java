@@ -6,7 +6,7 @@ import io.murmur.client.Codec;
 import io.murmur.client.EntryChange;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
-import io.murmur.node.http.pages.ChangeJson;
+import io.murmur.node.http.endpoints.ChangeEventJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -24,21 +24,23 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command that prints each change to a cache, until it is ended. */
+/** Implements {@code murmur changes}: prints a cache's change feed until interrupted. */
 @Command(
         name = "changes",
         mixinStandardHelpOptions = true,
         description = {
-            "Print each change to a cache as a line of JSON, until it is ended with Ctrl-C: the last state of each entry that was put, was deleted or has expired.",
+            "Print a cache's changes as JSON lines until Ctrl-C: the latest state of each written,"
+                    + " deleted or expired entry.",
             "",
-            "With --group all entries that there are come first, and the next time it goes on where it was. None is missed, whichever nodes die; after a failure some may be told again."
+            "With --group, the first run starts with a snapshot of all entries, and later runs resume"
+                    + " from the committed position. Delivery is at least once, even if nodes fail."
         },
         footer = {"", "Example: ./murmur changes sessions --group audit"})
 final class ChangesCommand implements Callable<Integer> {
 
-    private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final Duration LONGEST_END = Duration.ofSeconds(5);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -56,67 +58,71 @@ final class ChangesCommand implements Callable<Integer> {
     @Option(
             names = "--group",
             paramLabel = "NAME",
-            description = "whose position the cluster keeps; those who name the same one share the keys")
+            description = "consumer group; the cluster stores its position and divides the keys among its members")
     private @Nullable String group;
 
     @Option(
             names = "--most",
             paramLabel = "NUMBER",
             defaultValue = "" + Long.MAX_VALUE,
-            description = "end after so many changes, at least")
-    private long most;
+            description = "exit after at least NUMBER changes")
+    private long limit;
 
-    @Option(names = "--forget", description = "have the cluster forget the group, and print no changes")
-    private boolean forgets;
+    @Option(names = "--forget", description = "delete the consumer group and exit")
+    private boolean deletesGroup;
 
-    private volatile boolean isEnding;
+    private volatile boolean isStopping;
 
     @Override
     public Integer call() throws IOException {
         CountDownLatch hasEnded = new CountDownLatch(1);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> end(hasEnded)));
-        try (MurmurClient client = connection.client(LOOK_AGAIN)) {
-            Cache<byte[], byte[]> all = client.cache(cache, Codec.bytes(), Codec.stored());
-            return forgets ? forget(all) : follow(all);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(hasEnded)));
+        try (MurmurClient client = connection.client(POLL_TIMEOUT)) {
+            Cache<byte[], byte[]> source = client.cache(cache, Codec.bytes(), Codec.stored());
+            return deletesGroup ? deleteGroup(source) : follow(source);
         } finally {
             hasEnded.countDown();
         }
     }
 
-    /** So that with Ctrl-C another one of the group may go on at once. */
-    private void end(CountDownLatch hasEnded) {
-        isEnding = true;
+    /**
+     * Waits in the shutdown hook for the feed to close, so that another consumer of the group can take over
+     * immediately.
+     */
+    private void stop(CountDownLatch hasEnded) {
+        isStopping = true;
         try {
-            if (!hasEnded.await(LONGEST_END.toSeconds(), TimeUnit.SECONDS)) {
+            if (!hasEnded.await(SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 spec.commandLine()
                         .getErr()
-                        .println("murmur changes: the cluster does not answer; the group goes on later");
+                        .println(
+                                "murmur changes: no response from the cluster; the group will rebalance after a delay");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private int forget(Cache<byte[], byte[]> all) throws IOException {
+    private int deleteGroup(Cache<byte[], byte[]> source) throws IOException {
         if (group == null) {
             throw new ParameterException(spec.commandLine(), "--forget needs --group NAME");
         }
         try {
-            all.changes(group).forgetGroup();
+            source.changes(group).forgetGroup();
             return 0;
         } catch (IllegalStateException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    private int follow(Cache<byte[], byte[]> all) {
+    private int follow(Cache<byte[], byte[]> source) {
         PrintWriter out = spec.commandLine().getOut();
-        try (ChangeFeed<byte[], byte[]> changes = group == null ? all.changes() : all.changes(group)) {
-            for (long told = 0; told < most && !isEnding; ) {
-                List<EntryChange<byte[], byte[]>> some = next(changes);
-                some.forEach(change -> out.println(line(change)));
-                told += some.size();
-                // Whoever reads the lines may have ended.
+        try (ChangeFeed<byte[], byte[]> changes = group == null ? source.changes() : source.changes(group)) {
+            for (long printed = 0; printed < limit && !isStopping; ) {
+                List<EntryChange<byte[], byte[]>> batch = next(changes);
+                batch.forEach(change -> out.println(line(change)));
+                printed += batch.size();
+                // The process that reads standard output may have exited.
                 if (out.checkError()) {
                     return 1;
                 }
@@ -126,15 +132,15 @@ final class ChangesCommand implements Callable<Integer> {
         }
     }
 
-    /** A cluster that cannot be asked is waited for. */
+    /** Polls the feed. Returns an empty list after a transient failure, so that the caller retries. */
     private List<EntryChange<byte[], byte[]>> next(ChangeFeed<byte[], byte[]> changes) {
         try {
-            return changes.next(LOOK_AGAIN);
+            return changes.next(POLL_TIMEOUT);
         } catch (MurmurException e) {
             if (!e.isTransient()) {
                 throw e;
             }
-            spec.commandLine().getErr().println("murmur changes: goes on when this is over: " + e.getMessage());
+            spec.commandLine().getErr().println("murmur changes: retrying after a transient error: " + e.getMessage());
             return List.of();
         }
     }
@@ -142,13 +148,13 @@ final class ChangesCommand implements Callable<Integer> {
     private static String line(EntryChange<byte[], byte[]> change) {
         return switch (change) {
             case EntryChange.Put<byte[], byte[]> put ->
-                ChangeJson.put(put.key(), put.value(), put.version().writtenAt(), put.expiresAt());
-            case EntryChange.Removed<byte[], byte[]> removed -> ChangeJson.removed(removed.key());
-            case EntryChange.Unreadable<byte[], byte[]> odd ->
-                ChangeJson.unreadable(
-                        odd.key().getBytes(StandardCharsets.UTF_8),
-                        String.valueOf(odd.why().getMessage()));
-            case EntryChange.StartedOver<byte[], byte[]> start -> ChangeJson.startedOver(start.reason());
+                ChangeEventJson.put(put.key(), put.value(), put.version().writtenAt(), put.expiresAt());
+            case EntryChange.Removed<byte[], byte[]> removed -> ChangeEventJson.removed(removed.key());
+            case EntryChange.Unreadable<byte[], byte[]> unreadable ->
+                ChangeEventJson.unreadable(
+                        unreadable.key().getBytes(StandardCharsets.UTF_8),
+                        String.valueOf(unreadable.why().getMessage()));
+            case EntryChange.StartedOver<byte[], byte[]> start -> ChangeEventJson.startedOver(start.reason());
         };
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Options that get, put and delete have in common. */
+/** Options shared by {@code get}, {@code put} and {@code delete}. */
 final class ClientOptions {
 
     @Mixin
@@ -32,26 +32,29 @@ final class ClientOptions {
     @Option(
             names = "--level",
             paramLabel = "LEVEL",
-            description = "ONE, TWO, THREE, QUORUM, ALL, LOCAL_ONE, LOCAL_QUORUM, EACH_QUORUM, SERIAL, a number, or for"
-                    + " writes ANY (default: the cache's)")
+            description = "consistency level: ONE, TWO, THREE, QUORUM, ALL, LOCAL_ONE, LOCAL_QUORUM, EACH_QUORUM,"
+                    + " SERIAL, a replica count, or ANY for writes (default: the cache's level)")
     private @Nullable String level;
 
     @Option(
             names = "--timeout",
             paramLabel = "MILLIS",
             defaultValue = "1000",
-            description = "for the whole call, in milliseconds (default: ${DEFAULT-VALUE})")
+            description = "request timeout in milliseconds (default: ${DEFAULT-VALUE})")
     private long timeoutMillis;
 
-    @Option(names = "--trace", description = "tell who was asked and when each answered, on the standard error")
+    @Option(names = "--trace", description = "print the contacted replicas and their response times to standard error")
     private boolean traced;
 
-    /** What the command does with a cache. */
+    /** The cache operation that a command performs. */
     interface Action {
-        int on(BlockingCache<String, String> cache, CallOptions options, Consumer<Optional<CallTrace>> trace);
+        int run(BlockingCache<String, String> cache, CallOptions options, Consumer<Optional<CallTrace>> trace);
     }
 
-    /** @param err takes the trace of a call, when one is wanted, be it one that failed */
+    /**
+     * Connects, runs the action and returns its exit code. With {@code --trace}, prints the trace to {@code err}, even
+     * if the request fails.
+     */
     int run(PrintWriter err, Action action) throws IOException {
         CallOptions options = CallOptions.DEFAULT
                 .withTimeout(Duration.ofMillis(timeoutMillis))
@@ -60,9 +63,10 @@ final class ClientOptions {
             options = options.withLevel(ConsistencyLevel.parse(level));
         }
         try (MurmurClient client = connection.client(Duration.ofMillis(timeoutMillis))) {
-            Consumer<Optional<CallTrace>> trace = made -> made.ifPresent(one -> TraceText.print(err, one));
+            Consumer<Optional<CallTrace>> trace =
+                    recorded -> recorded.ifPresent(callTrace -> TracePrinter.print(err, callTrace));
             try {
-                return action.on(
+                return action.run(
                         client.cache(cache, Codec.string(), Codec.string()).blocking(), options, trace);
             } catch (MurmurException e) {
                 trace.accept(e.trace());

@@ -7,12 +7,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Command that lists every setting. */
+/** Implements {@code murmur config}: lists all settings. */
 @Command(
         name = "config",
         mixinStandardHelpOptions = true,
-        description =
-                "List every setting: its key in the YAML file, its name in the environment, its default, what it means.")
+        description = "List all settings with their YAML key, environment variable, default and description.")
 final class ConfigCommand implements Callable<Integer> {
 
     @Spec
@@ -23,12 +22,12 @@ final class ConfigCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         for (Setting setting : Setting.values()) {
             out.println(setting.key());
-            out.println("    " + setting.meaning());
+            out.println("    " + setting.description());
             if (setting.isFixed()) {
                 out.println("    the same on all nodes; fixed when the cluster is founded");
             }
-            out.println("    default: " + (setting.fallback().isEmpty() ? "(none)" : setting.fallback())
-                    + "   environment: " + setting.environment());
+            out.println("    default: " + (setting.defaultValue().isEmpty() ? "(none)" : setting.defaultValue())
+                    + "   environment: " + setting.environmentVariable());
         }
         out.flush();
         return 0;

@@ -12,20 +12,23 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Options of all commands that speak to nodes as an application does: which nodes, and as whom. */
+/** Seed and credential options for the commands that use the Java client. */
 final class ConnectionOptions {
 
-    /** To find a node takes longer than a call. */
-    private static final Duration MIN_START = Duration.ofSeconds(3);
+    /** Minimum client startup timeout. Connecting to the cluster takes longer than a request. */
+    private static final Duration MIN_START_TIMEOUT = Duration.ofSeconds(3);
 
-    /** A node checks passwords slowly by design, one at a time: that takes seconds when it is busy or has just started. */
-    private static final Duration MIN_START_WITH_PASSWORD = Duration.ofSeconds(10);
+    /**
+     * Password hashing is deliberately slow and serialized, so a login can take seconds on a busy or newly started
+     * node.
+     */
+    private static final Duration MIN_START_TIMEOUT_WITH_PASSWORD = Duration.ofSeconds(10);
 
     @Option(
             names = "--node",
             paramLabel = "HOST:PORT",
             defaultValue = "127.0.0.1:7101",
-            description = "a node to ask; repeat for more (default: ${DEFAULT-VALUE})")
+            description = "node to connect to; repeatable (default: ${DEFAULT-VALUE})")
     private List<String> nodes = List.of();
 
     @Mixin
@@ -34,16 +37,16 @@ final class ConnectionOptions {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description =
-                    "a file whose first line is a user's token, in the place of user and password (or: MURMUR_TOKEN)")
+            description = "file whose first line is a user's token, used instead of user and password (default:"
+                    + " MURMUR_TOKEN)")
     private @Nullable Path tokenFile;
 
-    /** @param patience how long a call may take */
-    MurmurClient client(Duration patience) throws IOException {
+    /** Creates a client. The startup timeout is at least the given request timeout. */
+    MurmurClient client(Duration timeout) throws IOException {
         Credentials.Password user = login.login();
-        Duration least = user == null ? MIN_START : MIN_START_WITH_PASSWORD;
+        Duration minTimeout = user == null ? MIN_START_TIMEOUT : MIN_START_TIMEOUT_WITH_PASSWORD;
         MurmurClient.Builder builder =
-                MurmurClient.builder().clientName("murmur-cli").startTimeout(Comparators.max(least, patience));
+                MurmurClient.builder().clientName("murmur-cli").startTimeout(Comparators.max(minTimeout, timeout));
         nodes.forEach(builder::seed);
         logIn(builder, user);
         return builder.build();
@@ -55,9 +58,8 @@ final class ConnectionOptions {
         if (trust != null) {
             builder.tls(trust);
         } else if (user != null || token != null) {
-            throw new IOException(
-                    "a password or token is not sent in the clear; name the authorities of the nodes with --tls-trust FILE,"
-                            + " or leave user and token out where security is off");
+            throw new IOException("a password or token requires TLS; pass the CA certificates with --tls-trust FILE, or"
+                    + " omit the credentials if security is off");
         }
         if (user != null) {
             builder.credentials(user.user(), user.password());

@@ -10,11 +10,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command that deletes a key. */
+/** Implements {@code murmur delete}: deletes a key. */
 @Command(
         name = "delete",
         mixinStandardHelpOptions = true,
-        description = "Delete a key, whether it has a value or not.",
+        description = "Delete a key. Succeeds even if the key does not exist.",
         footer = {"", "Example: ./murmur delete greeting --level QUORUM"})
 final class DeleteCommand implements Callable<Integer> {
 
@@ -29,7 +29,7 @@ final class DeleteCommand implements Callable<Integer> {
 
     @Option(
             names = "--sloppy",
-            description = "let a durable hint on another node count in the place of an owner that is away")
+            description = "sloppy quorum: count a durable hint on a fallback node for an unreachable replica")
     private boolean sloppy;
 
     @Override

@@ -11,11 +11,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command that reads a key. */
+/** Implements {@code murmur get}: prints the value of a key. */
 @Command(
         name = "get",
         mixinStandardHelpOptions = true,
-        description = "Print the value of a key; exit code 1 when there is none.",
+        description = "Print the value of a key. Exits with 1 if the key does not exist.",
         footer = {"", "Example: ./murmur get greeting --level QUORUM"})
 final class GetCommand implements Callable<Integer> {
 

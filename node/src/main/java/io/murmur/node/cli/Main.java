@@ -24,8 +24,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * The command line. Exit codes: 0 done, 1 the command failed, 2 it was wrong or could not start, 3 the node stopped by itself: for its disk, or
- * since it ran on a copy of another's data folder, 4 another {@code backup follow} has taken over.
+ * Entry point of the {@code murmur} command line.
+ *
+ * <p>Exit codes: 0 success; 1 the command failed; 2 invalid usage or startup failure; 3 the node halted because of a
+ * disk failure or a copied data directory; 4 another {@code backup follow} took over.
  */
 @Command(
         name = "murmur",
@@ -58,55 +60,58 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "From a source tree also:",
-            "  simulate  Whole clusters under faults, one for each seed.",
-            "  bench     Load on three real processes, beside a Redis if wanted.",
+            "Also available in a source checkout:",
+            "  simulate  Simulate clusters under faults, one run per random seed.",
+            "  bench     Benchmark three local nodes, optionally against Redis.",
             "",
-            "./murmur demo shows all of it at work; ./murmur COMMAND --help tells more of each."
+            "Try ./murmur demo first. Run ./murmur COMMAND --help for details."
         })
 public final class Main implements Callable<Integer> {
 
     /**
-     * For how long the address of a name counts. A restarted container often has another one, and by default a JVM goes by the former for 30 s: so long other
-     * nodes would not find it.
+     * A restarted container often gets a new IP address. With the JVM's default DNS cache, other nodes could not reach
+     * it for 30 s.
      */
-    private static final String NAME_SECONDS = "1";
+    private static final String DNS_TTL_SECONDS = "1";
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     public static void main(String[] arguments) {
-        lookNamesUpAnew();
-        chooseLogFormat();
-        lookForNoLeaks();
+        shortenDnsCacheTtl();
+        configureLogging();
+        disableLeakDetection();
         System.exit(commandLine().execute(arguments));
     }
 
     /**
-     * Has Logback go by Murmur's file, unless it finds another. To be called before anything is logged. That file is not where Logback looks by itself: it would
-     * take over the logs of applications that start a node in their tests.
+     * Selects Murmur's Logback configuration unless the class path has another. Call before anything is logged. The
+     * file is not in Logback's default location, where it would override the logging of applications that embed a node.
      */
-    static void chooseLogFormat() {
+    static void configureLogging() {
         if (Stream.of("logback.xml", "logback-test.xml")
                 .allMatch(name -> ClassLoader.getSystemResource(name) == null)) {
             System.getProperties().putIfAbsent("logback.configurationFile", "io/murmur/node/logback.xml");
         }
     }
 
-    /** Keeps Netty from taking stack traces for one buffer in 128, unless the user asks for them. To be called before Netty is used. */
-    static void lookForNoLeaks() {
+    /**
+     * Disables Netty's leak detection, which records stack traces for one buffer in 128, unless the user configured it.
+     * Call before Netty is used.
+     */
+    static void disableLeakDetection() {
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
     }
 
-    /** Has this process find out soon when a name gets another address. To be called before any name is looked up: later it has no effect. */
-    public static void lookNamesUpAnew() {
+    /** Shortens the JVM's DNS cache TTL, unless the user configured it. Has no effect after the first DNS lookup. */
+    public static void shortenDnsCacheTtl() {
         if (Security.getProperty("networkaddress.cache.ttl") == null) {
-            Security.setProperty("networkaddress.cache.ttl", NAME_SECONDS);
-            Security.setProperty("networkaddress.cache.negative.ttl", NAME_SECONDS);
+            Security.setProperty("networkaddress.cache.ttl", DNS_TTL_SECONDS);
+            Security.setProperty("networkaddress.cache.negative.ttl", DNS_TTL_SECONDS);
         }
     }
 
-    /** The whole command line, for other programs to run as well. */
+    /** Creates the command line with all subcommands, for use in this or another program. */
     public static CommandLine commandLine() {
         return new CommandLine(new Main()).setExecutionExceptionHandler((failure, command, parsed) -> {
             PrintWriter err = command.getErr();

@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Command that runs a node until it is told to stop. */
+/** Implements {@code murmur node}: runs a node until it is stopped. */
 @Command(
         name = "node",
         mixinStandardHelpOptions = true,
@@ -29,16 +29,16 @@ import picocli.CommandLine.Spec;
         description = "Run a node until SIGTERM, which stops it gracefully.",
         footer = {
             "",
-            "Flags win over the environment (MURMUR_...), that over the file, that over the defaults;",
+            "Precedence: flags, environment (MURMUR_...), configuration file, defaults.",
             "./murmur config lists every setting. Examples:",
             "",
-            "  A cluster of one:",
+            "  A single-node cluster:",
             "    ./murmur node --data /tmp/murmur",
-            "  One of three that found a cluster, started likewise as b and c:",
+            "  The first node of a new three-node cluster (start b and c similarly):",
             "    ./murmur node --name a --port 7101 --http-port 8101 --resp-port 6379 --zone zone-a \\",
             "      --seed 127.0.0.1:7101 --seed 127.0.0.1:7102 --seed 127.0.0.1:7103 \\",
             "      --data /tmp/murmur/a",
-            "  A fourth that joins them:",
+            "  A fourth node that joins the cluster:",
             "    ./murmur node --name d --port 7104 --http-port 8104 --resp-port 6382 --zone zone-a \\",
             "      --seed 127.0.0.1:7101 --data /tmp/murmur/d"
         })
@@ -55,7 +55,7 @@ final class NodeCommand implements Callable<Integer> {
     @Option(names = "--name", paramLabel = "NAME", description = "this node's name")
     private @Nullable String name;
 
-    @Option(names = "--data", paramLabel = "FOLDER", description = "the folder with this node's data")
+    @Option(names = "--data", paramLabel = "FOLDER", description = "this node's data directory")
     private @Nullable String data;
 
     @Option(names = "--host", paramLabel = "HOST", description = "the address to listen on")
@@ -79,13 +79,13 @@ final class NodeCommand implements Callable<Integer> {
     @Option(
             names = "--seed",
             paramLabel = "HOST:PORT",
-            description = "a node to begin with; repeat for each, the same on every node of a new cluster")
+            description = "seed node; repeatable. All nodes of a new cluster need the same seeds")
     private List<String> seeds = List.of();
 
     @Option(
             names = "--replace",
             paramLabel = "NODE",
-            description = "take the place of this dead member, named by name or id")
+            description = "name or id of the dead member that this node replaces")
     private @Nullable String replace;
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "any setting; repeatable")
@@ -93,7 +93,7 @@ final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--stop-with-parent",
-            description = "stop when standard input ends, as it does when the starting process dies")
+            description = "stop when standard input closes, for example when the parent process exits")
     private boolean stopWithParent;
 
     @Override
@@ -144,17 +144,17 @@ final class NodeCommand implements Callable<Integer> {
     private static Fatal fatal() {
         Logger log = LoggerFactory.getLogger(Node.class);
         return (reason, cause) -> {
-            log.error("stopping at once: {}", reason, cause);
+            log.error("fatal error, halting the node: {}", reason, cause);
             Runtime.getRuntime().halt(FATAL_EXIT_CODE);
         };
     }
 
-    /** As a shutdown hook. After SIGTERM the exit code is 143, as of any JVM, when all went well. */
+    /** Closes the node from the shutdown hook. A clean shutdown after SIGTERM exits with the JVM's usual code, 143. */
     private static void close(Node node) {
         try {
             node.close();
         } catch (IOException e) {
-            LoggerFactory.getLogger(Node.class).warn("stopped, but not cleanly", e);
+            LoggerFactory.getLogger(Node.class).warn("the node did not shut down cleanly", e);
             Runtime.getRuntime().halt(1);
         }
     }
@@ -162,7 +162,7 @@ final class NodeCommand implements Callable<Integer> {
     private static void awaitEndOfInput(CountDownLatch stop) {
         try {
             while (System.in.read() >= 0) {
-                // Whatever is typed is of no interest.
+                // Discard input until EOF.
             }
         } catch (IOException e) {
             LoggerFactory.getLogger(Node.class).debug("standard input: {}", e.getMessage());

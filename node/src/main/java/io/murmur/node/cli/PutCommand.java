@@ -13,11 +13,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command that writes a key. */
+/** Implements {@code murmur put}: writes a value. */
 @Command(
         name = "put",
         mixinStandardHelpOptions = true,
-        description = "Write a value, and print what acknowledged it.",
+        description = "Write a value, and print how many replicas acknowledged it.",
         footer = {"", "Example: ./murmur put greeting hello --level QUORUM --ttl 60000"})
 final class PutCommand implements Callable<Integer> {
 
@@ -38,17 +38,17 @@ final class PutCommand implements Callable<Integer> {
 
     @Option(
             names = "--sloppy",
-            description = "let a durable hint on another node count in the place of an owner that is away")
+            description = "sloppy quorum: count a durable hint on a fallback node for an unreachable replica")
     private boolean sloppy;
 
     @Override
     public Integer call() throws IOException {
         return options.run(spec.commandLine().getErr(), (cache, call, trace) -> {
-            CallOptions asked = sloppy ? call.withSloppyQuorum() : call;
+            CallOptions writeOptions = sloppy ? call.withSloppyQuorum() : call;
             if (timeToLiveMillis != null) {
-                asked = asked.withTimeToLive(Duration.ofMillis(timeToLiveMillis));
+                writeOptions = writeOptions.withTimeToLive(Duration.ofMillis(timeToLiveMillis));
             }
-            Receipt receipt = cache.put(key, value, asked);
+            Receipt receipt = cache.put(key, value, writeOptions);
             trace.accept(receipt.trace());
             spec.commandLine().getOut().println(describe(receipt));
             return 0;
@@ -56,9 +56,9 @@ final class PutCommand implements Callable<Integer> {
     }
 
     static String describe(Receipt receipt) {
-        return "done: version " + receipt.version() + ", durable at " + receipt.acknowledged() + " owners ("
+        return "done: version " + receipt.version() + ", acknowledged by " + receipt.acknowledged() + " replicas ("
                 + receipt.required() + " required"
-                + (receipt.standIns() == 0 ? "" : ", " + receipt.standIns() + " by stand-ins")
+                + (receipt.standIns() == 0 ? "" : ", " + receipt.standIns() + " by fallback nodes")
                 + ")";
     }
 }

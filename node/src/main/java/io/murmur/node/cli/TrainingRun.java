@@ -32,22 +32,22 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 
 /**
- * Training run for the JVM: what happens in a node's life, played through by four nodes in one process: calls at several levels, Redis clients, a node that is away
- * and comes back, one that joins and one that leaves.
+ * Training workload for the JVM's ahead-of-time cache. Runs four nodes in one process through requests at several
+ * consistency levels, Redis commands, a restart, a join and a leave.
  *
- * <p>The JVM keeps what it learns in it, in an archive of loaded classes and, from Java 25 on, of method profiles (JEP 483 and 515). A node
- * that is started with the archive compiles the right code sooner, with more of what a join needs before the first join
- * (docs/decisions/0022). The launcher runs this once for each build; nothing else depends on it.
+ * <p>The JVM archives the loaded classes and, from Java 25, the method profiles (JEP 483 and 515). A node started with
+ * the archive warms up faster, including the code for its first join (docs/decisions/0022). The launcher runs this once
+ * per build; nothing else depends on it.
  */
 public final class TrainingRun implements AutoCloseable {
 
-    /** Of each part. With so many the hot methods have been compiled with their profile, and nobody waits for long. */
+    /** Number of script executions: enough to profile the hot methods while keeping the run short. */
     private static final int SCRIPTS = 100;
 
-    /** Answers 1 each time. */
+    /** Lua script that always returns 1. */
     private static final String SCRIPT = "redis.call('hset', KEYS[1], 'a', 1) return redis.call('hdel', KEYS[1], 'a')";
 
-    private static final List<String> QUESTIONS = List.of(
+    private static final List<String> HANDSHAKE_COMMANDS = List.of(
             "HELLO 3",
             "CLIENT SETINFO lib-name training",
             "PING",
@@ -59,31 +59,33 @@ public final class TrainingRun implements AutoCloseable {
             "SET training-once 1 NX",
             "QUIT");
 
-    private static final int CALLS = 12_000;
+    private static final int REQUESTS_PER_PHASE = 12_000;
 
     private static final int IN_FLIGHT = 64;
     private static final int KEYS = 20_000;
     private static final int PIPELINED = 16;
     private static final int FOUNDERS = 3;
-    private static final int PATIENCE_SECONDS = 60;
+    private static final int TIMEOUT_SECONDS = 60;
     private static final byte[] VALUE = new byte[100];
 
     private static final AtomicInteger NEXT_PORT =
             new AtomicInteger(12_000 + (int) (ProcessHandle.current().pid() % 8_000));
 
-    /** A UDP socket for each port that was handed out, which keeps other processes from handing it out while its node is stopped. */
+    /**
+     * One UDP socket per allocated port. It stops other processes from allocating the port while its node is stopped.
+     */
     private static final Queue<DatagramSocket> CLAIMS = new ConcurrentLinkedQueue<>();
 
     private final Path folder;
     private final int calls;
     private final Map<String, Integer> ports = new LinkedHashMap<>();
     private final Map<String, Node> running = new LinkedHashMap<>();
-    private final Semaphore slots = new Semaphore(IN_FLIGHT);
+    private final Semaphore permits = new Semaphore(IN_FLIGHT);
     private final LongAdder succeeded = new LongAdder();
 
     /**
-     * @param folder for the nodes' data
-     * @param calls how many each part has, at least 1
+     * @param folder parent of the nodes' data directories
+     * @param calls requests per phase, at least 1
      */
     TrainingRun(Path folder, int calls) {
         this.folder = folder;
@@ -93,26 +95,26 @@ public final class TrainingRun implements AutoCloseable {
         }
     }
 
-    /** @param arguments the folder for the nodes' data, which should be empty */
+    /** Runs the workload. The only argument is an empty directory for the nodes' data. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        Main.chooseLogFormat();
-        Main.lookForNoLeaks();
-        try (TrainingRun run = new TrainingRun(Path.of(arguments[0]), CALLS)) {
-            run.play();
+        Main.configureLogging();
+        Main.disableLeakDetection();
+        try (TrainingRun run = new TrainingRun(Path.of(arguments[0]), REQUESTS_PER_PHASE)) {
+            run.run();
         }
     }
 
     /**
-     * All of it, once.
+     * Runs every phase once.
      *
-     * @throws IllegalStateException when a node does not become ready, or a change of the ring is not carried out
+     * @throws IllegalStateException if a node does not become ready or a ring change fails
      */
-    void play() throws IOException, InterruptedException {
+    void run() throws IOException, InterruptedException {
         for (String founder : founders()) {
             start(founder);
         }
         awaitReady();
-        MurmurClient.Builder builder = MurmurClient.builder().callTimeout(Duration.ofSeconds(PATIENCE_SECONDS));
+        MurmurClient.Builder builder = MurmurClient.builder().callTimeout(Duration.ofSeconds(TIMEOUT_SECONDS));
         founders().forEach(name -> builder.seed(address(name)));
         try (MurmurClient client = builder.build()) {
             Cache<byte[], byte[]> cache = client.cache("default", Codec.bytes(), Codec.bytes());
@@ -120,25 +122,25 @@ public final class TrainingRun implements AutoCloseable {
                     List.of(ConsistencyLevel.QUORUM, ConsistencyLevel.ONE, ConsistencyLevel.ALL)) {
                 call(cache, level);
             }
-            redisCalls(node("a").respPort());
-            redisQuestions(node("a").respPort());
+            runRedisLoad(node("a").respPort());
+            sendHandshakeCommands(node("a").respPort());
             cache.blocking().clear();
             stop("c");
             call(cache, ConsistencyLevel.QUORUM);
             start("c");
-            meanwhile(cache, this::awaitReady);
+            runUnderLoad(cache, this::awaitReady);
             start("d");
-            meanwhile(cache, this::awaitReady);
-            meanwhile(cache, () -> leave("d"));
+            runUnderLoad(cache, this::awaitReady);
+            runUnderLoad(cache, () -> leave("d"));
         }
     }
 
-    /** How many calls of its own client succeeded. */
+    /** Returns the number of successful Java client requests. */
     long succeeded() {
         return succeeded.sum();
     }
 
-    /** The nodes that run, by name. */
+    /** Returns the running nodes, keyed by node name. */
     Map<String, Node> running() {
         return running;
     }
@@ -155,7 +157,7 @@ public final class TrainingRun implements AutoCloseable {
         return "127.0.0.1:" + ports.get(name);
     }
 
-    /** Below the range that the machine gives to outgoing connections, any of which could take a port before its node does. */
+    /** Reserves a port below the ephemeral range, so that no outgoing connection can take it before the node binds. */
     public static int freePort() {
         while (true) {
             int port = NEXT_PORT.getAndIncrement();
@@ -181,11 +183,11 @@ public final class TrainingRun implements AutoCloseable {
                 Map.entry("seeds", founders().stream().map(this::address).collect(Collectors.joining(","))),
                 Map.entry("initial-nodes", String.valueOf(FOUNDERS)),
                 Map.entry("shards", "1"),
-                // Longer than in production, so that a machine that is busy with other things fails no call.
+                // Longer than in production, so that requests do not time out on a busy machine.
                 Map.entry("timeouts.read", "10s"),
                 Map.entry("timeouts.write", "10s"),
-                // So small that tables are flushed and merged and rows evicted: else all that writes is compiled again
-                // when that first happens.
+                // Small enough to trigger flushes, compactions and row eviction. Otherwise their first occurrence
+                // deoptimizes the write path.
                 Map.entry("storage.memtable-bytes", "512KiB"),
                 Map.entry("storage.row-cache-bytes", "1536KiB"),
                 Map.entry("storage.free-disk-floor", "0"));
@@ -200,22 +202,22 @@ public final class TrainingRun implements AutoCloseable {
 
     private void awaitReady() throws InterruptedException {
         for (Map.Entry<String, Node> node : running.entrySet()) {
-            if (!node.getValue().awaitReady(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            if (!node.getValue().awaitReady(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw new IllegalStateException(node.getKey() + " is not ready: "
-                        + node.getValue().readiness().whyNot());
+                        + node.getValue().readiness().notReadyReason());
             }
         }
     }
 
-    /** Through the command line, so that its classes are in the archive as well. */
+    /** Runs {@code murmur leave}, so that the command-line classes are archived too. */
     private void leave(String name) throws IOException {
-        Node asked = node("a");
+        Node contact = node("a");
         int exitCode = Main.commandLine()
                 .execute(
                         "leave",
                         name,
                         "--http",
-                        "127.0.0.1:" + asked.httpPort(),
+                        "127.0.0.1:" + contact.httpPort(),
                         "--token-file",
                         folder.resolve("a").resolve(HttpToken.FILE).toString());
         if (exitCode != 0) {
@@ -224,14 +226,14 @@ public final class TrainingRun implements AutoCloseable {
         stop(name);
     }
 
-    /** Something that happens while calls go on. */
+    /** A cluster event to run under load. */
     private interface Event {
-        void happen() throws IOException, InterruptedException;
+        void run() throws IOException, InterruptedException;
     }
 
-    private void meanwhile(Cache<byte[], byte[]> cache, Event event) throws IOException, InterruptedException {
+    private void runUnderLoad(Cache<byte[], byte[]> cache, Event event) throws IOException, InterruptedException {
         CompletableFuture<Void> load = CompletableFuture.runAsync(() -> call(cache, ConsistencyLevel.QUORUM));
-        event.happen();
+        event.run();
         try {
             load.get();
         } catch (ExecutionException e) {
@@ -239,38 +241,38 @@ public final class TrainingRun implements AutoCloseable {
         }
     }
 
-    /** Half writes and half reads, some of each of the rarer kinds. */
+    /** Sends about half writes and half reads, with a few deletes and atomic operations. */
     private void call(Cache<byte[], byte[]> cache, ConsistencyLevel level) {
         CallOptions options = CallOptions.at(level);
         for (int call = 0; call < calls; call++) {
-            slots.acquireUninterruptibly();
+            permits.acquireUninterruptibly();
             byte[] key = key(call);
-            CompletableFuture<?> answer = switch (call % 32) {
+            CompletableFuture<?> response = switch (call % 32) {
                 case 0 -> cache.delete(key, options);
                 case 16 -> cache.putIfAbsent(key, VALUE);
                 default -> call % 2 == 0 ? cache.put(key, VALUE, options) : cache.get(key, options);
             };
-            answer.whenComplete((result, failure) -> {
+            response.whenComplete((result, failure) -> {
                 if (failure == null) {
                     succeeded.increment();
                 }
-                slots.release();
+                permits.release();
             });
         }
-        slots.acquireUninterruptibly(IN_FLIGHT);
-        slots.release(IN_FLIGHT);
+        permits.acquireUninterruptibly(IN_FLIGHT);
+        permits.release(IN_FLIGHT);
     }
 
     private static byte[] key(int number) {
         return "training-%d".formatted(number * 7919L % KEYS).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** In pipelines of a SET and a GET of the same key each, whose answers have a known length. */
-    private void redisCalls(int port) throws IOException {
+    /** Sends pipelined SET and GET pairs, whose replies have a known length. */
+    private void runRedisLoad(int port) throws IOException {
         String text = new String(VALUE, StandardCharsets.US_ASCII);
-        int answerBytes = "+OK\r\n".length() + "$100\r\n\r\n".length() + VALUE.length;
+        int replyBytes = "+OK\r\n".length() + "$100\r\n\r\n".length() + VALUE.length;
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            InputStream answers = socket.getInputStream();
+            InputStream replies = socket.getInputStream();
             for (int call = 0; call < calls; call += 2 * PIPELINED) {
                 StringBuilder pipeline = new StringBuilder();
                 for (int pair = 0; pair < PIPELINED; pair++) {
@@ -278,29 +280,29 @@ public final class TrainingRun implements AutoCloseable {
                     pipeline.append(command("SET", key, text)).append(command("GET", key));
                 }
                 socket.getOutputStream().write(pipeline.toString().getBytes(StandardCharsets.US_ASCII));
-                readAll(answers, PIPELINED * answerBytes);
+                readAll(replies, PIPELINED * replyBytes);
             }
-            // The first script of a process is slow otherwise.
+            // Without this, the first Lua script in a process is slow.
             for (int i = 0; i < SCRIPTS; i++) {
                 socket.getOutputStream()
                         .write(command("EVAL", SCRIPT, "1", "training-hash").getBytes(StandardCharsets.US_ASCII));
-                readAll(answers, ":1\r\n".length());
+                readAll(replies, ":1\r\n".length());
             }
         }
     }
 
-    /** What clients ask when they connect, and when a node has gone. */
-    private static void redisQuestions(int port) throws IOException {
+    /** Sends the commands that Redis clients use when they connect or fail over. */
+    private static void sendHandshakeCommands(int port) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            for (String question : QUESTIONS) {
-                socket.getOutputStream().write(command(question.split(" ")).getBytes(StandardCharsets.US_ASCII));
+            for (String line : HANDSHAKE_COMMANDS) {
+                socket.getOutputStream().write(command(line.split(" ")).getBytes(StandardCharsets.US_ASCII));
             }
             socket.getInputStream().readAllBytes();
         }
     }
 
-    private static void readAll(InputStream answers, int bytes) throws IOException {
-        if (answers.readNBytes(bytes).length < bytes) {
+    private static void readAll(InputStream replies, int bytes) throws IOException {
+        if (replies.readNBytes(bytes).length < bytes) {
             throw new IOException("the node has closed the connection of a Redis client");
         }
     }

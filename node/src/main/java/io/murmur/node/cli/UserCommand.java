@@ -18,16 +18,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command that prints an entry for the file of users. */
+/** Implements {@code murmur user}: prints an entry for the users file. */
 @Command(
         name = "user",
         mixinStandardHelpOptions = true,
-        description =
-                "Print an entry for the file of users, with the hash of a password that is asked for, or of a new token.",
+        description = "Print an entry for the users file, with the hash of a password or of a new token.",
         footer = {
             "",
-            "On a terminal the password is asked for, twice and without echo; else it is the first line of standard",
-            "input. It is never an argument. With the output redirected, Java takes it for no terminal.",
+            "On a terminal, prompts twice for the password without echo. If input or output",
+            "is redirected, reads the password from the first line of standard input.",
             "Examples:",
             "  ./murmur user alice                          # and copy what it prints",
             "  ./murmur user alice <password >>users.yaml",
@@ -41,7 +40,7 @@ final class UserCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "the user's name")
     private String name = "";
 
-    @Option(names = "--token", description = "make a token in the place of a password")
+    @Option(names = "--token", description = "generate a token instead of reading a password")
     private boolean token;
 
     @Override
@@ -61,7 +60,10 @@ final class UserCommand implements Callable<Integer> {
         }
     }
 
-    /** The launcher sees to it ({@code jdk.console}) that there is a console on a terminal alone, as it was up to Java 21. */
+    /**
+     * Returns the console, or null without a terminal. The launcher sets {@code jdk.console} to keep this Java 21
+     * behaviour.
+     */
     @SuppressWarnings("SystemConsoleNull")
     private static @Nullable Console console() {
         return System.console();
@@ -70,29 +72,29 @@ final class UserCommand implements Callable<Integer> {
     private String entry(String user, PrintWriter err) throws IOException {
         String secret;
         if (token) {
-            String made = SecretHash.OfToken.newToken();
-            err.println("the token, which is shown this once: " + made);
-            secret = "token: " + SecretHash.OfToken.of(made).text();
+            String newToken = SecretHash.OfToken.newToken();
+            err.println("token (shown only once): " + newToken);
+            secret = "token: " + SecretHash.OfToken.of(newToken).text();
         } else {
             Console console = console();
-            String password = console == null ? line() : typed(console);
+            String password = console == null ? line() : promptPassword(console);
             int bytes = password.getBytes(StandardCharsets.UTF_8).length;
             if (bytes < 1 || bytes > Credentials.MAX_SECRET_BYTES) {
                 throw new IllegalArgumentException(
-                        "a password has 1 to " + Credentials.MAX_SECRET_BYTES + " bytes, and this one " + bytes);
+                        "the password must be 1 to " + Credentials.MAX_SECRET_BYTES + " bytes long, but is " + bytes);
             }
-            secret = "password: " + SecretHash.OfPassword.make(password).text();
+            secret = "password: " + SecretHash.OfPassword.create(password).text();
         }
         return String.format("- name: '%s'%n  %s%n  rights: { \"*\": [read] }%n", user.replace("'", "''"), secret);
     }
 
-    private static String typed(Console console) {
-        char[] once = console.readPassword("password: ");
-        char[] again = console.readPassword("again: ");
-        if (once == null || !Arrays.equals(once, again)) {
-            throw new IllegalArgumentException("these were two different passwords");
+    private static String promptPassword(Console console) {
+        char[] password = console.readPassword("password: ");
+        char[] confirmation = console.readPassword("repeat password: ");
+        if (password == null || !Arrays.equals(password, confirmation)) {
+            throw new IllegalArgumentException("the passwords do not match");
         }
-        return new String(once);
+        return new String(password);
     }
 
     private static String line() throws IOException {

@@ -1,13 +1,13 @@
 /**
- * Command line of Murmur.
- *
+ * The {@code murmur} command line.
  * <ul>
- *   <li>{@link io.murmur.node.cli.Main}: all commands, and what their exit codes mean.
- *   <li>{@link io.murmur.node.cli.NodeCommand}: runs a node. {@link io.murmur.node.cli.TrainingRun}: what the JVM learns a node's code
- *       from.
- *   <li>{@link io.murmur.node.cli.GetCommand}, {@link io.murmur.node.cli.PutCommand}, {@link io.murmur.node.cli.DeleteCommand}: one key,
- *       with {@link io.murmur.node.cli.ClientOptions}; {@link io.murmur.node.cli.TraceText}: how such a call went.
- *   <li>{@link io.murmur.node.cli.ConfigCommand}, {@link io.murmur.node.cli.UserCommand}: settings and users.
+ *   <li>{@link io.murmur.node.cli.Main} lists the commands and exit codes.
+ *   <li>{@link io.murmur.node.cli.NodeCommand} runs a node. {@link io.murmur.node.cli.TrainingRun} trains the JVM's
+ *       ahead-of-time cache.
+ *   <li>{@link io.murmur.node.cli.GetCommand}, {@link io.murmur.node.cli.PutCommand} and
+ *       {@link io.murmur.node.cli.DeleteCommand} access a single key.
+ *   <li>{@link io.murmur.node.cli.ConfigCommand} lists settings, and {@link io.murmur.node.cli.UserCommand} hashes
+ *       credentials.
  * </ul>
  */
 @NullMarked

@@ -1,6 +1,6 @@
 package io.murmur.node.config;
 
-/** Error in a setting; the message is one line that names the key, the value, where it came from, and the remedy. */
+/** Thrown for an invalid configuration. The one-line message names the setting, its value, its source and the fix. */
 public final class ConfigurationException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

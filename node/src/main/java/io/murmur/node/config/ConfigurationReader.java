@@ -33,28 +33,29 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reader of the configuration, from file, environment and flags to a checked one; flags win over the environment, that over the file, that over the defaults.
+ * Reads and validates the node configuration. In order of precedence, the sources are command-line flags, environment
+ * variables, the YAML file and the defaults.
  */
 public final class ConfigurationReader {
 
-    /** Variables of the launcher and of other commands, which a node's environment may well have. */
-    private static final Set<String> OF_COMMANDS =
+    /** Environment variables of the launcher and the CLI. They are allowed although they are not node settings. */
+    private static final Set<String> CLI_VARIABLES =
             Set.of("MURMUR_JAVA_OPTIONS", "MURMUR_USER", "MURMUR_PASSWORD", "MURMUR_TOKEN");
 
-    private static final Duration SHORTEST_HINT_WINDOW = Duration.ofSeconds(10);
-    private static final Duration LONGEST = Duration.ofDays(365);
+    private static final Duration MIN_HINT_WINDOW = Duration.ofSeconds(10);
+    private static final Duration MAX_DURATION = Duration.ofDays(365);
 
-    private final Map<Setting, Said> values = new EnumMap<>(Setting.class);
+    private final Map<Setting, SettingValue> values = new EnumMap<>(Setting.class);
 
     private ConfigurationReader() {}
 
     /**
-     * Reads and checks.
+     * Reads and validates the configuration.
      *
      * @param file a YAML file, or null for none
-     * @param environment as of {@link System#getenv()}; only names that begin with {@code MURMUR_} matter
-     * @param flags by key
-     * @throws ConfigurationException on anything wrong, with the remedy
+     * @param environment the environment variables, as from {@link System#getenv()}; only {@code MURMUR_*} are used
+     * @param flags the command-line values, by setting key
+     * @throws ConfigurationException if the file is unreadable, or a setting is unknown or invalid
      */
     public static NodeConfiguration read(
             @Nullable Path file, Map<String, String> environment, Map<String, String> flags) {
@@ -64,7 +65,7 @@ public final class ConfigurationReader {
         }
         reader.readEnvironment(environment);
         flags.forEach((key, value) -> reader.set(key, value, "the command line"));
-        return reader.checked();
+        return reader.validate();
     }
 
     private void readFile(Path file) {
@@ -83,7 +84,7 @@ public final class ConfigurationReader {
         }
         if (root != null && !root.isMissingNode() && !root.isNull()) {
             if (!root.isObject()) {
-                throw new ConfigurationException("the configuration file " + file + " must hold 'key: value' lines");
+                throw new ConfigurationException("the configuration file " + file + " must contain 'key: value' lines");
             }
             readTree("", root, file);
         }
@@ -101,7 +102,7 @@ public final class ConfigurationReader {
         }
     }
 
-    /** Lists become what one would write in a flag: items with commas; the keys of an item with colons. */
+    /** Converts a YAML value to flag syntax: commas separate list items, and colons separate an item's fields. */
     private static String text(JsonNode value) {
         if (value.isArray()) {
             List<String> items = new ArrayList<>();
@@ -124,68 +125,70 @@ public final class ConfigurationReader {
     private void readEnvironment(Map<String, String> environment) {
         Set<String> known = new HashSet<>();
         for (Setting setting : Setting.values()) {
-            String name = setting.environment();
+            String name = setting.environmentVariable();
             known.add(name);
             String value = environment.get(name);
             if (value != null) {
-                values.put(setting, new Said(setting, value, name));
+                values.put(setting, new SettingValue(setting, value, name));
             }
         }
         for (String name : environment.keySet()) {
-            if (name.startsWith("MURMUR_") && !known.contains(name) && !OF_COMMANDS.contains(name)) {
+            if (name.startsWith("MURMUR_") && !known.contains(name) && !CLI_VARIABLES.contains(name)) {
                 String key = name.substring("MURMUR_".length())
                         .toLowerCase(Locale.ROOT)
                         .replace('_', '-');
-                String meant = Setting.nearest(key);
-                throw new ConfigurationException("the environment has " + name + ", which is no setting; did you mean "
-                        + Objects.requireNonNull(Setting.ofKey(meant)).environment()
-                        + "? './murmur config' lists all");
+                String suggestion = Setting.nearest(key);
+                throw new ConfigurationException("the environment contains " + name
+                        + ", which is not a known setting; did you mean "
+                        + Objects.requireNonNull(Setting.ofKey(suggestion)).environmentVariable()
+                        + "? './murmur config' lists all settings");
             }
         }
     }
 
-    private void set(String key, String value, String where) {
+    private void set(String key, String value, String source) {
         Setting setting = Setting.ofKey(key);
         if (setting == null) {
-            throw new ConfigurationException("'" + key + "' (from " + where + ") is no setting; did you mean '"
-                    + Setting.nearest(key) + "'? './murmur config' lists all");
+            throw new ConfigurationException(
+                    "'" + key + "' (from " + source + ") is not a known setting; did you mean '" + Setting.nearest(key)
+                            + "'? './murmur config' lists all settings");
         }
-        values.put(setting, new Said(setting, value, where));
+        values.put(setting, new SettingValue(setting, value, source));
     }
 
     private String raw(Setting setting) {
-        return said(setting).value();
+        return settingValue(setting).value();
     }
 
-    private Said said(Setting setting) {
-        Said said = values.get(setting);
-        return said == null ? new Said(setting, setting.fallback(), "the default") : said;
+    private SettingValue settingValue(Setting setting) {
+        SettingValue settingValue = values.get(setting);
+        return settingValue == null ? new SettingValue(setting, setting.defaultValue(), "the default") : settingValue;
     }
 
     private <T> T get(Setting setting, Function<String, T> parse) {
-        Said said = said(setting);
+        SettingValue settingValue = settingValue(setting);
         try {
-            return parse.apply(said.value());
+            return parse.apply(settingValue.value());
         } catch (IllegalArgumentException e) {
-            throw new ConfigurationException(
-                    setting.key() + " is '" + said.shown() + "' (from " + said.from() + "): " + e.getMessage());
+            throw new ConfigurationException(setting.key() + " is '" + settingValue.displayValue() + "' (from "
+                    + settingValue.source() + "): " + e.getMessage());
         }
     }
 
-    private int number(Setting setting, long least, long most) {
-        return get(setting, text -> (int) Setting.number(text, least, most));
+    private int number(Setting setting, long min, long max) {
+        return get(setting, text -> (int) Setting.number(text, min, max));
     }
 
-    private String word(Setting setting) {
+    private String identifier(Setting setting) {
         return get(setting, text -> {
             if (!CacheSettings.isValidName(text)) {
-                throw new IllegalArgumentException("1 to 64 of a-z A-Z 0-9 . _ - are needed");
+                throw new IllegalArgumentException("it must be 1 to 64 characters from a-z A-Z 0-9 . _ -");
             }
             return text;
         });
     }
 
-    private NodeConfiguration checked() {
+    private NodeConfiguration validate() {
         String host = get(Setting.HOST, ConfigurationReader::notEmpty);
         String advertised = raw(Setting.ADVERTISED_HOST).strip();
         List<String> seeds = get(
@@ -196,14 +199,15 @@ public final class ConfigurationReader {
                         .toList());
         int initialNodes = number(Setting.INITIAL_NODES, 0, 1000);
         int replicas = number(Setting.REPLICAS, 1, 16);
-        int saidShards = number(Setting.SHARDS, 0, 256);
-        int shards = saidShards == 0 ? Math.min(256, Runtime.getRuntime().availableProcessors()) : saidShards;
+        int configuredShards = number(Setting.SHARDS, 0, 256);
+        int shards =
+                configuredShards == 0 ? Math.min(256, Runtime.getRuntime().availableProcessors()) : configuredShards;
         HeapShares shares = HeapShares.ofThisJvm(shards);
         Map<String, CacheSettings> caches = get(Setting.CACHES, text -> caches(text, replicas));
         RespSettings resp = resp(caches);
         return new NodeConfiguration(
-                word(Setting.CLUSTER),
-                word(Setting.NAME),
+                identifier(Setting.CLUSTER),
+                identifier(Setting.NAME),
                 get(Setting.DATA, text -> Path.of(notEmpty(text))),
                 host,
                 advertised.isEmpty() ? host : advertised,
@@ -214,13 +218,13 @@ public final class ConfigurationReader {
                 raw(Setting.HTTP_TOKEN_FILE).isBlank()
                         ? null
                         : Path.of(raw(Setting.HTTP_TOKEN_FILE).strip()),
-                get(Setting.RESP_ENABLED, Setting::yesOrNo) ? resp : null,
-                word(Setting.REGION),
-                word(Setting.ZONE),
+                get(Setting.RESP_ENABLED, Setting::parseBoolean) ? resp : null,
+                identifier(Setting.REGION),
+                identifier(Setting.ZONE),
                 number(Setting.WEIGHT, 1, Member.MAX_WEIGHT),
                 seeds,
                 initialNodes == 0 ? Math.max(1, seeds.size()) : initialNodes,
-                get(Setting.JOIN, Setting::yesOrNo),
+                get(Setting.JOIN, Setting::parseBoolean),
                 raw(Setting.REPLACE).strip(),
                 get(Setting.PARTITIONS, ConfigurationReader::partitions),
                 replicas,
@@ -237,19 +241,19 @@ public final class ConfigurationReader {
                 duration(Setting.MAX_CLOCK_DRIFT),
                 duration(Setting.DRAIN_TIMEOUT),
                 number(Setting.MAX_PENDING, 1, 10_000_000),
-                get(Setting.HEDGE_SHARE, text -> Setting.share(text, 1)),
+                get(Setting.HEDGE_SHARE, text -> Setting.fraction(text, 1)),
                 duration(Setting.SLOW_REQUEST_THRESHOLD, 0),
                 size(Setting.STREAMING_RATE, 64 << 10, 1L << 40),
                 duration(Setting.REPAIR_INTERVAL),
-                get(Setting.HINTS, Setting::yesOrNo),
+                get(Setting.HINTS, Setting::parseBoolean),
                 hintWindow(),
-                ofHeap(Setting.MEMTABLE_BYTES, 64 << 10, 16L << 30, shares.memtableBytes()),
+                heapCappedSize(Setting.MEMTABLE_BYTES, 64 << 10, 16L << 30, shares.memtableBytes()),
                 rowCacheBytes(shares),
                 bytes(Setting.LOG_SEGMENT_BYTES, 64 << 10, 1 << 30),
                 duration(Setting.SYNC_INTERVAL),
-                get(Setting.FREE_DISK_FLOOR, text -> Setting.share(text, 0.9)),
-                get(Setting.SECURITY, Setting::yesOrNo) ? security() : null,
-                Arrays.stream(Setting.values()).map(this::said).toList());
+                get(Setting.FREE_DISK_FLOOR, text -> Setting.fraction(text, 0.9)),
+                get(Setting.SECURITY, Setting::parseBoolean) ? security() : null,
+                Arrays.stream(Setting.values()).map(this::settingValue).toList());
     }
 
     /** Includes the Redis settings even if this node has no Redis port, because it may found the cluster. */
@@ -258,14 +262,15 @@ public final class ConfigurationReader {
                 Setting.HINT_WINDOW.key(), Setting.format(hintWindow()),
                 Setting.MAX_CLOCK_DRIFT.key(), Setting.format(duration(Setting.MAX_CLOCK_DRIFT)),
                 Setting.RESP_CACHE.key(), resp.cache().name(),
-                Setting.RESP_CACHE_BY_PREFIX.key(), Boolean.toString(resp.choosesByPrefix()));
+                Setting.RESP_CACHE_BY_PREFIX.key(), Boolean.toString(resp.routesByPrefix()));
     }
 
     private RespSettings resp(Map<String, CacheSettings> caches) {
         CacheSettings cache = get(Setting.RESP_CACHE, name -> {
             CacheSettings named = caches.get(name.strip());
             if (named == null) {
-                throw new IllegalArgumentException("it is none of the caches: " + String.join(", ", caches.keySet()));
+                throw new IllegalArgumentException(
+                        "it must be one of the configured caches: " + String.join(", ", caches.keySet()));
             }
             return named;
         });
@@ -273,11 +278,11 @@ public final class ConfigurationReader {
                 number(Setting.RESP_PORT, 0, 65535),
                 cache,
                 number(Setting.RESP_MAX_CONNECTIONS, 1, 1_000_000),
-                get(Setting.RESP_CACHE_BY_PREFIX, Setting::yesOrNo),
-                get(Setting.RESP_HOLD_SOCKETS, Setting::yesOrNo));
+                get(Setting.RESP_CACHE_BY_PREFIX, Setting::parseBoolean),
+                get(Setting.RESP_HOLD_SOCKETS, Setting::parseBoolean));
     }
 
-    /** All that is missing is said at once. */
+    /** Reads the security settings, and reports all missing ones in a single error. */
     private SecuritySettings security() {
         String missing = Stream.of(Setting.TLS_CERTIFICATE, Setting.TLS_KEY, Setting.TLS_TRUST, Setting.USERS)
                 .filter(setting -> raw(setting).isBlank())
@@ -285,8 +290,8 @@ public final class ConfigurationReader {
                 .collect(Collectors.joining(", "));
         if (!missing.isEmpty()) {
             throw new ConfigurationException(
-                    "security is on (from " + said(Setting.SECURITY).from() + ") and needs " + missing
-                            + " as well; docs/security.md shows how to make them");
+                    "security is on (from " + settingValue(Setting.SECURITY).source() + ") and needs " + missing
+                            + " as well; docs/guides/security.md shows how to create these files");
         }
         Setting peerTrust = raw(Setting.TLS_PEER_TRUST).isBlank() ? Setting.TLS_TRUST : Setting.TLS_PEER_TRUST;
         return new SecuritySettings(
@@ -307,10 +312,10 @@ public final class ConfigurationReader {
         }
         if (!raw(Setting.HTTP_TOKEN_FILE).isBlank()) {
             throw new ConfigurationException(
-                    "http.token (from " + said(Setting.HTTP_TOKEN).from()
+                    "http.token (from " + settingValue(Setting.HTTP_TOKEN).source()
                             + ") and http.token-file (from "
-                            + said(Setting.HTTP_TOKEN_FILE).from()
-                            + ") both say what the token is; leave one out");
+                            + settingValue(Setting.HTTP_TOKEN_FILE).source()
+                            + ") are both set; remove one of them");
         }
         return new Secret(get(Setting.HTTP_TOKEN, Setting::token));
     }
@@ -319,24 +324,24 @@ public final class ConfigurationReader {
         return duration(setting, 1);
     }
 
-    private Duration duration(Setting setting, long leastMillis) {
+    private Duration duration(Setting setting, long minMillis) {
         return get(setting, text -> {
             Duration duration = Setting.duration(text);
-            if (duration.compareTo(Duration.ofMillis(leastMillis)) < 0 || duration.compareTo(LONGEST) > 0) {
+            if (duration.compareTo(Duration.ofMillis(minMillis)) < 0 || duration.compareTo(MAX_DURATION) > 0) {
                 throw new IllegalArgumentException(
-                        "it must be from " + leastMillis + "ms to " + LONGEST.toDays() + "d");
+                        "it must be from " + minMillis + "ms to " + MAX_DURATION.toDays() + "d");
             }
             return duration;
         });
     }
 
-    /** A hint is under way for some seconds, and is not to arrive behind the window's end. */
+    /** Reads the hint window. It has a minimum because delivery can take seconds and must finish within the window. */
     private Duration hintWindow() {
         return get(Setting.HINT_WINDOW, text -> {
             Duration window = Setting.duration(text);
-            if (window.compareTo(SHORTEST_HINT_WINDOW) < 0 || window.compareTo(LONGEST) > 0) {
+            if (window.compareTo(MIN_HINT_WINDOW) < 0 || window.compareTo(MAX_DURATION) > 0) {
                 throw new IllegalArgumentException(
-                        "it must be from " + SHORTEST_HINT_WINDOW.toSeconds() + "s to " + LONGEST.toDays() + "d");
+                        "it must be from " + MIN_HINT_WINDOW.toSeconds() + "s to " + MAX_DURATION.toDays() + "d");
             }
             return window;
         });
@@ -347,35 +352,38 @@ public final class ConfigurationReader {
         return bytes == 0 ? Long.MAX_VALUE : bytes;
     }
 
-    private long size(Setting setting, long least, long most) {
+    private long size(Setting setting, long min, long max) {
         return get(setting, text -> {
             long bytes = Setting.bytes(text);
-            if (bytes < least || bytes > most) {
-                throw new IllegalArgumentException("it must be from " + least + " to " + most + " bytes");
+            if (bytes < min || bytes > max) {
+                throw new IllegalArgumentException("it must be from " + min + " to " + max + " bytes");
             }
             return bytes;
         });
     }
 
-    /** The default, also where a file repeats it, is made smaller when it is more than this share of the heap. */
-    private long ofHeap(Setting setting, long least, long most, long share) {
-        long bytes = size(setting, least, most);
-        return !raw(setting).equals(setting.fallback()) ? bytes : Math.max(least, Math.min(bytes, share));
+    /**
+     * Reads a size. If it equals the default, even when set explicitly, it is capped at {@code share} bytes to fit the
+     * heap.
+     */
+    private long heapCappedSize(Setting setting, long min, long max, long share) {
+        long bytes = size(setting, min, max);
+        return !raw(setting).equals(setting.defaultValue()) ? bytes : Math.max(min, Math.min(bytes, share));
     }
 
     private long rowCacheBytes(HeapShares shares) {
-        long bytes = ofHeap(Setting.ROW_CACHE_BYTES, 0, 1L << 40, shares.rowCacheBytes());
+        long bytes = heapCappedSize(Setting.ROW_CACHE_BYTES, 0, 1L << 40, shares.rowCacheBytes());
         return get(Setting.ROW_CACHE_BYTES, text -> {
             if (bytes > shares.maxRowCacheBytes()) {
-                throw new IllegalArgumentException("this JVM has room for " + shares.maxRowCacheBytes()
+                throw new IllegalArgumentException("this JVM's heap size allows at most " + shares.maxRowCacheBytes()
                         + " bytes; raise -Xmx in MURMUR_JAVA_OPTIONS");
             }
             return bytes;
         });
     }
 
-    private int bytes(Setting setting, long least, int most) {
-        return (int) size(setting, least, most);
+    private int bytes(Setting setting, long min, int max) {
+        return (int) size(setting, min, max);
     }
 
     private static String notEmpty(String text) {
@@ -397,19 +405,22 @@ public final class ConfigurationReader {
         Map<String, CacheSettings> caches = new LinkedHashMap<>();
         for (String item : Setting.list(text)) {
             List<String> parts = List.of(item.split(":", -1));
-            CacheSettings cache = CacheWords.cache(parts.get(0), parts.subList(1, parts.size()), replicas);
+            CacheSettings cache = CacheSettingsParser.parse(parts.get(0), parts.subList(1, parts.size()), replicas);
             if (caches.put(cache.name(), cache) != null) {
-                throw new IllegalArgumentException("'" + cache.name() + "' stands there twice");
+                throw new IllegalArgumentException("'" + cache.name() + "' is defined twice");
             }
         }
-        caches.putIfAbsent("default", CacheWords.cache("default", List.of(), replicas));
+        caches.putIfAbsent("default", CacheSettingsParser.parse("default", List.of(), replicas));
         if (caches.size() > CacheSteps.MAX_CACHES) {
             throw new IllegalArgumentException("a cluster can have at most " + CacheSteps.MAX_CACHES + " caches");
         }
         return caches;
     }
 
-    /** Made only when there is a file, since that takes a quarter of a second. A key that stands twice would otherwise win over itself in silence. */
+    /**
+     * Creates the YAML parser. This takes about 250 ms, so it is only done when there is a file. Duplicate keys are
+     * rejected, because the last one would otherwise win silently.
+     */
     private static YAMLMapper yaml() {
         return YAMLMapper.builder(YAMLFactory.builder()
                         .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)

@@ -11,12 +11,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Configuration of a node, checked. What each value means is said once, in {@link Setting}.
+ * The validated configuration of a node. {@link Setting} describes each value.
  *
- * @param resp null where there is no port for Redis clients
+ * @param resp null if the Redis port is disabled
  * @param fixedSettings this node's values for {@link io.murmur.model.ring.Ring#fixedSettings}
- * @param security null where it is off
- * @param said every setting as it was said, and where
+ * @param security null if security is off
+ * @param rawValues the raw value and the source of every setting
  */
 public record NodeConfiguration(
         String cluster,
@@ -61,35 +61,35 @@ public record NodeConfiguration(
         Duration syncInterval,
         double freeDiskFloor,
         @Nullable SecuritySettings security,
-        List<Said> said) {
+        List<SettingValue> rawValues) {
 
     public static final String DEFAULT_REGION = "region-1";
     public static final String DEFAULT_ZONE = "zone-a";
 
-    /** For clocks that differ, and for hints that are on their way when the window ends. */
-    private static final Duration LONGEST_PURGE_MARGIN = Duration.ofMinutes(10);
+    /** The purge margin allows for clock drift, and for hints that are in flight when the hint window ends. */
+    private static final Duration MAX_PURGE_MARGIN = Duration.ofMinutes(10);
 
-    private static final Duration SHORTEST_PURGE_MARGIN = Duration.ofSeconds(5);
+    private static final Duration MIN_PURGE_MARGIN = Duration.ofSeconds(5);
 
-    /** How old the dead are, at least, when they are forgotten: the hint window and a margin. */
+    /** Returns the minimum age at which tombstones and expired cells are purged: the hint window plus a margin. */
     public Duration purgeAfter() {
         Duration tenth = hintWindow.dividedBy(10);
-        Duration margin = tenth.compareTo(LONGEST_PURGE_MARGIN) > 0 ? LONGEST_PURGE_MARGIN : tenth;
-        Duration drift = maxClockDrift.multipliedBy(4).plus(SHORTEST_PURGE_MARGIN);
+        Duration margin = tenth.compareTo(MAX_PURGE_MARGIN) > 0 ? MAX_PURGE_MARGIN : tenth;
+        Duration drift = maxClockDrift.multipliedBy(4).plus(MIN_PURGE_MARGIN);
         return hintWindow.plus(margin.compareTo(drift) > 0 ? margin : drift);
     }
 
-    /** {@code host:port} at which nodes and clients reach this node. */
+    /** Returns the {@code host:port} at which peers and clients reach this node. */
     public String address() {
         return advertisedHost + ":" + port;
     }
 
-    /** Whether this node is one of the seeds; where none is named, it is the only one. */
+    /** Returns whether this node is a seed. If no seeds are configured, it is the only seed. */
     public boolean isSeed() {
         return seeds.isEmpty() || seeds.contains(address()) || seeds.contains(host + ":" + port);
     }
 
-    /** The seeds but for this node itself. */
+    /** Returns the seed addresses, excluding this node's. */
     public List<String> otherSeeds() {
         return seeds.stream()
                 .filter(seed -> !seed.equals(address()) && !seed.equals(host + ":" + port))

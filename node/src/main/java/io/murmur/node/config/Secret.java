@@ -1,9 +1,9 @@
 package io.murmur.node.config;
 
-/** Secret, which must not show up in logs or on pages; its {@code toString} does not tell it. */
+/** A value that must not appear in logs or HTTP responses. {@code toString} returns a mask. */
 public record Secret(String value) {
 
-    /** In place of a secret. */
+    /** The text displayed instead of a secret. */
     public static final String MASK = "********";
 
     @Override

@@ -1,12 +1,13 @@
 /**
- * What a node goes by.
- *
+ * The node configuration.
  * <ul>
- *   <li>{@link io.murmur.node.config.NodeConfiguration}: the values; {@link io.murmur.security.SecuritySettings}: those of security.
- *   <li>{@link io.murmur.node.config.Setting}: the one table of keys, from which parser, checks and documentation come.
- *   <li>{@link io.murmur.node.config.Said}: where one came from; {@link io.murmur.node.config.Secret}: one that is not shown.
- *   <li>{@link io.murmur.node.config.ConfigurationReader}: from file, environment and flags to values.
- *   <li>{@link io.murmur.node.config.ConfigurationException}: what is wrong, where, and what to do.
+ *   <li>{@link io.murmur.node.config.NodeConfiguration}: the validated values, including
+ *       {@link io.murmur.security.SecuritySettings}.
+ *   <li>{@link io.murmur.node.config.Setting}: all keys, with their defaults and descriptions.
+ *   <li>{@link io.murmur.node.config.Said}: a raw value and its source; {@link io.murmur.node.config.Secret}: a value
+ *       that is masked in output.
+ *   <li>{@link io.murmur.node.config.ConfigurationReader}: reads the file, environment variables and flags.
+ *   <li>{@link io.murmur.node.config.ConfigurationException}: reports an invalid setting.
  * </ul>
  */
 @NullMarked

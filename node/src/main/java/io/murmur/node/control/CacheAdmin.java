@@ -9,7 +9,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
-import io.murmur.node.config.CacheWords;
+import io.murmur.node.config.CacheSettingsParser;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
@@ -21,47 +21,50 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Administration of caches while the cluster runs. A change is agreed on by the nodes ({@link CacheChange}), and is done when all that are alive have
- * heard of it, so that the next call may go to any of them. Callable from any thread; futures fail with {@link Refused} and complete on threads
- * that must not block.
+ * Creates, alters, clears and drops caches at run time. The nodes agree on each {@link CacheChange}, and the operation
+ * completes once all live nodes have applied it, so the next request can go to any node.
+ *
+ * <p>Thread-safe. Futures fail with {@link Refused}, and their callbacks must not block.
  */
 public final class CacheAdmin {
 
-    /** Whoever is alive and has not heard by then hears later. */
-    private static final Duration HEARD_WITHIN = Duration.ofSeconds(5);
+    /**
+     * How long to wait for all live nodes to apply a change. Slower nodes apply it after the operation has completed.
+     */
+    private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final long LOOK_AGAIN_MILLIS = 20;
+    private static final long POLL_MILLIS = 20;
 
-    private static final Duration CLEARED_WITHIN = Duration.ofSeconds(10);
+    private static final Duration CLEAR_TIMEOUT = Duration.ofSeconds(10);
 
     private final Engine engine;
     private final Caches caches;
     private final Clock clock;
     private final ScheduledExecutorService loop;
 
-    /** Refusal of what was asked for; the message says why, and what to do. */
+    /** Signals that a cache operation was rejected or has failed. The message gives the reason and the fix. */
     public static final class Refused extends Exception {
         private static final long serialVersionUID = 1L;
-        private final boolean isUnknown;
+        private final boolean isUnknownCache;
 
-        Refused(String why, boolean isUnknown) {
-            super(why);
-            this.isUnknown = isUnknown;
+        Refused(String reason, boolean isUnknownCache) {
+            super(reason);
+            this.isUnknownCache = isUnknownCache;
         }
 
-        /** Returns the refusal that a future has failed with. */
+        /** Extracts the rejection from a future's failure, or converts any other exception to one. */
         public static Refused of(Throwable failure) {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             return cause instanceof Refused refused ? refused : new Refused("the node failed: " + cause, false);
         }
 
-        /** Returns whether there is no such cache. */
-        public boolean isUnknown() {
-            return isUnknown;
+        /** Returns whether the operation failed because the cache does not exist. */
+        public boolean isUnknownCache() {
+            return isUnknownCache;
         }
     }
 
-    /** @param loop runs what is looked at again */
+    /** @param loop runs polling tasks and callbacks */
     public CacheAdmin(Engine engine, Caches caches, Clock clock, ScheduledExecutorService loop) {
         this.engine = engine;
         this.caches = caches;
@@ -69,70 +72,71 @@ public final class CacheAdmin {
         this.loop = loop;
     }
 
-    /** Returns the caches that can be used, those of the configuration first. */
+    /** Returns the usable caches, starting with those in the configuration. */
     public CompletableFuture<List<CacheSettings>> list() {
         return withRing(ring -> CompletableFuture.completedFuture(List.copyOf(caches.all())));
     }
 
     /**
-     * Makes a cache. Without effect when it is there already with the same settings, so that it can be asked for twice.
+     * Creates a cache. Idempotent: succeeds if the cache already exists with the same settings.
      *
-     * @param said its settings; see {@link CacheWords}. A {@link Database} takes the other settings from its parent.
+     * @param assignments the settings; see {@link CacheSettingsParser}. A {@link Database} inherits the others from its
+     *     parent.
      */
-    public CompletableFuture<CacheSettings> create(String name, List<String> said) {
+    public CompletableFuture<CacheSettings> create(String name, List<String> assignments) {
         return withRing(ring -> {
             Database database = Database.of(name);
             CacheSettings parent = database.index() == 0 ? null : caches.get(database.parent());
-            CacheSettings wanted = parent == null
-                    ? CacheWords.cache(name, said, ring.replicas())
-                    : CacheWords.over(parent.withName(name), said, ring.replicas());
-            CacheSettings there = caches.get(name);
-            if (there != null && !there.equals(wanted)) {
-                throw new IllegalArgumentException("there is a cache '" + name
-                        + "' already, with other settings; './murmur cache set' changes them");
+            CacheSettings requested = parent == null
+                    ? CacheSettingsParser.parse(name, assignments, ring.replicas())
+                    : CacheSettingsParser.override(parent.withName(name), assignments, ring.replicas());
+            CacheSettings existing = caches.get(name);
+            if (existing != null && !existing.equals(requested)) {
+                throw new IllegalArgumentException("cache '" + name
+                        + "' already exists with different settings; change them with './murmur cache set'");
             }
-            return there != null
-                    ? heardByAll(ring).thenApply(ignored -> wanted)
-                    : agree(new CacheChange.Create(wanted)).thenApply(ignored -> wanted);
+            return existing != null
+                    ? awaitPropagation(ring).thenApply(ignored -> requested)
+                    : propose(new CacheChange.Create(requested)).thenApply(ignored -> requested);
         });
     }
 
     /**
-     * Gives a cache other settings. What is not said stays as it is.
+     * Changes the given settings of a cache, and leaves the others unchanged.
      *
-     * @param said see {@link CacheWords}
+     * @param assignments the settings; see {@link CacheSettingsParser}
      */
-    public CompletableFuture<CacheSettings> set(String name, List<String> said) {
+    public CompletableFuture<CacheSettings> set(String name, List<String> assignments) {
         return withRing(ring -> {
-            CacheSettings former = caches.get(name);
-            if (former == null || name.equals(Caches.FUNCTIONS)) {
+            CacheSettings previous = caches.get(name);
+            if (previous == null || name.equals(Caches.FUNCTIONS)) {
                 return unknown(name);
             }
-            CacheSettings wanted = CacheWords.over(former, said, ring.replicas());
-            if (wanted.replicas() != former.replicas()) {
-                throw new IllegalArgumentException("cache '" + name + "' has " + former.replicas()
-                        + " replicas, which is fixed when a cache is made; make another");
+            CacheSettings requested = CacheSettingsParser.override(previous, assignments, ring.replicas());
+            if (requested.replicas() != previous.replicas()) {
+                throw new IllegalArgumentException("cache '" + name + "' has " + previous.replicas()
+                        + " replicas, which cannot be changed after creation; create a new cache instead");
             }
-            if (wanted.equals(former)) {
-                return CompletableFuture.completedFuture(wanted);
+            if (requested.equals(previous)) {
+                return CompletableFuture.completedFuture(requested);
             }
-            return agree(new CacheChange.Alter(former, wanted)).thenApply(ignored -> wanted);
+            return propose(new CacheChange.Alter(previous, requested)).thenApply(ignored -> requested);
         });
     }
 
-    /** Clears a cache: all that was written before is gone on completion. */
+    /** Removes all entries that were written to a cache before this call. */
     public CompletableFuture<Void> clear(String name) {
-        if (caches.getToClear(name) == null) {
+        if (caches.getIncludingClosed(name) == null) {
             return unknown(name);
         }
         CompletableFuture<Void> cleared = new CompletableFuture<>();
         long now = clock.monotonicNanos();
-        ClientRequest.Clear clear = new ClientRequest.Clear(0, 0, now + CLEARED_WITHIN.toNanos(), name, null);
+        ClientRequest.Clear clear = new ClientRequest.Clear(0, 0, now + CLEAR_TIMEOUT.toNanos(), name, null);
         engine.call(clear, now, loop, reply -> {
             if (((ClientReply.One) reply).result() instanceof ClientReply.Failed failed) {
                 cleared.completeExceptionally(new Refused(
-                        "cache '" + name + "' may hold old values still ("
-                                + failed.failure().message() + "); do the same again when enough nodes are there",
+                        "cache '" + name + "' may still contain old values ("
+                                + failed.failure().message() + "); retry when enough nodes are reachable",
                         false));
             } else {
                 cleared.complete(null);
@@ -141,20 +145,20 @@ public final class CacheAdmin {
         return cleared;
     }
 
-    /** Drops a cache with its entries and its databases. One that was broken off is finished by doing it again. */
+    /** Drops a cache with its entries and its Redis databases. Repeat the call to finish an interrupted drop. */
     public CompletableFuture<Void> drop(String name) {
         return withRing(ring -> {
             if (caches.isConfigured(name)) {
-                throw new IllegalArgumentException(
-                        "cache '" + name
-                                + "' is in the nodes' configuration ('caches'); take it out there and start them again, or clear it");
+                throw new IllegalArgumentException("cache '" + name
+                        + "' is in the nodes' configuration ('caches'); remove it there and restart the"
+                        + " nodes, or clear the cache instead");
             }
             return !ring.caches().containsKey(name)
                     ? unknown(name)
-                    : agree(new CacheChange.Close(name))
+                    : propose(new CacheChange.Close(name))
                             .thenCompose(ignored -> dropDatabases(name))
                             .thenCompose(ignored -> clear(name))
-                            .thenCompose(ignored -> agree(new CacheChange.Drop(name)))
+                            .thenCompose(ignored -> propose(new CacheChange.Drop(name)))
                             .thenApply(ignored -> null);
         });
     }
@@ -163,7 +167,7 @@ public final class CacheAdmin {
         CompletableFuture<Void> dropped = CompletableFuture.completedFuture(null);
         for (int index = 1; index < Database.COUNT; index++) {
             String name = new Database(parent, index).cache();
-            if (caches.getToClear(name) != null && !caches.isConfigured(name)) {
+            if (caches.getIncludingClosed(name) != null && !caches.isConfigured(name)) {
                 dropped = dropped.thenCompose(ignored -> drop(name));
             }
         }
@@ -172,13 +176,14 @@ public final class CacheAdmin {
 
     private static <T> CompletableFuture<T> unknown(String name) {
         return CompletableFuture.failedFuture(
-                new Refused("there is no cache '" + name + "'; './murmur cache list' shows which there are", true));
+                new Refused("there is no cache '" + name + "'; './murmur cache list' shows the existing caches", true));
     }
 
     private <T> CompletableFuture<T> withRing(Function<Ring, CompletableFuture<T>> change) {
         Ring ring = engine.ring();
         if (ring == null) {
-            return CompletableFuture.failedFuture(new Refused("there is no ring yet; ask again in a moment", false));
+            return CompletableFuture.failedFuture(
+                    new Refused("there is no ring yet; retry when the cluster has formed", false));
         }
         try {
             return change.apply(ring);
@@ -187,39 +192,42 @@ public final class CacheAdmin {
         }
     }
 
-    private CompletableFuture<Void> agree(CacheChange change) {
+    private CompletableFuture<Void> propose(CacheChange change) {
         CompletableFuture<Ring> agreed = new CompletableFuture<>();
-        engine.change(change, (ring, refusal) -> {
+        engine.change(change, (ring, error) -> {
             if (ring == null) {
-                agreed.completeExceptionally(new Refused(String.valueOf(refusal), false));
+                agreed.completeExceptionally(new Refused(String.valueOf(error), false));
             } else {
                 agreed.complete(ring);
             }
         });
-        return agreed.thenCompose(this::heardByAll);
+        return agreed.thenCompose(this::awaitPropagation);
     }
 
-    private CompletableFuture<Void> heardByAll(Ring ring) {
-        CompletableFuture<Void> heard = new CompletableFuture<>();
-        awaitAll(ring.epoch(), clock.monotonicNanos() + HEARD_WITHIN.toNanos(), heard);
-        return heard;
+    private CompletableFuture<Void> awaitPropagation(Ring ring) {
+        CompletableFuture<Void> propagated = new CompletableFuture<>();
+        awaitAll(ring.epoch(), clock.monotonicNanos() + PROPAGATION_TIMEOUT.toNanos(), propagated);
+        return propagated;
     }
 
-    /** Completes when all who are alive go by this ring, or a newer one. */
-    private void awaitAll(long epoch, long untilNanos, CompletableFuture<Void> heard) {
-        engine.look(view -> speakToThoseBehind(view, epoch)).thenAccept(behind -> {
-            if (behind.isEmpty() || clock.monotonicNanos() - untilNanos >= 0) {
-                heard.complete(null);
+    /** Polls until all live nodes have a ring of at least {@code epoch}, or the deadline has passed. */
+    private void awaitAll(long epoch, long deadlineNanos, CompletableFuture<Void> propagated) {
+        engine.queryCluster(view -> gossipWithLaggingNodes(view, epoch)).thenAccept(behind -> {
+            if (behind.isEmpty() || clock.monotonicNanos() - deadlineNanos >= 0) {
+                propagated.complete(null);
             } else {
-                loop.schedule(() -> awaitAll(epoch, untilNanos, heard), LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+                loop.schedule(() -> awaitAll(epoch, deadlineNanos, propagated), POLL_MILLIS, TimeUnit.MILLISECONDS);
             }
         });
     }
 
-    /** They answer at once, which rumour takes a second or two for. */
-    private List<NodeId> speakToThoseBehind(ClusterView view, long epoch) {
-        List<NodeId> behind = view.behind(epoch);
-        behind.forEach(engine.membership()::speakTo);
+    /**
+     * Gossips directly with the nodes that have an older ring, and returns them. Regular gossip would take 1 to 2
+     * seconds.
+     */
+    private List<NodeId> gossipWithLaggingNodes(ClusterView view, long epoch) {
+        List<NodeId> behind = view.nodesBehind(epoch);
+        behind.forEach(engine.membership()::gossipWith);
         return behind;
     }
 }

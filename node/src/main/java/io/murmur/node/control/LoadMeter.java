@@ -10,55 +10,58 @@ import io.murmur.storage.runtime.StoreCounters;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Meter of how busy this node has been since it was measured last. For one who measures, one measurement at a time. */
+/**
+ * Measures this node's load since the previous measurement. Each caller needs its own instance, and measurements must
+ * not overlap.
+ */
 public final class LoadMeter {
 
     private final List<EngineShard> shards;
     private final ReplicaStore store;
     private final Clock clock;
-    private Latencies former = new Latencies();
-    private long formerNanos;
+    private Latencies previous = new Latencies();
+    private long previousNanos;
 
     public LoadMeter(List<EngineShard> shards, ReplicaStore store, Clock clock) {
         this.shards = shards;
         this.store = store;
         this.clock = clock;
-        this.formerNanos = clock.monotonicNanos();
+        this.previousNanos = clock.monotonicNanos();
     }
 
-    /** On a shard's loop. */
-    private record OfShard(Latencies latencies, long hints) {
-        static OfShard of(EngineShard shard) {
-            HintShard hints = shard.hints().opened();
-            return new OfShard(
+    /** The statistics of one shard, collected on its event loop. */
+    private record ShardLoad(Latencies latencies, long hints) {
+        static ShardLoad of(EngineShard shard) {
+            HintShard hints = shard.hints().hintStore();
+            return new ShardLoad(
                     shard.latencies().snapshot(),
-                    hints == null ? 0 : hints.statistics().held());
+                    hints == null ? 0 : hints.statistics().queued());
         }
     }
 
-    /** Completes on a shard's loop; what has been caught up with is left to others to say. */
+    /** Measures the load, without bootstrap progress. The future completes on a shard's event loop. */
     public CompletableFuture<EndpointLoad> measure() {
-        return EngineShard.askEach(shards, OfShard::of).thenApply(this::load);
+        return EngineShard.queryAll(shards, ShardLoad::of).thenApply(this::load);
     }
 
-    private synchronized EndpointLoad load(List<OfShard> parts) {
+    private synchronized EndpointLoad load(List<ShardLoad> parts) {
         Latencies all = new Latencies();
         parts.forEach(part -> all.add(part.latencies()));
         long now = clock.monotonicNanos();
         StoreCounters stored = store.counters();
         EndpointLoad load = load(
-                all.since(former),
-                now - formerNanos,
+                all.since(previous),
+                now - previousNanos,
                 stored.tableBytes() + stored.memtableBytes(),
-                parts.stream().mapToLong(OfShard::hints).sum());
-        former = all;
-        formerNanos = now;
+                parts.stream().mapToLong(ShardLoad::hints).sum());
+        previous = all;
+        previousNanos = now;
         return load;
     }
 
-    /** @param lately the calls of so many nanoseconds */
-    static EndpointLoad load(Latencies lately, long nanos, long storedBytes, long hints) {
-        long perSecond = nanos <= 0 ? 0 : Math.round(lately.requests() * 1e9 / nanos);
-        return new EndpointLoad(storedBytes, perSecond, lately.quantileMicros(0.99), hints, 0);
+    /** @param recent the requests of the last {@code nanos} nanoseconds */
+    static EndpointLoad load(Latencies recent, long nanos, long storedBytes, long hints) {
+        long perSecond = nanos <= 0 ? 0 : Math.round(recent.requests() * 1e9 / nanos);
+        return new EndpointLoad(storedBytes, perSecond, recent.quantileMicros(0.99), hints, 0);
     }
 }

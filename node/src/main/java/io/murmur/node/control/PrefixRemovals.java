@@ -20,22 +20,22 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removals of all keys of a cache that begin alike, in the background: the keys of one partition after another are listed, and those that are meant
- * are deleted. What is written meanwhile may stay or go. On one loop.
+ * Deletes all keys with a given prefix from a cache in the background, scanning one partition at a time. Keys written
+ * during the scan may or may not be deleted. Use it on a single event loop.
  */
 public final class PrefixRemovals {
 
-    /** Each looks at all keys, so that more of them at once gain nobody anything. */
-    public static final int MAX_UNDER_WAY = 4;
+    /** Maximum number of concurrent removals. Each one scans all keys, so more would not finish sooner. */
+    public static final int MAX_CONCURRENT = 4;
 
-    private static final int MAX_REMEMBERED = 16;
+    private static final int MAX_HISTORY = 16;
 
-    /** Keys that are looked at, and deleted, at a time. */
-    private static final int PAGE = 512;
+    /** Number of keys scanned per batch. */
+    private static final int PAGE_SIZE = 512;
 
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-    /** So often in a row what has failed is tried again. */
+    /** Maximum number of consecutive retries. */
     private static final int MAX_FAILURES = 20;
 
     private static final long RETRY_MILLIS = 250;
@@ -45,8 +45,8 @@ public final class PrefixRemovals {
     private final ScheduledExecutorService loop;
     private final Map<Long, Removal> removals = new LinkedHashMap<>();
 
-    /** From anywhere, so that whoever follows one of this node's former life does not come upon another. */
-    private long last = ThreadLocalRandom.current().nextLong(1L << 40);
+    /** Ids start at a random value, so that an id from before a restart does not match a different removal. */
+    private long lastId = ThreadLocalRandom.current().nextLong(1L << 40);
 
     public PrefixRemovals(Engine engine, Clock clock, ScheduledExecutorService loop) {
         this.engine = engine;
@@ -54,26 +54,32 @@ public final class PrefixRemovals {
         this.loop = loop;
     }
 
-    /** Begins one, and returns how it stands; null when {@link #MAX_UNDER_WAY} are under way. */
-    public @Nullable Removal begin(String cache, byte[] prefix, Ring ring) {
-        if (removals.values().stream().filter(one -> !one.isOver()).count() >= MAX_UNDER_WAY) {
+    /** Starts a removal and returns it, or returns null if {@link #MAX_CONCURRENT} removals are already running. */
+    public @Nullable Removal start(String cache, byte[] prefix, Ring ring) {
+        if (removals.values().stream()
+                        .filter(existing -> !existing.isFinished())
+                        .count()
+                >= MAX_CONCURRENT) {
             return null;
         }
-        Removal removal = new Removal(++last, cache, prefix, ring);
+        Removal removal = new Removal(++lastId, cache, prefix, ring);
         removals.put(removal.id, removal);
-        if (removals.size() > MAX_REMEMBERED) {
-            removals.values().stream().filter(Removal::isOver).findFirst().ifPresent(over -> removals.remove(over.id));
+        if (removals.size() > MAX_HISTORY) {
+            removals.values().stream()
+                    .filter(Removal::isFinished)
+                    .findFirst()
+                    .ifPresent(finished -> removals.remove(finished.id));
         }
-        loop.execute(removal::goOn);
+        loop.execute(removal::scanNextPage);
         return removal;
     }
 
-    /** Returns one that was begun, null when there is no such one any more. */
+    /** Returns a running or recently finished removal, or null if the id is unknown. */
     public @Nullable Removal get(long id) {
         return removals.get(id);
     }
 
-    /** One that was begun, and how far it is. */
+    /** One removal and its progress. */
     public final class Removal {
         private final long id;
         private final String cache;
@@ -113,22 +119,23 @@ public final class PrefixRemovals {
             return ring.partitions();
         }
 
-        /** Returns why it was given up, null when it was not. */
+        /** Returns why the removal was aborted, or null if it was not. */
         public @Nullable String failure() {
             return failure;
         }
 
-        public boolean isOver() {
+        public boolean isFinished() {
             return failure != null || partitionsDone == ring.partitions();
         }
 
-        private void goOn() {
-            if (isOver()) {
+        private void scanNextPage() {
+            if (isFinished()) {
                 return;
             }
             int first = ring.firstSlot(partitionsDone);
             engine.keys(
-                    new KeysCall(cache, first, first + ring.slotsPerPartition() - 1, after, PAGE, null, deadline()),
+                    new KeysCall(
+                            cache, first, first + ring.slotsPerPartition() - 1, after, PAGE_SIZE, null, deadline()),
                     loop,
                     outcome -> {
                         switch (outcome) {
@@ -139,60 +146,62 @@ public final class PrefixRemovals {
         }
 
         private long deadline() {
-            return clock.monotonicNanos() + CALL_TIMEOUT.toNanos();
+            return clock.monotonicNanos() + REQUEST_TIMEOUT.toNanos();
         }
 
-        private boolean isMeant(Key key) {
+        private boolean matchesPrefix(Key key) {
             byte[] bytes = key.bytes();
             return bytes.length >= prefix.length && Arrays.equals(bytes, 0, prefix.length, prefix, 0, prefix.length);
         }
 
         private void delete(KeysOutcome.Page page) {
-            List<Key> meant = page.live().stream().filter(this::isMeant).toList();
-            Deletions deletions = new Deletions(page.last(), meant.size());
-            if (meant.isEmpty()) {
-                deletions.end();
+            List<Key> matching =
+                    page.live().stream().filter(this::matchesPrefix).toList();
+            Deletions deletions = new Deletions(page.last(), matching.size());
+            if (matching.isEmpty()) {
+                deletions.finish();
             }
-            for (Key key : meant) {
+            for (Key key : matching) {
                 engine.call(
                         new ClientRequest.Delete(0, 0, deadline(), key, null),
                         clock.monotonicNanos(),
                         loop,
-                        deletions::answered);
+                        deletions::onReply);
             }
         }
 
-        private void failed(Failure why) {
+        private void failed(Failure cause) {
             if (++failures > MAX_FAILURES) {
-                failure = why.message() + "; what is deleted stays so, begin again for the rest";
+                failure = cause.message()
+                        + "; some keys may already be deleted; run the removal again to delete the rest";
             } else {
-                loop.schedule(this::goOn, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                loop.schedule(this::scanNextPage, RETRY_MILLIS, TimeUnit.MILLISECONDS);
             }
         }
 
         /** Deletions of one page of keys. */
         private final class Deletions {
             private final @Nullable Key next;
-            private int missing;
+            private int pending;
             private @Nullable Failure failed;
 
-            private Deletions(@Nullable Key next, int missing) {
+            private Deletions(@Nullable Key next, int pending) {
                 this.next = next;
-                this.missing = missing;
+                this.pending = pending;
             }
 
-            private void answered(ClientReply reply) {
-                if (((ClientReply.One) reply).result() instanceof ClientReply.Failed answer) {
-                    failed = answer.failure();
+            private void onReply(ClientReply reply) {
+                if (((ClientReply.One) reply).result() instanceof ClientReply.Failed result) {
+                    failed = result.failure();
                 } else {
                     removed++;
                 }
-                if (--missing == 0) {
-                    end();
+                if (--pending == 0) {
+                    finish();
                 }
             }
 
-            private void end() {
+            private void finish() {
                 if (failed != null) {
                     failed(failed);
                     return;
@@ -202,8 +211,8 @@ public final class PrefixRemovals {
                 if (next == null) {
                     partitionsDone++;
                 }
-                // A turn of the loop for others.
-                loop.execute(Removal.this::goOn);
+                // Yield to other tasks on the event loop.
+                loop.execute(Removal.this::scanNextPage);
             }
         }
     }

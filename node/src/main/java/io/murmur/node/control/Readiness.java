@@ -21,7 +21,7 @@ public final class Readiness {
     private final NodeConfiguration configuration;
     private final NodeId self;
     private final Engine engine;
-    private final Control control;
+    private final ControlLoop control;
     private final Disk disk;
     private final Executor diskThread;
     private final BooleanSupplier isStopping;
@@ -35,7 +35,7 @@ public final class Readiness {
             NodeConfiguration configuration,
             NodeId self,
             Engine engine,
-            Control control,
+            ControlLoop control,
             Disk disk,
             Executor diskThread,
             BooleanSupplier isStopping) {
@@ -48,26 +48,29 @@ public final class Readiness {
         this.isStopping = isStopping;
     }
 
-    /** Whether clients may come: there is a ring, the data is there and whole, and the node is not stopping. */
-    public boolean isThere() {
-        return whyNot() == null;
+    /**
+     * Returns whether this node is ready: it is a ring member with intact data and a correct clock, and is not
+     * stopping.
+     */
+    public boolean isReady() {
+        return notReadyReason() == null;
     }
 
-    /** Why clients may not come, or null when they may. */
+    /** Returns why this node is not ready, or null if it is. */
     @Nullable
-    public String whyNot() {
+    public String notReadyReason() {
         if (isStopping.getAsBoolean()) {
             return "stopping";
         }
         Ring ring = engine.ring();
-        String awaited = control.awaitedByClients();
-        if (ring == null || awaited != null) {
-            return awaited;
+        String notServingReason = control.notServingReason();
+        if (ring == null || notServingReason != null) {
+            return notServingReason;
         }
         if (ring.members().stream().noneMatch(member -> member.id().equals(self))) {
             return ring.member(self) == null
-                    ? control.awaited()
-                    : "joining: catching up with the partitions it is to own";
+                    ? control.joinStatus()
+                    : "joining: catching up with the partitions assigned to this node";
         }
         ClockStatus clock = engine.clockStatus();
         if (clock.isWrong()) {
@@ -78,36 +81,37 @@ public final class Readiness {
     }
 
     /**
-     * Why this node cannot serve every call at the level of its cache just now, or nothing when it can: beside what {@link #isThere} asks for
-     * there must be room on the disk, and enough owners of each partition within reach.
+     * Returns why this node cannot currently serve all requests at their caches' consistency levels, or empty if it
+     * can. In addition to {@link #isReady}, this requires free disk space and enough reachable replicas for each
+     * partition.
      */
-    public CompletableFuture<Optional<String>> lacking() {
-        String reason = whyNot();
+    public CompletableFuture<Optional<String>> unavailableReason() {
+        String reason = notReadyReason();
         return reason != null
                 ? CompletableFuture.completedFuture(Optional.of(reason))
-                : EngineShard.askEach(
+                : EngineShard.queryAll(
                                 engine.shards(),
-                                shard -> shard.lacking(
+                                shard -> shard.unavailableReason(
                                         configuration.partitions(),
                                         engine.shards().size()))
                         .thenApplyAsync(
-                                lacking -> lacking.stream()
+                                unavailableReason -> unavailableReason.stream()
                                         .flatMap(Optional::stream)
                                         .findFirst()
-                                        .or(this::fullDisk),
+                                        .or(this::checkDiskSpace),
                                 diskThread);
     }
 
-    /** Asks the disk, so on no loop. */
-    private Optional<String> fullDisk() {
+    /** Returns an error message if the disk is full. Performs blocking I/O; never call it on an event loop. */
+    private Optional<String> checkDiskSpace() {
         try {
             long floor = (long) (disk.totalBytes() * configuration.freeDiskFloor());
             return disk.freeBytes() < floor
                     ? Optional.of("the disk is full: less than " + (floor >> 20)
-                            + " MiB are free (storage.free-disk-floor); make room")
+                            + " MiB are free (storage.free-disk-floor); free up disk space")
                     : Optional.empty();
         } catch (IOException e) {
-            return Optional.of("the disk does not answer: " + e.getMessage());
+            return Optional.of("cannot determine free disk space: " + e.getMessage());
         }
     }
 }

@@ -12,14 +12,14 @@ import java.util.Random;
 import org.tukaani.xz.XZInputStream;
 
 /**
- * Trace of which objects are asked for, in order: 4-byte big-endian ids, the format of the traces of the cache2k project; plain or compressed
- * with xz, which is told by the first bytes.
+ * A sequence of requested object ids. Trace files use the cache2k format of 4-byte big-endian ids; xz compression is
+ * detected automatically.
  */
 public final class AccessTrace {
 
     private static final byte[] XZ_MAGIC = {(byte) 0xFD, '7', 'z', 'X', 'Z', 0};
 
-    /** What fits into an array. */
+    /** Maximum array length. */
     private static final long MAX_BYTES = Integer.MAX_VALUE - 15;
 
     private final String name;
@@ -31,15 +31,15 @@ public final class AccessTrace {
     }
 
     /**
-     * Reads a file.
+     * Reads a trace file.
      *
-     * @param most at most so many requests
-     * @throws IOException with one line that says what is wrong with the file
+     * @param maxRequests maximum number of requests to read
+     * @throws IOException with a one-line message if the file is unreadable or malformed
      */
-    public static AccessTrace read(Path file, int most) throws IOException {
+    public static AccessTrace read(Path file, int maxRequests) throws IOException {
         byte[] bytes;
         try (InputStream in = open(file)) {
-            bytes = in.readNBytes((int) Math.min(MAX_BYTES, 4L * most));
+            bytes = in.readNBytes((int) Math.min(MAX_BYTES, 4L * maxRequests));
         } catch (NoSuchFileException e) {
             throw new IOException("there is no trace file " + file, e);
         } catch (IOException e) {
@@ -65,7 +65,7 @@ public final class AccessTrace {
         return Arrays.equals(first, XZ_MAGIC) ? new XZInputStream(in) : in;
     }
 
-    /** Requests by Zipf's law with exponent 1: the object of rank r is asked for in proportion to 1/r. */
+    /** Generates a Zipf-distributed trace: the object of rank r is requested with a probability proportional to 1/r. */
     public static AccessTrace zipf(int requests, int objects, long seed) {
         double[] cumulative = new double[objects];
         double sum = 0;
@@ -82,7 +82,7 @@ public final class AccessTrace {
         return new AccessTrace("Zipf over " + objects + " objects, seed " + seed, ids);
     }
 
-    /** What the trace is, for people. */
+    /** Returns a human-readable name for the trace. */
     public String name() {
         return name;
     }
@@ -91,12 +91,12 @@ public final class AccessTrace {
         return ids.length;
     }
 
-    /** The objects of all requests; a copy. */
+    /** Returns a copy of the object ids of all requests. */
     public int[] ids() {
         return ids.clone();
     }
 
-    /** The object of a request, as an unsigned number in an int. */
+    /** Returns the unsigned object id of a request. */
     public int id(int request) {
         return ids[request];
     }

@@ -5,7 +5,7 @@ import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
-import io.murmur.node.demo.Outage.Stage;
+import io.murmur.node.demo.NodeCrashStep.Stage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,19 +21,23 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Three nodes that find one another, a trace, a fourth that joins, a kill -9 in the middle, and a count of what was lost. */
+/**
+ * Implements {@code murmur demo}: replays a trace against three local nodes while a fourth joins and one is killed,
+ * then verifies that no acknowledged write was lost.
+ */
 @Command(
         name = "demo",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "See a cluster at work: nodes that start, join and die under a load.",
+            "Run a local cluster under load while one node joins and another crashes.",
             "",
-            "Three nodes start in three zones on loopback and find one another by gossip; a trace is replayed through the Java"
-                    + " client as cache-aside at QUORUM; a fourth node joins, one is killed with -9 in the middle and started"
-                    + " again; what it missed is handed over to it; and what was lost is counted.",
-            "Every value read is compared byte for byte. Exit code 0: every acknowledged write was found, and the client saw"
-                    + " no error; 1: it was not so; 2: the demo could not start."
+            "Starts three nodes in three zones and replays a cache-aside workload through the Java"
+                    + " client at QUORUM. Meanwhile a fourth node joins, and one node is killed with SIGKILL,"
+                    + " restarted and updated by hinted handoff. Finally verifies that no acknowledged write"
+                    + " was lost.",
+            "Every value read is compared byte for byte. Exit codes: 0 no lost writes and no client"
+                    + " errors; 1 verification failed; 2 the demo could not start."
         },
         footer = {
             "",
@@ -55,27 +59,30 @@ public final class DemoCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--trace", paramLabel = "FILE", description = "replay this trace; without it, a Zipf load is made")
+    @Option(
+            names = "--trace",
+            paramLabel = "FILE",
+            description = "trace file to replay (default: a generated Zipf workload)")
     private @Nullable Path traceFile;
 
     @Option(
             names = "--requests",
             paramLabel = "N",
-            description = "at most so many requests (default: the whole trace; 200000 for the Zipf load)")
+            description = "maximum number of requests (default: the whole trace, or 200000 for the Zipf workload)")
     private @Nullable Integer requests;
 
     @Option(
             names = "--objects",
             paramLabel = "N",
             defaultValue = "50000",
-            description = "objects of the Zipf load (default: ${DEFAULT-VALUE})")
+            description = "distinct objects in the Zipf workload (default: ${DEFAULT-VALUE})")
     private int objects;
 
     @Option(
             names = "--data",
             paramLabel = "FOLDER",
             defaultValue = ".murmur/demo",
-            description = "where the nodes keep their data; a former demo's is deleted (default: ${DEFAULT-VALUE})")
+            description = "data directory; a previous demo's data is deleted (default: ${DEFAULT-VALUE})")
     private Path data = Path.of(".murmur", "demo");
 
     @Option(
@@ -89,20 +96,20 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--level",
             paramLabel = "LEVEL",
             defaultValue = "QUORUM",
-            description = "of reads and writes (default: ${DEFAULT-VALUE})")
+            description = "consistency level of reads and writes (default: ${DEFAULT-VALUE})")
     private String level = "QUORUM";
 
     @Option(
             names = "--in-flight",
             paramLabel = "N",
             defaultValue = "64",
-            description = "requests on their way at once (default: ${DEFAULT-VALUE})")
+            description = "number of concurrent requests (default: ${DEFAULT-VALUE})")
     private int inFlight;
 
-    @Option(names = "--no-kill", description = "let all nodes live")
+    @Option(names = "--no-kill", description = "do not kill a node")
     private boolean noKill;
 
-    @Option(names = "--no-join", description = "let no fourth node join")
+    @Option(names = "--no-join", description = "do not add a fourth node")
     private boolean noJoin;
 
     @Option(names = "--keep", description = "leave the nodes running at the end, until Ctrl-C")
@@ -122,12 +129,13 @@ public final class DemoCommand implements Callable<Integer> {
         if (inFlight < 1 || objects < 1 || (requests != null && requests < 1)) {
             throw new IOException("--in-flight, --objects and --requests must be at least 1");
         }
-        // A put whose coordinator died may be sent again: the object's id says what its value is, whoever writes it.
+        // Retrying a put is safe, because the value depends only on the object's id.
         CallOptions options = CallOptions.at(ConsistencyLevel.parse(level));
         AccessTrace trace = traceFile == null
                 ? AccessTrace.zipf(requests == null ? ZIPF_REQUESTS : requests, objects, ZIPF_SEED)
                 : AccessTrace.read(traceFile, requests == null ? Integer.MAX_VALUE : requests);
-        Report report = new Report(spec.commandLine().getOut(), Boolean.getBoolean(Report.TERMINAL));
+        DemoOutput report =
+                new DemoOutput(spec.commandLine().getOut(), Boolean.getBoolean(DemoOutput.TERMINAL_PROPERTY));
         try (LocalCluster cluster =
                 new LocalCluster(data, basePort, FOUNDERS, NODES, List.of("--set", "shards=1"), List.of())) {
             Thread stop = new Thread(cluster::close, "stop-nodes");
@@ -141,16 +149,18 @@ public final class DemoCommand implements Callable<Integer> {
             }
             int exitCode = run(trace, options, cluster, report);
             if (keep) {
-                report.line("The nodes run on at %s and the next ports, until Ctrl-C.", cluster.address(0));
+                report.line(
+                        "The nodes keep running at %s and the following ports. Press Ctrl-C to stop.",
+                        cluster.address(0));
                 cluster.process(0).onExit().join();
             }
             return exitCode;
         }
     }
 
-    private int run(AccessTrace trace, CallOptions options, LocalCluster cluster, Report report)
+    private int run(AccessTrace trace, CallOptions options, LocalCluster cluster, DemoOutput report)
             throws IOException, InterruptedException {
-        // A dead node is noticed late at worst; whoever watches a demo would rather wait than see an error.
+        // A generous timeout turns slow failure detection into a delay instead of an error.
         MurmurClient.Builder builder = MurmurClient.builder()
                 .clientName("demo")
                 .callTimeout(CALL_TIMEOUT)
@@ -160,36 +170,36 @@ public final class DemoCommand implements Callable<Integer> {
         }
         try (MurmurClient client = builder.build()) {
             Cache<byte[], byte[]> cache = client.cache("default", Codec.bytes(), Codec.bytes());
-            Growth growth = new Growth(cluster, FOUNDERS, trace.size(), report);
-            Outage outage = new Outage(cluster, trace.size(), report);
-            Progress progress = new Progress(trace.size(), report);
+            NodeJoinStep growth = new NodeJoinStep(cluster, FOUNDERS, trace.size(), report);
+            NodeCrashStep outage = new NodeCrashStep(cluster, trace.size(), report);
+            ReplayProgress progress = new ReplayProgress(trace.size(), report);
             report.line("Replaying %,d requests (%s) at %s, %d in flight", trace.size(), trace.name(), level, inFlight);
-            Replay replay = new Replay(trace, cache, options, inFlight);
+            CacheAsideReplay replay = new CacheAsideReplay(trace, cache, options, inFlight);
             long start = System.nanoTime();
-            CompletableFuture<Replay.Outcome> ended = replay.start();
+            CompletableFuture<CacheAsideReplay.Outcome> ended = replay.start();
             while (!isDone(ended)) {
-                Replay.Standing standing = replay.standing();
+                CacheAsideReplay.Counts counts = replay.counts();
                 if (!noJoin) {
-                    growth.advance(standing.done());
+                    growth.advance(counts.done());
                 }
                 if (!noKill) {
-                    outage.advance(standing.done());
+                    outage.advance(counts.done());
                 }
-                progress.show(standing, outage.stage() == Stage.DOWN || outage.stage() == Stage.RETURNING);
+                progress.show(counts, outage.stage() == Stage.DOWN || outage.stage() == Stage.RETURNING);
             }
             double seconds = (System.nanoTime() - start) / 1e9;
             outage.awaitEnd();
             growth.awaitEnd();
-            Replay.Outcome outcome = ended.join();
-            RepairFigures repairs = new RepairFigures(cluster, report);
-            repairs.awaitHandedOver();
-            report.line("Reading all %,d acknowledged objects at %s", outcome.ledger().length, level);
-            ReadBackCheck.Finding finding = new ReadBackCheck(outcome.ledger(), cache, options, inFlight)
+            CacheAsideReplay.Outcome outcome = ended.join();
+            RepairSummary repairs = new RepairSummary(cluster, report);
+            repairs.awaitHintDelivery();
+            report.line("Reading all %,d acknowledged objects at %s", outcome.acknowledgedIds().length, level);
+            ReadBackCheck.Result result = new ReadBackCheck(outcome.acknowledgedIds(), cache, options, inFlight)
                     .start()
                     .join();
             summarize(trace, seconds, outcome, growth, outage, progress, client.retries(), report);
             report.line("  %s", repairs.summary());
-            return judge(outcome, finding, report);
+            return reportResult(outcome, result, report);
         }
     }
 
@@ -207,41 +217,41 @@ public final class DemoCommand implements Callable<Integer> {
     private static void summarize(
             AccessTrace trace,
             double seconds,
-            Replay.Outcome outcome,
-            Growth growth,
-            Outage outage,
-            Progress progress,
+            CacheAsideReplay.Outcome outcome,
+            NodeJoinStep growth,
+            NodeCrashStep outage,
+            ReplayProgress progress,
             long retries,
-            Report report) {
+            DemoOutput report) {
         report.line("");
         report.line(
                 "%,d requests in %.1f s: %,.0f requests/s, hit ratio %.1f %%",
                 trace.size(), seconds, trace.size() / seconds, 100.0 * outcome.hits() / trace.size());
         report.latency("get", outcome.getMicros());
         report.latency("put", outcome.putMicros());
-        report.line("  slowest second with all nodes: %s", progress.slowestUsual());
+        report.line("  lowest throughput with all nodes up: %s", progress.slowestWhileHealthy());
         if (growth.hasJoined()) {
             report.line("  %s", growth.summary());
         }
         if (outage.stage() == Stage.OVER) {
             report.line(
-                    "  slowest second without the killed node: %s; it was ready %,d ms after its process began",
+                    "  lowest throughput during the outage: %s; the node restarted in %,d ms",
                     progress.slowestInOutage(), outage.readyAfterMillis());
         }
-        report.line("  calls the client sent again: %,d; each takes effect once", retries);
+        report.line("  requests retried by the client: %,d (each applied only once)", retries);
     }
 
-    private static int judge(Replay.Outcome outcome, ReadBackCheck.Finding finding, Report report) {
+    private static int reportResult(CacheAsideReplay.Outcome outcome, ReadBackCheck.Result result, DemoOutput report) {
         report.line("  errors seen by the application: %,d", outcome.errorCount());
         outcome.errors().forEach((kind, times) -> report.line("    %,d x %s", times, kind));
         report.line(
-                "  reads that missed an acknowledged object: %,d; that found something else: %,d",
+                "  reads that missed an acknowledged object: %,d; reads with a wrong value: %,d",
                 outcome.lost(), outcome.wrong());
         report.line(
                 "  acknowledged objects at the end: %,d; found %,d, missing %,d, different %,d, unreadable %,d",
-                finding.acknowledged(), finding.found(), finding.missing(), finding.different(), finding.unreadable());
-        boolean good = outcome.errorCount() == 0 && outcome.lost() == 0 && outcome.wrong() == 0 && finding.isComplete();
-        report.line(good ? "Every acknowledged write was found, and no call failed." : "FAILED: see above.");
+                result.acknowledged(), result.found(), result.missing(), result.different(), result.unreadable());
+        boolean good = outcome.errorCount() == 0 && outcome.lost() == 0 && outcome.wrong() == 0 && result.isComplete();
+        report.line(good ? "Every acknowledged write was found, and no request failed." : "FAILED: see above.");
         return good ? 0 : 1;
     }
 }

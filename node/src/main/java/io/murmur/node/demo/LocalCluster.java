@@ -25,12 +25,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Node processes on this machine, each in a zone of its own, with all data below one folder. The nodes end with this process, however it
- * ends: each stops when its standard input does.
+ * Runs a cluster of node processes on this machine, with one zone per founding node and all data under one directory.
+ * The nodes stop when this process exits, because their standard input closes.
  */
 public final class LocalCluster implements AutoCloseable {
 
-    private static final String MARK = "murmur-local-cluster";
+    private static final String MARKER_FILE = "murmur-local-cluster";
     private static final int MAX_SEEDS = 3;
     private static final int HTTP_OFFSET = 1000;
     private static final int RESP_OFFSET = 2000;
@@ -53,28 +53,31 @@ public final class LocalCluster implements AutoCloseable {
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(Duration.ofMillis(500)).build();
 
-    /** Hosts of the nodes, all on this machine. */
+    /** Maps nodes to hosts, all of which run on this machine. */
     public interface Hosts {
 
-        /** Returns the address at which a node listens when it starts next. */
+        /** Returns the address that the node will listen on at its next start. */
         String address(int node);
 
-        /** Returns what others know a node by: a name, which stays when its address changes, or the address itself. */
+        /** Returns the node's advertised host: a stable host name, or its address. */
         default String name(int node) {
             return address(node);
         }
 
-        /** Returns the command that runs another on a node's host; the process that it starts becomes the other's. */
+        /**
+         * Wraps a command to run on the node's host. The wrapper must exec the command, so that both have the same
+         * process id.
+         */
         default List<String> run(int node, List<String> command) {
             return command;
         }
     }
 
     /**
-     * @param founders nodes that make the cluster
-     * @param nodes founders, and those that may join later
-     * @param extraFlags for every node's command line
-     * @param jvmFlags for every node's JVM, behind those of this process
+     * @param founders number of initial nodes
+     * @param nodes total number of nodes, including those that may join later
+     * @param extraFlags additional command-line flags for every node
+     * @param jvmFlags JVM options for every node, appended to those of this process
      */
     public LocalCluster(
             Path folder, int basePort, int founders, int nodes, List<String> extraFlags, List<String> jvmFlags) {
@@ -99,15 +102,15 @@ public final class LocalCluster implements AutoCloseable {
         this.processes = new Process[nodes];
     }
 
-    /** Makes the folder, and makes it empty; one that holds anything but a former cluster's data is refused. */
+    /** Creates or empties the data directory. Rejects a non-empty directory that this class did not create. */
     public void prepareFolder() throws IOException {
-        Path mark = folder.resolve(MARK);
+        Path mark = folder.resolve(MARKER_FILE);
         if (Files.isDirectory(folder) && !Files.exists(mark)) {
             try (Stream<Path> content = Files.list(folder)) {
                 if (content.findAny().isPresent()) {
                     throw new IOException(
-                            "the folder " + folder
-                                    + " holds something else than a former demo's data; empty it or choose another with --data");
+                            "the directory " + folder
+                                    + " contains files that are not from a previous demo; empty it or choose another with --data");
                 }
             }
         }
@@ -119,7 +122,7 @@ public final class LocalCluster implements AutoCloseable {
             Files.writeString(mark, "made by ./murmur; may be deleted\n");
         } catch (IOException e) {
             throw new IOException(
-                    "the folder " + folder + " cannot be written: "
+                    "the directory " + folder + " cannot be written: "
                             + e.getClass().getSimpleName() + " " + e.getMessage() + "; choose another with --data",
                     e);
         }
@@ -136,11 +139,11 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Throws when a port of the cluster is taken. */
+    /** Throws if any of the cluster's ports is in use. */
     public void checkPorts() throws IOException {
         if (basePort < 1 || respPort(nodes - 1) > 65535) {
             throw new IOException(
-                    "--base-port is from 1 to " + (65535 - RESP_OFFSET - nodes + 1) + ", not " + basePort);
+                    "--base-port must be from 1 to " + (65535 - RESP_OFFSET - nodes + 1) + ", not " + basePort);
         }
         for (int node = 0; node < nodes; node++) {
             for (int port : new int[] {port(node), httpPort(node), respPort(node)}) {
@@ -149,9 +152,10 @@ public final class LocalCluster implements AutoCloseable {
                     probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
                 } catch (IOException e) {
                     throw new IOException(
-                            "port " + port + " is in use; stop what uses it, or choose others with"
-                                    + " --base-port (nodes listen there and above, HTTP " + HTTP_OFFSET
-                                    + " higher, for Redis clients "
+                            "port " + port
+                                    + " is in use; free it or change --base-port (nodes use consecutive ports from there, HTTP"
+                                    + " ports are " + HTTP_OFFSET
+                                    + " higher, Redis ports "
                                     + RESP_OFFSET + " higher)",
                             e);
                 }
@@ -159,14 +163,14 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Starts the founders; they find one another by gossip and make the cluster among themselves. */
+    /** Starts the initial nodes, which discover each other by gossip and form the cluster. */
     public void startFounders() throws IOException {
         for (int node = 0; node < founders; node++) {
             start(node);
         }
     }
 
-    /** Starts one node, with whatever data it has. */
+    /** Starts one node, keeping its existing data. */
     public void start(int node) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -190,29 +194,32 @@ public final class LocalCluster implements AutoCloseable {
         command.addAll(List.of("--set", "initial-nodes=" + founders));
         command.addAll(extraFlags);
         File log = folder.resolve(name(node) + ".log").toFile();
-        // Its standard input is a pipe from this process, which ends when this process does.
+        // The node's standard input is a pipe that closes when this process exits.
         processes[node] = new ProcessBuilder(hosts.run(node, command))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
                 .start();
     }
 
-    /** Those of this process, and the option and the archive of a training run that the launcher has for nodes alone, not for who measures them. */
+    /**
+     * Returns this JVM's options, plus the option and the ahead-of-time archive that the launcher provides for nodes
+     * only.
+     */
     private static List<String> inheritedJvmFlags() {
         return Streams.concat(
                         Stream.ofNullable(System.getProperty("murmur.node-option")),
-                        ownJvmFlags(),
+                        currentJvmFlags(),
                         Stream.ofNullable(System.getProperty("murmur.node-archive")))
                 .toList();
     }
 
-    /** Returns the options of this JVM that others are to have as well. */
-    public static Stream<String> ownJvmFlags() {
+    /** Returns the options of this JVM that child JVMs should inherit. */
+    public static Stream<String> currentJvmFlags() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(flag -> flag.startsWith("-X") || flag.startsWith("--"));
     }
 
-    /** {@code a}, {@code b}, {@code c} ... */
+    /** Returns a node's name: {@code a} for index 0, {@code b} for 1, and so on. */
     public static String name(int node) {
         return String.valueOf((char) ('a' + node));
     }
@@ -225,17 +232,17 @@ public final class LocalCluster implements AutoCloseable {
         return port(node) + HTTP_OFFSET;
     }
 
-    /** That for Redis clients. */
+    /** Returns the node's port for Redis clients. */
     public int respPort(int node) {
         return port(node) + RESP_OFFSET;
     }
 
-    /** The address of the host that a node runs on. */
+    /** Returns the address of the node's host. */
     public String host(int node) {
         return hosts.address(node);
     }
 
-    /** Returns the name, or the address, by which clients and other nodes know a node's host. */
+    /** Returns the host name or address that the node advertises. */
     public String hostName(int node) {
         return hosts.name(node);
     }
@@ -248,52 +255,52 @@ public final class LocalCluster implements AutoCloseable {
         return nodes;
     }
 
-    /** The process that runs a node, or ran it last. */
+    /** Returns the node's current or most recent process. */
     public Process process(int node) {
         return processes[node];
     }
 
-    /** kill -9. */
+    /** Kills the node with SIGKILL and waits for it to exit. */
     public void kill(int node) {
         processes[node].destroyForcibly().onExit().join();
     }
 
-    /** Deletes the data of a node that does not run. */
+    /** Deletes the data of a stopped node. */
     public void emptyFolder(int node) throws IOException {
         deleteContent(folder.resolve(name(node)));
     }
 
-    /** Whether a node says that clients may come. */
+    /** Returns whether the node passes its readiness check. */
     public boolean isReady(int node) throws IOException, InterruptedException {
-        HttpResponse<String> answer = ask(node, "/health/ready");
-        return answer != null && answer.statusCode() == 200;
+        HttpResponse<String> response = httpGet(node, "/health/ready");
+        return response != null && response.statusCode() == 200;
     }
 
-    /** What a node answers to this path, as JSON; null when it does not answer, or with an error. */
-    public @Nullable JsonNode page(int node, String path) throws IOException, InterruptedException {
-        HttpResponse<String> answer = ask(node, path);
-        return answer == null || answer.statusCode() != 200 ? null : JSON.readTree(answer.body());
+    /** Fetches an endpoint as JSON. Returns null if the node does not respond with status 200. */
+    public @Nullable JsonNode getJson(int node, String path) throws IOException, InterruptedException {
+        HttpResponse<String> response = httpGet(node, path);
+        return response == null || response.statusCode() != 200 ? null : JSON.readTree(response.body());
     }
 
-    /** What a node answers to this path, as it comes; null when it does not answer. */
-    public @Nullable String text(int node, String path) throws IOException, InterruptedException {
-        HttpResponse<String> answer = ask(node, path);
-        return answer == null ? null : answer.body();
+    /** Fetches an endpoint as text. Returns null if the node does not respond. */
+    public @Nullable String getText(int node, String path) throws IOException, InterruptedException {
+        HttpResponse<String> response = httpGet(node, path);
+        return response == null ? null : response.body();
     }
 
-    /** What a change over HTTP has to show to a node that has started. */
+    /** Returns the token that authorizes HTTP changes on a started node. */
     public String httpToken(int node) throws IOException {
         return Files.readString(folder.resolve(name(node)).resolve("http-token"))
                 .strip();
     }
 
-    /** Whether a node's process was started and has not ended. */
+    /** Returns whether the node's process is alive. */
     public boolean isRunning(int node) {
         Process process = processes[node];
         return process != null && process.isAlive();
     }
 
-    private @Nullable HttpResponse<String> ask(int node, String path) throws IOException, InterruptedException {
+    private @Nullable HttpResponse<String> httpGet(int node, String path) throws IOException, InterruptedException {
         if (!processes[node].isAlive()) {
             throw new IOException("node " + name(node) + " has stopped: " + lastLogLine(node));
         }
@@ -308,22 +315,22 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until clients may come; throws when the node stops instead, or takes longer than two minutes. */
+    /** Waits until the node is ready. Throws if it exits or takes longer than two minutes. */
     public void awaitReady(int node) throws IOException, InterruptedException {
         await("node " + name(node) + " is not ready", () -> isReady(node));
     }
 
-    /** Something about the nodes that comes to be. */
+    /** A condition on the cluster to poll for. */
     interface Condition {
         boolean holds() throws IOException, InterruptedException;
     }
 
-    /** Waits for it; throws when that takes longer than two minutes. */
-    void await(String notYet, Condition condition) throws IOException, InterruptedException {
+    /** Polls until the condition holds. Throws after two minutes. */
+    void await(String timeoutMessage, Condition condition) throws IOException, InterruptedException {
         long start = System.nanoTime();
         while (!condition.holds()) {
             if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(READY_SECONDS)) {
-                throw new IOException(notYet + " after " + READY_SECONDS + " s; see the logs in " + folder);
+                throw new IOException(timeoutMessage + " after " + READY_SECONDS + " s; see the logs in " + folder);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
@@ -334,7 +341,7 @@ public final class LocalCluster implements AutoCloseable {
         return lines.isEmpty() ? "it wrote no log" : lines.get(lines.size() - 1);
     }
 
-    /** Stops all nodes: gracefully, or by force those that take too long. Without effect on a closed cluster. */
+    /** Stops all nodes gracefully, and kills any that take too long. Idempotent. */
     @Override
     public void close() {
         for (Process process : processes) {

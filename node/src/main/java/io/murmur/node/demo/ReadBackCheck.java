@@ -9,27 +9,27 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Check that reads every object of the ledger once and compares it byte for byte. */
+/** Reads back every acknowledged object and verifies its value byte for byte. */
 final class ReadBackCheck {
 
-    private final int[] ledger;
+    private final int[] acknowledgedIds;
     private final Cache<byte[], byte[]> cache;
     private final CallOptions options;
-    private final int inFlight;
+    private final int maxInFlight;
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
-    private boolean beginning;
+    private boolean isSending;
     private int next;
-    private int open;
+    private int pending;
     private final Map<Verdict, Integer> counts = new EnumMap<>(Verdict.class);
 
-    ReadBackCheck(int[] ledger, Cache<byte[], byte[]> cache, CallOptions options, int inFlight) {
-        this.ledger = ledger;
+    ReadBackCheck(int[] acknowledgedIds, Cache<byte[], byte[]> cache, CallOptions options, int maxInFlight) {
+        this.acknowledgedIds = acknowledgedIds;
         this.cache = cache;
         this.options = options;
-        this.inFlight = inFlight;
+        this.maxInFlight = maxInFlight;
     }
 
-    /** What became of one object. */
+    /** The result of reading one object. */
     private enum Verdict {
         FOUND,
         MISSING,
@@ -37,22 +37,22 @@ final class ReadBackCheck {
         UNREADABLE
     }
 
-    /** How many acknowledged objects there are, and what became of them. */
-    record Finding(int acknowledged, int found, int missing, int different, int unreadable) {
+    /** Number of acknowledged objects, in total and by result. */
+    record Result(int acknowledged, int found, int missing, int different, int unreadable) {
         boolean isComplete() {
             return found == acknowledged;
         }
     }
 
-    /** Begins; completes when all have been read. To be called once. */
-    CompletableFuture<Finding> start() {
-        begin();
-        return ended.thenApply(ignored -> finding());
+    /** Starts the check and returns a future that completes when all objects have been read. Call only once. */
+    CompletableFuture<Result> start() {
+        sendMore();
+        return ended.thenApply(ignored -> result());
     }
 
-    private synchronized Finding finding() {
-        return new Finding(
-                ledger.length,
+    private synchronized Result result() {
+        return new Result(
+                acknowledgedIds.length,
                 count(Verdict.FOUND),
                 count(Verdict.MISSING),
                 count(Verdict.DIFFERENT),
@@ -63,20 +63,20 @@ final class ReadBackCheck {
         return counts.getOrDefault(verdict, 0);
     }
 
-    private synchronized void begin() {
-        if (beginning) {
+    private synchronized void sendMore() {
+        if (isSending) {
             return;
         }
-        beginning = true;
-        while (open < inFlight && next < ledger.length) {
-            int id = ledger[next++];
-            open++;
-            cache.get(Objects.key(id), options)
+        isSending = true;
+        while (pending < maxInFlight && next < acknowledgedIds.length) {
+            int id = acknowledgedIds[next++];
+            pending++;
+            cache.get(DemoObjects.key(id), options)
                     .whenComplete(
-                            (value, failure) -> answered(failure == null ? compare(id, value) : Verdict.UNREADABLE));
+                            (value, failure) -> onResult(failure == null ? compare(id, value) : Verdict.UNREADABLE));
         }
-        beginning = false;
-        if (open == 0 && next == ledger.length) {
+        isSending = false;
+        if (pending == 0 && next == acknowledgedIds.length) {
             ended.complete(null);
         }
     }
@@ -85,12 +85,12 @@ final class ReadBackCheck {
         if (value.isEmpty()) {
             return Verdict.MISSING;
         }
-        return Arrays.equals(value.get(), Objects.value(id)) ? Verdict.FOUND : Verdict.DIFFERENT;
+        return Arrays.equals(value.get(), DemoObjects.value(id)) ? Verdict.FOUND : Verdict.DIFFERENT;
     }
 
-    private synchronized void answered(Verdict verdict) {
-        open--;
+    private synchronized void onResult(Verdict verdict) {
+        pending--;
         counts.merge(verdict, 1, Integer::sum);
-        begin();
+        sendMore();
     }
 }

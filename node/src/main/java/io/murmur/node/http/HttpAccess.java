@@ -2,7 +2,7 @@ package io.murmur.node.http;
 
 import io.murmur.protocol.Credentials;
 import io.murmur.security.Authenticator.Verdict;
-import io.murmur.security.Right;
+import io.murmur.security.Permission;
 import io.murmur.security.Security;
 import io.murmur.security.User;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -17,10 +17,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rules of who may ask for what: whoever shows the token as {@code Authorization: Bearer <token>} may do everything, others may read. Where security is on they may
- * not even read, and a user with the right to administer all caches may do everything as well, by password (Basic) or by token (Bearer).
- * Besides, a change has to be declared as JSON and must not come from a page of another origin: such a page may post forms and plain text
- * to any port of its browser's machine, but JSON only where it is let.
+ * Authenticates and authorizes HTTP requests.
+ *
+ * <p>The node's token ({@code Authorization: Bearer <token>}) grants full access. With security off, anonymous clients
+ * may read status endpoints. With security on they may not, and a user with the admin permission on all caches also has
+ * full access, by password (Basic) or token (Bearer).
+ *
+ * <p>To prevent cross-site request forgery, a change must have a JSON content type and must not come from another
+ * origin. Browsers let any site post forms and plain text to local ports, but not JSON.
  */
 public class HttpAccess {
 
@@ -29,126 +33,139 @@ public class HttpAccess {
     private static final String RETRY_SECONDS = "10";
 
     private final byte[] token;
-    private final String where;
+    private final String tokenLocation;
     private final @Nullable Security security;
 
     /**
-     * @param where the token is to be found, for people who lack it
-     * @param security null where it is off
+     * @param tokenLocation describes where to find the token, for error messages
+     * @param security null if security is off
      */
-    public HttpAccess(String token, String where, @Nullable Security security) {
+    public HttpAccess(String token, String tokenLocation, @Nullable Security security) {
         this.token = token.getBytes(StandardCharsets.UTF_8);
-        this.where = where;
+        this.tokenLocation = tokenLocation;
         this.security = security;
     }
 
-    /** Null where it is off, and the port speaks plain text. */
+    /** Returns null if security is off and the port uses plaintext. */
     @Nullable
     Security security() {
         return security;
     }
 
-    /** Whether the port speaks TLS. */
+    /** Returns whether the port uses TLS. */
     boolean isSecured() {
         return security != null;
     }
 
-    /** Whether it is as a user that whoever asks may, and not by the node's token: then as long as the file of users says so. */
+    /**
+     * Returns whether the request relies on a user's credentials, which can be revoked, rather than on the node's
+     * token.
+     */
     boolean isUser(HttpHeaders headers) {
-        return security != null && !showsToken(headers);
+        return security != null && !hasNodeToken(headers);
     }
 
     /**
-     * Finds out whether whoever asks may.
+     * Checks whether the request is allowed.
      *
-     * @param then told why not, null when it may: at once, or later on another thread when it takes a password's check
+     * @param callback receives the error response, or null if allowed; may run later on another thread if a password
+     *     must be verified
      */
-    void check(Route.Need need, HttpHeaders headers, InetSocketAddress remote, Consumer<@Nullable Response> then) {
-        boolean isChange = need == Route.Need.CHANGE;
-        Credentials shown = security == null ? null : credentials(headers);
-        if (need == Route.Need.NOTHING || (security == null && need == Route.Need.READ)) {
-            then.accept(null);
-        } else if (showsToken(headers)) {
-            then.accept(isChange ? otherOrigin(headers) : null);
-        } else if (security == null || shown == null) {
-            then.accept(unauthorized(headers, null));
+    void check(
+            Route.AccessLevel required,
+            HttpHeaders headers,
+            InetSocketAddress remote,
+            Consumer<@Nullable Response> callback) {
+        boolean isChange = required == Route.AccessLevel.CHANGE;
+        Credentials presented = security == null ? null : credentials(headers);
+        if (required == Route.AccessLevel.NOTHING || (security == null && required == Route.AccessLevel.READ)) {
+            callback.accept(null);
+        } else if (hasNodeToken(headers)) {
+            callback.accept(isChange ? checkCrossSiteRequest(headers) : null);
+        } else if (security == null || presented == null) {
+            callback.accept(unauthorized(headers, null));
         } else {
             security.authenticator()
                     .check(
-                            shown,
+                            presented,
                             remote.getHostString(),
-                            verdict -> then.accept(objection(verdict, isChange, headers)));
+                            verdict -> callback.accept(rejectionFor(verdict, isChange, headers)));
         }
     }
 
-    private @Nullable Response objection(Verdict verdict, boolean isChange, HttpHeaders headers) {
+    private @Nullable Response rejectionFor(Verdict verdict, boolean isChange, HttpHeaders headers) {
         return switch (verdict) {
-            case Verdict.Refused refused when refused.lasts() -> unauthorized(headers, refused.reason());
-            // No challenge, at which a browser would ask for another password.
+            case Verdict.Refused refused when refused.isPermanent() -> unauthorized(headers, refused.reason());
+            // Send no WWW-Authenticate challenge, which would make a browser prompt for another password.
             case Verdict.Refused refused ->
                 Response.error(HttpResponseStatus.SERVICE_UNAVAILABLE, refused.reason())
-                        .with(HttpHeaderNames.RETRY_AFTER.toString(), RETRY_SECONDS);
-            case Verdict.Known known
-            when !known.user().may(Right.ADMIN, User.ANY_CACHE) ->
+                        .withHeader(HttpHeaderNames.RETRY_AFTER.toString(), RETRY_SECONDS);
+            case Verdict.Authenticated known
+            when !known.user().hasPermission(Permission.ADMIN, User.ANY_CACHE) ->
                 Response.error(
                         HttpResponseStatus.FORBIDDEN,
-                        "user '" + known.user().name() + "' lacks the right admin on \"*\"");
-            case Verdict.Known ignored -> isChange ? otherOrigin(headers) : null;
+                        "user '" + known.user().name() + "' lacks the admin permission on \"*\"");
+            case Verdict.Authenticated ignored -> isChange ? checkCrossSiteRequest(headers) : null;
         };
     }
 
     private static @Nullable Credentials credentials(HttpHeaders headers) {
-        String shown = headers.get(HttpHeaderNames.AUTHORIZATION, "");
-        String lower = shown.toLowerCase(Locale.ROOT);
+        String presented = headers.get(HttpHeaderNames.AUTHORIZATION, "");
+        String lower = presented.toLowerCase(Locale.ROOT);
         if (lower.startsWith(BEARER)) {
-            return new Credentials.Token(shown.substring(BEARER.length()).strip());
+            return new Credentials.Token(presented.substring(BEARER.length()).strip());
         }
         if (!lower.startsWith(BASIC)) {
             return null;
         }
         try {
-            byte[] decoded =
-                    Base64.getDecoder().decode(shown.substring(BASIC.length()).strip());
-            String both = new String(decoded, StandardCharsets.UTF_8);
-            int colon = both.indexOf(':');
-            return colon < 0 ? null : new Credentials.Password(both.substring(0, colon), both.substring(colon + 1));
+            byte[] decoded = Base64.getDecoder()
+                    .decode(presented.substring(BASIC.length()).strip());
+            String userAndPassword = new String(decoded, StandardCharsets.UTF_8);
+            int colon = userAndPassword.indexOf(':');
+            return colon < 0
+                    ? null
+                    : new Credentials.Password(
+                            userAndPassword.substring(0, colon), userAndPassword.substring(colon + 1));
         } catch (IllegalArgumentException e) {
             return null;
         }
     }
 
-    /** In a time that does not tell how much of it is right. */
-    private boolean showsToken(HttpHeaders headers) {
-        String shown = headers.get(HttpHeaderNames.AUTHORIZATION, "");
-        return shown.toLowerCase(Locale.ROOT).startsWith(BEARER)
+    /** Compares the bearer token with the node's token in constant time. */
+    private boolean hasNodeToken(HttpHeaders headers) {
+        String presented = headers.get(HttpHeaderNames.AUTHORIZATION, "");
+        return presented.toLowerCase(Locale.ROOT).startsWith(BEARER)
                 && MessageDigest.isEqual(
-                        token, shown.substring(BEARER.length()).strip().getBytes(StandardCharsets.UTF_8));
+                        token, presented.substring(BEARER.length()).strip().getBytes(StandardCharsets.UTF_8));
     }
 
     private Response unauthorized(HttpHeaders headers, @Nullable String reason) {
-        String what = headers.contains(HttpHeaderNames.AUTHORIZATION)
-                ? "this is not the token"
-                : security == null ? "a page with values or a change needs the token" : "this node asks for the token";
+        String problem = headers.contains(HttpHeaderNames.AUTHORIZATION)
+                ? "invalid token"
+                : security == null ? "changes and cache values require the token" : "authentication required";
         return Response.error(
                         HttpResponseStatus.UNAUTHORIZED,
-                        (reason == null ? what : reason)
-                                + ", as 'Authorization: Bearer <token>' (./murmur: --token, --token-file or MURMUR_HTTP_TOKEN); "
-                                + where
-                                + (security == null ? "" : "; or else a user who may administer all caches"))
-                .with(
+                        (reason == null ? problem : reason)
+                                + "; send 'Authorization: Bearer <token>' (./murmur: --token, --token-file or"
+                                + " MURMUR_HTTP_TOKEN); "
+                                + tokenLocation
+                                + (security == null
+                                        ? ""
+                                        : "; or log in as a user with the admin permission on all caches"))
+                .withHeader(
                         HttpHeaderNames.WWW_AUTHENTICATE.toString(),
                         security == null ? "Bearer realm=\"murmur\"" : "Basic realm=\"murmur\", charset=\"UTF-8\"");
     }
 
-    private static @Nullable Response otherOrigin(HttpHeaders headers) {
+    private static @Nullable Response checkCrossSiteRequest(HttpHeaders headers) {
         String origin = headers.get(HttpHeaderNames.ORIGIN);
         if (origin != null && !origin.replaceFirst("^https?://", "").equals(headers.get(HttpHeaderNames.HOST))) {
-            return Response.error(HttpResponseStatus.FORBIDDEN, "a page of another origin changes nothing here");
+            return Response.error(HttpResponseStatus.FORBIDDEN, "cross-origin changes are not allowed");
         }
         return headers.get(HttpHeaderNames.CONTENT_TYPE, "").startsWith("application/json")
                 ? null
                 : Response.error(
-                        HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
-                        "a change is asked for in JSON, with Content-Type: application/json");
+                        HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE, "changes require Content-Type: application/json");
     }
 }

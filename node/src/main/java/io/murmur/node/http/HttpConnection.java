@@ -1,6 +1,6 @@
 package io.murmur.node.http;
 
-import io.murmur.security.TlsEntrance;
+import io.murmur.security.TlsDetector;
 import io.murmur.transport.TlsFailure;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -42,41 +42,46 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection. Of it the next request is answered when the answer to the former has left, so that answers stay in order and whoever does
- * not read them is not read from. At each moment one time limit runs, and each is counted from where it began, whatever trickles in
- * meanwhile: for the first byte of a request, for the rest of it, for the answer to it, and for a stream's reader to read. On its loop.
+ * Handles one HTTP connection. Serves each pipelined request only after the previous response is written, which keeps
+ * responses in order and applies backpressure.
+ *
+ * <p>One timeout is active at a time: idle, receiving a request, responding, or waiting for a stream's client to read.
+ * Slowly arriving bytes do not extend it. Confined to the HTTP event loop.
  */
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
 
-    /** A body is read so far, that its sender may come to read the answer; more of it cuts it off. */
+    /**
+     * An oversized body is drained up to this size, so that the client can read the error. Beyond it, the connection is
+     * closed.
+     */
     private static final int MAX_READ_BYTES = 1 << 20;
 
     private final HttpServer server;
     private final Channel channel;
 
-    /** In the order of their requests: the first is being answered, these wait. */
+    /** Pipelined requests queued behind the current one, in arrival order. */
     private final Deque<Runnable> waiting = new ArrayDeque<>();
 
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
-    private @Nullable HttpRequest asked;
+    private @Nullable HttpRequest currentRequest;
     private long bodyBytes;
-    private State state = State.AWAITED;
-    private final TimeLimit limit;
-    private @Nullable StreamedAnswer stream;
+    private State state = State.IDLE;
+    private final ConnectionTimeout limit;
+    private @Nullable StreamingResponse stream;
 
-    /** Whether the stream goes to a user. */
-    private boolean isUsers;
+    /** Whether the stream was authorized by a user's credentials rather than by the node's token. */
+    private boolean isUserStream;
 
     /** The state of the connection. */
     private enum State {
         /** Waiting for the first byte of a request. */
-        AWAITED,
+        IDLE,
         /** Receiving a request. */
         RECEIVING,
         /** A request is complete, and its response has not been sent yet. */
-        ANSWERING,
+        RESPONDING,
         /** Sending a streaming response; further input is discarded. */
         STREAMING,
         /** Closing; a last response may still be in flight. */
@@ -86,44 +91,47 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     HttpConnection(HttpServer server, Channel channel) {
         this.server = server;
         this.channel = channel;
-        this.limit = new TimeLimit(channel.eventLoop());
+        this.limit = new ConnectionTimeout(channel.eventLoop());
     }
 
     void addTo(ChannelPipeline pipeline) {
         pipeline.addLast(
-                new FirstByte(),
+                new FirstByteDetector(),
                 new HttpServerCodec(new HttpDecoderConfig().setMaxInitialLineLength(HttpServer.MAX_LINE_BYTES)),
                 this);
     }
 
-    /** Before the codec, that tells of a request only when its head is whole. */
-    private final class FirstByte extends ChannelInboundHandlerAdapter {
+    /**
+     * Starts the request timeout at the first byte. Precedes the codec, which emits nothing until the headers are
+     * complete.
+     */
+    private final class FirstByteDetector extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object bytes) {
             if (state == State.STREAMING || state == State.ENDED) {
                 ReferenceCountUtil.release(bytes);
                 return;
             }
-            if (state == State.AWAITED) {
+            if (state == State.IDLE) {
                 receiving();
             }
             ctx.fireChannelRead(bytes);
         }
     }
 
-    // ---- what state it is in
+    // ---- Connection state
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        String full = "there are " + server.bounds().connections() + " connections, as many as there may be";
-        if (server.opened(this)) {
-            awaited();
+        String full = "limit of " + server.bounds().connections() + " connections reached";
+        if (server.tryRegister(this)) {
+            becomeIdle();
         } else if (server.access().isSecured()) {
-            // Nothing can be said before there is TLS.
-            server.refused(channel.remoteAddress(), full);
+            // No error can be sent before the TLS handshake.
+            server.logRejection(channel.remoteAddress(), full);
             close();
         } else {
-            refuse(HttpResponseStatus.SERVICE_UNAVAILABLE, full);
+            reject(HttpResponseStatus.SERVICE_UNAVAILABLE, full);
         }
     }
 
@@ -132,29 +140,29 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         end();
     }
 
-    private void awaited() {
-        state = State.AWAITED;
-        server.awaits(this);
-        limit.begin(server.bounds().idle(), () -> {
-            LOG.debug("HTTP: {}: closed, since it asks nothing", channel.remoteAddress());
+    private void becomeIdle() {
+        state = State.IDLE;
+        server.markIdle(this);
+        limit.start(server.bounds().idle(), () -> {
+            LOG.debug("HTTP: {}: closed idle connection", channel.remoteAddress());
             close();
         });
     }
 
     private void receiving() {
         state = State.RECEIVING;
-        Duration patience = server.bounds().request();
-        limit.begin(
-                patience,
-                () -> refuse(
+        Duration timeout = server.bounds().request();
+        limit.start(
+                timeout,
+                () -> reject(
                         HttpResponseStatus.REQUEST_TIMEOUT,
-                        "no whole request within " + patience.toMillis() + " ms of its first byte"));
+                        "request not complete within " + timeout.toMillis() + " ms of its first byte"));
     }
 
     private void end() {
         state = State.ENDED;
         waiting.clear();
-        limit.end();
+        limit.cancel();
         server.closed(this);
         if (stream != null) {
             stream.ended();
@@ -166,30 +174,30 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         channel.close();
     }
 
-    /** For another: this one has let wait longest for a request. */
-    void makeRoom() {
-        server.refused(channel.remoteAddress(), "closed, to make room: it has not asked anything for longest");
+    /** Closes this connection, which has been idle longest, to admit a new one. */
+    void evict() {
+        server.logRejection(channel.remoteAddress(), "closed the longest-idle connection to admit a new one");
         close();
     }
 
-    /** Ends an answer that goes on if it was a user who asked: a browser asks again, and is looked at anew. */
+    /** Ends a stream authorized by a user's credentials, so that the client must reconnect and authenticate again. */
     void usersChanged() {
-        if (isUsers) {
+        if (isUserStream) {
             finish();
         }
     }
 
-    /** Answers, closes, and says so in the log. */
-    private void refuse(HttpResponseStatus status, String why) {
-        server.refused(channel.remoteAddress(), status.code() + ", " + why);
+    /** Logs the rejection, sends an error response and closes the connection. */
+    private void reject(HttpResponseStatus status, String reason) {
+        server.logRejection(channel.remoteAddress(), status.code() + ", " + reason);
         end();
-        channel.writeAndFlush(HttpResponses.whole(Response.error(status, why), false))
+        channel.writeAndFlush(HttpResponses.full(Response.error(status, reason), false))
                 .addListener(ChannelFutureListener.CLOSE);
-        // Who does not read it even so.
-        limit.begin(server.bounds().answer(), channel::close);
+        // Close even if the client never reads the response.
+        limit.start(server.bounds().response(), channel::close);
     }
 
-    // ---- what comes in
+    // ---- Requests
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, HttpObject part) {
@@ -197,197 +205,201 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         if (part instanceof HttpRequest request) {
-            asked = request;
+            currentRequest = request;
         }
         if (part instanceof HttpContent content) {
-            keep(content.content());
+            appendBody(content.content());
         }
-        HttpRequest request = asked;
+        HttpRequest request = currentRequest;
         if (request == null || part.decoderResult().isFailure()) {
-            refuseInTurn(part.decoderResult().cause());
+            rejectInOrder(part.decoderResult().cause());
         } else if (bodyBytes > MAX_READ_BYTES) {
-            refuseInTurn(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, "no such long body is wanted here");
+            rejectInOrder(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, "request body is too large");
         } else if (part instanceof LastHttpContent) {
-            byte[] said = body.toByteArray();
-            boolean isWhole = bodyBytes == said.length;
-            asked = null;
+            byte[] requestBody = body.toByteArray();
+            boolean isComplete = bodyBytes == requestBody.length;
+            currentRequest = null;
             body.reset();
             bodyBytes = 0;
-            inTurn(() -> serve(request, said, isWhole));
+            runInOrder(() -> serve(request, requestBody, isComplete));
         }
     }
 
-    private void refuseInTurn(@Nullable Throwable notDecoded) {
+    private void rejectInOrder(@Nullable Throwable notDecoded) {
         switch (notDecoded) {
             case TooLongHttpLineException ignored ->
-                refuseInTurn(
+                rejectInOrder(
                         HttpResponseStatus.REQUEST_URI_TOO_LONG,
-                        "a first line of more than " + HttpServer.MAX_LINE_BYTES
-                                + " bytes, which is enough for any page, and any key's, with each byte as %XX");
+                        "request line is longer than " + HttpServer.MAX_LINE_BYTES
+                                + " bytes, which is enough for any percent-encoded key");
             case TooLongHttpHeaderException ignored ->
-                refuseInTurn(HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE, "headers of more than 8 KiB");
-            case null, default -> refuseInTurn(HttpResponseStatus.BAD_REQUEST, "this is no HTTP request");
+                rejectInOrder(HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE, "headers are larger than 8 KiB");
+            case null, default -> rejectInOrder(HttpResponseStatus.BAD_REQUEST, "malformed HTTP request");
         }
     }
 
-    private void keep(ByteBuf content) {
+    private void appendBody(ByteBuf content) {
         bodyBytes += content.readableBytes();
         byte[] bytes = new byte[Math.min(content.readableBytes(), HttpServer.MAX_BODY_BYTES - body.size())];
         content.getBytes(content.readerIndex(), bytes);
         body.writeBytes(bytes);
     }
 
-    private void refuseInTurn(HttpResponseStatus status, String why) {
-        inTurn(() -> refuse(status, why));
+    private void rejectInOrder(HttpResponseStatus status, String reason) {
+        runInOrder(() -> reject(status, reason));
     }
 
-    /** Whoever does not read answers is soon not read from, or cut off: the codec takes 128 requests at once. */
-    private void inTurn(Runnable answer) {
-        if (state == State.ANSWERING) {
-            waiting.add(answer);
+    /**
+     * Serves a request, or queues it and stops reading while another is in progress. The codec allows at most 128
+     * pipelined requests.
+     */
+    private void runInOrder(Runnable task) {
+        if (state == State.RESPONDING) {
+            waiting.add(task);
             channel.config().setAutoRead(false);
         } else {
-            answering(answer);
+            startResponding(task);
         }
     }
 
-    private void answering(Runnable answer) {
-        state = State.ANSWERING;
-        server.hasAsked(this);
-        Duration patience = server.bounds().answer();
-        limit.begin(
-                patience,
-                () -> refuse(
+    private void startResponding(Runnable task) {
+        state = State.RESPONDING;
+        server.markBusy(this);
+        Duration timeout = server.bounds().response();
+        limit.start(
+                timeout,
+                () -> reject(
                         HttpResponseStatus.SERVICE_UNAVAILABLE,
-                        "this node is too busy to answer within " + patience.toMillis() + " ms"));
-        answer.run();
+                        "the node is too busy to respond within " + timeout.toMillis() + " ms"));
+        task.run();
     }
 
-    /** The former answer has left. */
+    /** Continues with the next request after a response has been written. */
     private void next() {
-        if (state != State.ANSWERING) {
+        if (state != State.RESPONDING) {
             return;
         }
-        Runnable answer = waiting.poll();
-        if (answer != null) {
-            // As a task of its own, since each would run within the former.
+        Runnable task = waiting.poll();
+        if (task != null) {
+            // Use a new task to avoid recursion across pipelined requests.
             channel.eventLoop().execute(() -> {
-                if (state == State.ANSWERING) {
-                    answering(answer);
+                if (state == State.RESPONDING) {
+                    startResponding(task);
                 }
             });
             return;
         }
-        awaited();
-        if (asked != null) {
+        becomeIdle();
+        if (currentRequest != null) {
             receiving();
         }
         channel.config().setAutoRead(true);
     }
 
-    // ---- what is answered
+    // ---- Responses
 
-    private void serve(HttpRequest head, byte[] said, boolean isWhole) {
-        OneAnswer answer = new OneAnswer(head);
+    private void serve(HttpRequest head, byte[] requestBody, boolean isComplete) {
+        Responder responder = new Responder(head);
         try {
             QueryStringDecoder uri = new QueryStringDecoder(head.uri(), StandardCharsets.UTF_8);
-            // Each byte becomes a character, so that keys of any bytes can be named.
+            // ISO-8859-1 maps each byte to one character, so paths can contain binary keys.
             String path = new QueryStringDecoder(head.uri(), StandardCharsets.ISO_8859_1).path();
             switch (server.routes().find(head.method(), path)) {
-                case Routes.Found.Nowhere nowhere -> answer.with(nowhere.response());
-                case Routes.Found.Here here -> serve(here, head, path, uri.parameters(), said, isWhole, answer);
+                case Routes.Lookup.NoMatch noMatch -> responder.respond(noMatch.response());
+                case Routes.Lookup.Match match ->
+                    serve(match, head, path, uri.parameters(), requestBody, isComplete, responder);
             }
         } catch (IllegalArgumentException e) {
-            answer.error(HttpResponseStatus.BAD_REQUEST, "the path is not encoded as one: " + e.getMessage());
+            responder.error(HttpResponseStatus.BAD_REQUEST, "invalid URL encoding: " + e.getMessage());
         } catch (RuntimeException e) {
-            answer.failed(e);
+            responder.failed(e);
         }
     }
 
     private void serve(
-            Routes.Found.Here here,
+            Routes.Lookup.Match match,
             HttpRequest head,
             String path,
             Map<String, List<String>> query,
-            byte[] said,
-            boolean isWhole,
-            OneAnswer answer) {
-        Route route = here.route();
+            byte[] requestBody,
+            boolean isComplete,
+            Responder responder) {
+        Route route = match.route();
         InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
-        // Nobody who may not ask learns what else is wrong with what is asked.
+        // Authorize first, so that unauthorized clients see no validation errors.
         server.access()
                 .check(
-                        route.need(),
+                        route.accessLevel(),
                         head.headers(),
                         remote,
-                        objection -> onLoop(() -> {
-                            // Who has been told that it takes too long, or has left, must not find it done.
-                            if (state != State.ANSWERING || answer.isGiven.get()) {
+                        rejection -> onLoop(() -> {
+                            // Do not execute a request that has timed out or whose client has disconnected.
+                            if (state != State.RESPONDING || responder.hasResponded.get()) {
                                 return;
                             }
-                            if (objection != null) {
-                                server.refused(remote, objection.status().code() + " to " + route.described());
-                                answer.with(objection);
+                            if (rejection != null) {
+                                server.logRejection(remote, rejection.status().code() + " to " + route.description());
+                                responder.respond(rejection);
                                 return;
                             }
                             try {
-                                if (!isWhole) {
-                                    throw new HttpRefusal(
+                                if (!isComplete) {
+                                    throw new HttpStatusException(
                                             HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-                                            "at most " + HttpServer.MAX_BODY_BYTES + " bytes are wanted here");
+                                            "request body is larger than " + HttpServer.MAX_BODY_BYTES + " bytes");
                                 }
                                 Map<String, String> parameters = route.parametersOf(query);
-                                route.page()
+                                route.endpoint()
                                         .serve(
-                                                new PageRequest(
+                                                new EndpointRequest(
                                                         head.method(),
                                                         path,
-                                                        here.variables(),
+                                                        match.variables(),
                                                         parameters,
                                                         head.headers(),
-                                                        said,
+                                                        requestBody,
                                                         remote),
-                                                answer);
-                            } catch (HttpRefusal e) {
-                                answer.with(e.response());
+                                                responder);
+                            } catch (HttpStatusException e) {
+                                responder.respond(e.response());
                             } catch (RuntimeException e) {
-                                answer.failed(e);
+                                responder.failed(e);
                             }
                         }));
     }
 
-    private final class OneAnswer implements HttpAnswer {
+    private final class Responder implements HttpResponder {
 
         private final HttpRequest head;
-        private final AtomicBoolean isGiven = new AtomicBoolean();
+        private final AtomicBoolean hasResponded = new AtomicBoolean();
 
-        OneAnswer(HttpRequest head) {
+        Responder(HttpRequest head) {
             this.head = head;
         }
 
         @Override
-        public void with(Response response) {
-            if (isGiven.compareAndSet(false, true)) {
+        public void respond(Response response) {
+            if (hasResponded.compareAndSet(false, true)) {
                 onLoop(() -> send(response, HttpUtil.isKeepAlive(head)));
             }
         }
 
         @Override
-        public AnswerStream stream(String contentType) {
-            StreamedAnswer begun = new StreamedAnswer();
-            if (isGiven.compareAndSet(false, true)) {
-                onLoop(() -> begin(begun, head, contentType));
+        public ResponseStream stream(String contentType) {
+            StreamingResponse newStream = new StreamingResponse();
+            if (hasResponded.compareAndSet(false, true)) {
+                onLoop(() -> startStream(newStream, head, contentType));
             } else {
-                begun.ended();
+                newStream.ended();
             }
-            return begun;
+            return newStream;
         }
 
         @Override
-        public void when(CompletableFuture<Response> response) {
+        public void respondAsync(CompletableFuture<Response> response) {
             response.whenComplete((whole, failure) -> {
                 if (failure == null) {
-                    with(whole);
+                    respond(whole);
                 } else {
                     failed(failure);
                 }
@@ -396,7 +408,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
         void failed(Throwable failure) {
             LOG.error("HTTP: {} {} failed unexpectedly", head.method(), head.uri(), failure);
-            error(HttpResponseStatus.INTERNAL_SERVER_ERROR, "this went wrong here, see the log: " + failure);
+            error(HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error, see the node's log: " + failure);
         }
     }
 
@@ -409,14 +421,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void send(Response response, boolean keepAlive) {
-        if (state != State.ANSWERING) {
+        if (state != State.RESPONDING) {
             return;
         }
-        limit.begin(server.bounds().answer(), () -> {
-            server.refused(channel.remoteAddress(), "closed: it does not read its answer");
+        limit.start(server.bounds().response(), () -> {
+            server.logRejection(channel.remoteAddress(), "closed: the client is not reading its response");
             close();
         });
-        channel.writeAndFlush(HttpResponses.whole(response, keepAlive)).addListener(written -> {
+        channel.writeAndFlush(HttpResponses.full(response, keepAlive)).addListener(written -> {
             if (keepAlive && written.isSuccess()) {
                 next();
             } else {
@@ -425,26 +437,26 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         });
     }
 
-    // ---- an answer that goes on
+    // ---- Streaming responses
 
-    private void begin(StreamedAnswer begun, HttpRequest head, String contentType) {
-        if (state != State.ANSWERING) {
-            begun.ended();
+    private void startStream(StreamingResponse newStream, HttpRequest head, String contentType) {
+        if (state != State.RESPONDING) {
+            newStream.ended();
             return;
         }
-        if (!server.streamOpened()) {
-            begun.ended();
-            refuse(
+        if (!server.tryOpenStream()) {
+            newStream.ended();
+            reject(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
-                    "there are " + server.bounds().streams() + " answers that go on, as many as there may be");
+                    "limit of " + server.bounds().streams() + " streaming responses reached");
             return;
         }
-        begun.onClose(server::streamClosed);
+        newStream.onClose(server::streamClosed);
         state = State.STREAMING;
-        limit.end();
+        limit.cancel();
         waiting.clear();
-        stream = begun;
-        isUsers = server.access().isUser(head.headers());
+        stream = newStream;
+        isUserStream = server.access().isUser(head.headers());
         channel.config().setAutoRead(true);
         channel.writeAndFlush(HttpResponses.head(head, contentType));
         if (head.method().equals(HttpMethod.HEAD)) {
@@ -452,26 +464,26 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    /** What was sent leaves, then the connection ends. */
+    /** Ends the stream, and closes the connection once pending data is written. */
     private void finish() {
         if (state == State.STREAMING) {
             end();
             channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).addListener(ChannelFutureListener.CLOSE);
-            limit.begin(server.bounds().answer(), channel::close);
+            limit.start(server.bounds().response(), channel::close);
         }
     }
 
-    private void drop(String why) {
+    private void drop(String reason) {
         if (state == State.STREAMING) {
-            server.refused(channel.remoteAddress(), "dropped: " + why);
+            server.logRejection(channel.remoteAddress(), "dropped: " + reason);
             close();
         }
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (TlsEntrance.PLAIN_TEXT.equals(event)) {
-            server.refused(channel.remoteAddress(), "this port speaks HTTPS, and this was no TLS");
+        if (TlsDetector.PLAIN_TEXT.equals(event)) {
+            server.logRejection(channel.remoteAddress(), "plaintext request on the HTTPS port");
             channel.pipeline()
                     .firstContext()
                     .writeAndFlush(HttpResponses.notHttps())
@@ -483,7 +495,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private void failed(TlsFailure tls) {
         if (state != State.ENDED) {
-            server.refused(channel.remoteAddress(), tls.reason());
+            server.logRejection(channel.remoteAddress(), tls.reason());
             close();
         }
     }
@@ -498,13 +510,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         if (cause instanceof IOException) {
             LOG.debug("HTTP: {}: {}", channel.remoteAddress(), cause.toString());
         } else {
-            server.refused(channel.remoteAddress(), "closed: " + cause);
+            server.logRejection(channel.remoteAddress(), "closed: " + cause);
         }
         close();
     }
 
     /** A streaming response, such as server-sent events, that lasts until one side closes it. */
-    private final class StreamedAnswer implements AnswerStream {
+    private final class StreamingResponse implements ResponseStream {
 
         private final CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
         private final AtomicLong unread = new AtomicLong();
@@ -512,54 +524,54 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         @Override
         public void send(String text) {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-            long waits = unread.addAndGet(bytes.length);
+            long pendingBytes = unread.addAndGet(bytes.length);
             if (!isOpen()) {
                 return;
             }
-            if (waits > server.bounds().unreadBytes()) {
-                onLoop(() -> drop("it does not read: " + waits + " bytes wait for it"));
+            if (pendingBytes > server.bounds().unreadBytes()) {
+                onLoop(() -> drop("the client is not reading: " + pendingBytes + " bytes pending"));
             } else {
                 onLoop(() -> write(bytes, () -> {}));
             }
         }
 
         @Override
-        public void send(String text, Runnable then) {
+        public void send(String text, Runnable callback) {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
             unread.addAndGet(bytes.length);
-            onLoop(() -> write(bytes, () -> channel.eventLoop().execute(then)));
+            onLoop(() -> write(bytes, () -> channel.eventLoop().execute(callback)));
         }
 
-        private void write(byte[] bytes, Runnable then) {
+        private void write(byte[] bytes, Runnable callback) {
             if (state != State.STREAMING) {
                 return;
             }
             if (!limit.isRunning()) {
-                mindTheReader();
+                startWriteTimeout();
             }
             channel.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(bytes)))
                     .addListener(written -> {
                         long left = unread.addAndGet(-bytes.length);
                         if (state == State.STREAMING) {
-                            limit.end();
+                            limit.cancel();
                             if (left > 0) {
-                                mindTheReader();
+                                startWriteTimeout();
                             }
                             if (written.isSuccess()) {
-                                then.run();
+                                callback.run();
                             }
                         }
                     });
         }
 
-        /** Whom little is sent is dropped as well, some time after it has ceased to read. */
-        private void mindTheReader() {
-            limit.begin(server.bounds().answer(), () -> drop("it does not read"));
+        /** Starts the write timeout, which disconnects a stalled client even if little data is pending. */
+        private void startWriteTimeout() {
+            limit.start(server.bounds().response(), () -> drop("the client is not reading"));
         }
 
         @Override
-        public void onClose(Runnable then) {
-            closed.thenRun(then);
+        public void onClose(Runnable callback) {
+            closed.thenRun(callback);
         }
 
         @Override

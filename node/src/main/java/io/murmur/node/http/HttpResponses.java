@@ -14,44 +14,44 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
 
-/** Responses as they go over the wire. */
+/** Builds Netty's HTTP response messages. */
 final class HttpResponses {
 
-    /** Told in the clear to whoever speaks in the clear, around the codec. */
+    /** Error body for a plaintext request on the HTTPS port. */
     private static final String NOT_HTTPS =
-            "{\"error\": \"this port speaks HTTPS; ./murmur does with --tls-trust FILE\"}\n";
+            "{\"error\": \"this port requires HTTPS; run ./murmur with --tls-trust FILE\"}\n";
 
     private HttpResponses() {}
 
-    /** Returns what is said, around the codec, to whoever speaks in the clear where TLS is spoken. */
+    /** Returns the raw response to a plaintext request on the HTTPS port. It bypasses the TLS and HTTP codecs. */
     static ByteBuf notHttps() {
-        String answer =
+        String response =
                 "HTTP/1.1 400 Bad Request\r\nContent-Type: application/json\r\nConnection: close\r\nContent-Length: "
                         + NOT_HTTPS.length() + "\r\n\r\n" + NOT_HTTPS;
-        return Unpooled.copiedBuffer(answer, StandardCharsets.US_ASCII);
+        return Unpooled.copiedBuffer(response, StandardCharsets.US_ASCII);
     }
 
-    /** Returns the head of an answer that goes on. */
+    /** Returns the status line and headers of a streaming response. */
     static HttpResponse head(HttpRequest request, String contentType) {
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-        describe(response.headers(), contentType);
-        boolean isOld = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
-        HttpUtil.setTransferEncodingChunked(response, !isOld);
+        setCommonHeaders(response.headers(), contentType);
+        boolean isHttp10 = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
+        HttpUtil.setTransferEncodingChunked(response, !isHttp10);
         HttpUtil.setKeepAlive(response, false);
         return response;
     }
 
-    static FullHttpResponse whole(Response response, boolean keepAlive) {
-        FullHttpResponse whole = new DefaultFullHttpResponse(
+    static FullHttpResponse full(Response response, boolean keepAlive) {
+        FullHttpResponse full = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1, response.status(), Unpooled.wrappedBuffer(response.body()));
-        describe(whole.headers(), response.contentType());
-        response.headers().forEach(whole.headers()::set);
-        HttpUtil.setContentLength(whole, response.body().length);
-        HttpUtil.setKeepAlive(whole, keepAlive);
-        return whole;
+        setCommonHeaders(full.headers(), response.contentType());
+        response.headers().forEach(full.headers()::set);
+        HttpUtil.setContentLength(full, response.body().length);
+        HttpUtil.setKeepAlive(full, keepAlive);
+        return full;
     }
 
-    private static void describe(HttpHeaders headers, String contentType) {
+    private static void setCommonHeaders(HttpHeaders headers, String contentType) {
         headers.set(HttpHeaderNames.CONTENT_TYPE, contentType);
         headers.set(HttpHeaderNames.CACHE_CONTROL, "no-store");
         headers.set("x-content-type-options", "nosniff");

@@ -1,7 +1,7 @@
 package io.murmur.node.http;
 
 import io.murmur.model.Limits;
-import io.murmur.security.RefusalLog;
+import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
 import io.murmur.transport.AcceptLimit;
 import io.murmur.transport.Transport;
@@ -24,39 +24,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP port: {@link Routes} behind bounds that hold whatever strangers do. All connections are on one loop, and their books are kept
- * there.
+ * Serves {@link Routes} over HTTP, with resource limits against untrusted clients. All connections and their state are
+ * confined to one event loop.
  *
- * <p>When there are as many connections as there may be, whoever has let this node wait longest for a request makes room for who comes: a
- * thousand connections that say nothing, or say it slowly, keep nobody out.
+ * <p>At the connection limit, a new connection evicts the one that has gone longest without a complete request, so idle
+ * or slow (Slowloris) clients cannot lock others out.
  */
 public final class HttpServer {
 
-    /** Of a body so much is kept; who sends more is told that it is too much. */
+    /** Maximum request body size. Larger requests get status 413. */
     public static final int MAX_BODY_BYTES = 128 << 10;
 
-    /** A request's first line has room for the longest key, each byte of it as %XX, and for what else is in it. */
+    /** Maximum request line length: enough for the longest key, fully percent-encoded, plus the rest of the line. */
     public static final int MAX_LINE_BYTES = 3 * Limits.KEY_CEILING_BYTES + (4 << 10);
 
     /**
-     * How much of what there may be.
+     * Resource limits and timeouts.
      *
-     * @param connections at once
-     * @param streams of those, answers that go on
-     * @param request from the first byte of a request to its last
-     * @param idle from an answer, or the connection's beginning, to the first byte of a request
-     * @param answer from a request's last byte until the answer to it has left
-     * @param unreadBytes that may wait for the reader of a stream
+     * @param connections maximum open connections
+     * @param streams maximum concurrent streaming responses
+     * @param request timeout from a request's first byte to its last
+     * @param idle timeout for the first byte of the next request
+     * @param response timeout for producing a response, and for writing it
+     * @param unreadBytes maximum bytes buffered for a stream's client
      */
     public record Bounds(
-            int connections, int streams, Duration request, Duration idle, Duration answer, long unreadBytes) {
+            int connections, int streams, Duration request, Duration idle, Duration response, long unreadBytes) {
 
         public static final Bounds DEFAULT =
                 new Bounds(256, 64, Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofSeconds(30), 1 << 20);
 
         /** Returns these bounds with another connection limit, of which streams may take a quarter. */
         public Bounds withConnections(int max) {
-            return new Bounds(max, max / 4, request, idle, answer, unreadBytes);
+            return new Bounds(max, max / 4, request, idle, response, unreadBytes);
         }
     }
 
@@ -70,13 +70,13 @@ public final class HttpServer {
     private final Bounds bounds;
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
 
-    private final RefusalLog refusals = new RefusalLog(LOG, System::nanoTime);
+    private final RejectionLog rejectionLog = new RejectionLog(LOG, System::nanoTime);
     private final Set<HttpConnection> open = new HashSet<>();
 
-    /** Those from whom a request is awaited, who has let wait longest first. */
-    private final Set<HttpConnection> awaited = new LinkedHashSet<>();
+    /** Connections that are waiting for a complete request, longest wait first. */
+    private final Set<HttpConnection> idleConnections = new LinkedHashSet<>();
 
-    /** How many are {@link #open}, for others to read. */
+    /** Size of {@link #open}, readable from other threads. */
     private volatile int connections;
 
     private final AtomicInteger streams = new AtomicInteger();
@@ -88,7 +88,7 @@ public final class HttpServer {
         this.bounds = bounds;
     }
 
-    /** @param loop of all connections */
+    /** Binds the port and serves all connections on {@code loop}. */
     public void listen(EventLoop loop, Binding binding) throws IOException {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(loop)
@@ -98,39 +98,43 @@ public final class HttpServer {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        // A reader that is no more must not hold a stream's place until the kernel gives it up.
-                        Transport.breakWhenSilent(channel);
+                        // Detect dead peers early, so that they do not occupy a stream until the kernel's default
+                        // timeout.
+                        Transport.enableDeadPeerDetection(channel);
                         serve(channel);
                     }
                 });
         listening = binding.bind(bootstrap);
     }
 
-    /** Serves HTTP on a channel of the loop. */
+    /** Installs the HTTP handlers on a channel of the HTTP event loop. */
     void serve(Channel channel) {
         Security security = access.security();
         if (security != null) {
-            channel.pipeline().addLast(security.httpEntrance());
+            channel.pipeline().addLast(security.newHttpTlsDetector());
         }
         new HttpConnection(this, channel).addTo(channel.pipeline());
     }
 
-    /** Where it listens, 0 while it does not. */
+    /** Returns the bound port, or 0 before binding. */
     public int port() {
         return listening == null ? 0 : ((InetSocketAddress) listening.localAddress()).getPort();
     }
 
-    /** How many there are; from any thread. */
+    /** Returns the number of open connections. Thread-safe. */
     public int connections() {
         return connections;
     }
 
-    /** How many of them are answers that go on; from any thread. */
+    /** Returns the number of open streaming responses. Thread-safe. */
     public int streams() {
         return streams.get();
     }
 
-    /** There are other users, or others' rights: no answer goes on to whoever was one. From any thread, once it listens. */
+    /**
+     * Ends all streams authorized by user credentials, after users or permissions have changed. Thread-safe once the
+     * server is listening.
+     */
     public void usersChanged() {
         if (listening != null) {
             listening.eventLoop().execute(() -> List.copyOf(open).forEach(HttpConnection::usersChanged));
@@ -149,19 +153,22 @@ public final class HttpServer {
         return bounds;
     }
 
-    /** @param remote null when it has gone */
-    void refused(@Nullable SocketAddress remote, String why) {
-        refusals.note("HTTP: " + remote + ": " + why);
+    /** Logs a rejected request or connection. {@code remote} is null if the client has disconnected. */
+    void logRejection(@Nullable SocketAddress remote, String reason) {
+        rejectionLog.log("HTTP: " + remote + ": " + reason);
     }
 
-    /** False when there is no room for it: all others are being answered. */
-    boolean opened(HttpConnection connection) {
+    /**
+     * Registers a new connection, evicting an idle one if necessary. Returns false if all connections are busy at the
+     * limit.
+     */
+    boolean tryRegister(HttpConnection connection) {
         if (open.size() >= bounds.connections()) {
-            HttpConnection longest = awaited.stream().findFirst().orElse(null);
+            HttpConnection longest = idleConnections.stream().findFirst().orElse(null);
             if (longest == null) {
                 return false;
             }
-            longest.makeRoom();
+            longest.evict();
         }
         open.add(connection);
         connections = open.size();
@@ -171,19 +178,19 @@ public final class HttpServer {
     void closed(HttpConnection connection) {
         open.remove(connection);
         connections = open.size();
-        awaited.remove(connection);
+        idleConnections.remove(connection);
     }
 
-    void awaits(HttpConnection connection) {
-        awaited.add(connection);
+    void markIdle(HttpConnection connection) {
+        idleConnections.add(connection);
     }
 
-    void hasAsked(HttpConnection connection) {
-        awaited.remove(connection);
+    void markBusy(HttpConnection connection) {
+        idleConnections.remove(connection);
     }
 
-    /** False when there are as many as there may be. */
-    boolean streamOpened() {
+    /** Registers a new stream. Returns false if the stream limit is reached. */
+    boolean tryOpenStream() {
         if (streams.get() >= bounds.streams()) {
             return false;
         }

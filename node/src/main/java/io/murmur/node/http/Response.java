@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * A whole answer. Immutable: the bytes handed in are not copied and must not be changed.
+ * A complete HTTP response. The body is not copied and must not be modified.
  *
- * @param headers besides Content-Type and Content-Length
+ * @param headers headers other than Content-Type and Content-Length
  */
 public record Response(HttpResponseStatus status, String contentType, byte[] body, Map<String, String> headers) {
 
-    /** Made when it is first needed: it would be an eighth of a node's start. */
+    /** Created lazily, because initializing Jackson would take an eighth of the node's startup time. */
     private static final Supplier<ObjectWriter> JSON =
             Suppliers.memoize(() -> new ObjectMapper().writerWithDefaultPrettyPrinter());
 
@@ -31,16 +31,16 @@ public record Response(HttpResponseStatus status, String contentType, byte[] bod
         try {
             return of(status, "application/json", JSON.get().writeValueAsString(body) + "\n");
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree that is no JSON", e);
+            throw new IllegalStateException("cannot serialize the response as JSON", e);
         }
     }
 
-    /** {@code {"error": why}}, as every page says that something is wrong. */
-    public static Response error(HttpResponseStatus status, String why) {
-        return json(status, JsonNodeFactory.instance.objectNode().put("error", why));
+    /** Creates an error response with the standard body {@code {"error": "..."}}. */
+    public static Response error(HttpResponseStatus status, String message) {
+        return json(status, JsonNodeFactory.instance.objectNode().put("error", message));
     }
 
-    /** Text in UTF-8. */
+    /** Creates a 200 response with a UTF-8 body. */
     public static Response text(String contentType, String body) {
         return of(HttpResponseStatus.OK, contentType, body);
     }
@@ -53,8 +53,8 @@ public record Response(HttpResponseStatus status, String contentType, byte[] bod
         return new Response(status, contentType, body.getBytes(StandardCharsets.UTF_8), Map.of());
     }
 
-    /** The same with one more header. */
-    public Response with(String header, String value) {
+    /** Returns a copy with an additional header. */
+    public Response withHeader(String header, String value) {
         Map<String, String> all = new LinkedHashMap<>(headers);
         all.put(header, value);
         return new Response(status, contentType, body, all);

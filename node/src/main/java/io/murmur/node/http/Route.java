@@ -10,23 +10,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Place of a page: a method and a path such as {@code /keys/{cache}/{key}}. A variable stands for one part of the path, not empty; the last
- * one, at the end of a path, for all the rest, slashes included.
+ * Maps an HTTP method and a path pattern, such as {@code /keys/{cache}/{key}}, to an endpoint. A variable matches one
+ * non-empty segment; a trailing variable matches the rest of the path, including slashes.
  *
- * @param need what whoever asks needs
- * @param parameters that the query may have; any other is refused
+ * @param accessLevel the access level that the client needs
+ * @param parameters the allowed query parameters; all others are rejected
  */
-public record Route(HttpMethod method, String path, Need need, Set<String> parameters, Page page) {
+public record Route(
+        HttpMethod method, String path, AccessLevel accessLevel, Set<String> parameters, HttpEndpoint endpoint) {
 
-    /** What whoever asks has to show. */
-    public enum Need {
-        /** Nothing, ever: for those who look whether the node lives. */
+    /** The access level that a route requires. */
+    public enum AccessLevel {
+        /** Never requires authentication. Used for health checks. */
         NOTHING,
-        /** What reading needs. */
+        /** Reads status. Requires authentication only if security is on. */
         READ,
-        /** The token, as for a change: the page shows values. */
+        /** Exposes cache values. Always requires authentication. */
         VALUES,
-        /** What changing something needs. */
+        /** Changes state. Always requires authentication and a same-origin JSON request. */
         CHANGE
     }
 
@@ -38,23 +39,23 @@ public record Route(HttpMethod method, String path, Need need, Set<String> param
         return part.startsWith("{") && part.endsWith("}");
     }
 
-    /** The variables' values when this is the route of the path, else null. */
+    /** Returns the path variables if the path matches this route, or null otherwise. */
     @Nullable
-    Map<String, String> variablesOf(String asked) {
+    Map<String, String> variablesOf(String requestPath) {
         List<String> pattern = parts(path);
-        List<String> said = parts(asked);
+        List<String> segments = parts(requestPath);
         Map<String, String> variables = new LinkedHashMap<>();
         for (int i = 0; i < pattern.size(); i++) {
             String part = pattern.get(i);
             boolean isLast = i == pattern.size() - 1;
-            if (i >= said.size()) {
+            if (i >= segments.size()) {
                 return null;
             } else if (!isVariable(part)) {
-                if (!part.equals(said.get(i)) || (isLast && said.size() > pattern.size())) {
+                if (!part.equals(segments.get(i)) || (isLast && segments.size() > pattern.size())) {
                     return null;
                 }
             } else {
-                String value = isLast ? String.join("/", said.subList(i, said.size())) : said.get(i);
+                String value = isLast ? String.join("/", segments.subList(i, segments.size())) : segments.get(i);
                 if (!isLast && value.isEmpty()) {
                     return null;
                 }
@@ -64,29 +65,29 @@ public record Route(HttpMethod method, String path, Need need, Set<String> param
         return variables;
     }
 
-    /** Returns what the query says of each parameter; or throws what is wrong with it. */
-    Map<String, String> parametersOf(Map<String, List<String>> query) throws HttpRefusal {
+    /** Returns the value of each query parameter. Rejects unknown and repeated parameters. */
+    Map<String, String> parametersOf(Map<String, List<String>> query) throws HttpStatusException {
         Map<String, String> values = new HashMap<>();
-        for (Map.Entry<String, List<String>> one : query.entrySet()) {
-            if (!parameters.contains(one.getKey())) {
-                throw HttpRefusal.wrong("there is no parameter '" + one.getKey() + "' here; "
-                        + (parameters.isEmpty() ? "this page takes none" : "there is " + described()));
+        for (Map.Entry<String, List<String>> entry : query.entrySet()) {
+            if (!parameters.contains(entry.getKey())) {
+                throw HttpStatusException.badRequest("unknown parameter '" + entry.getKey() + "'; "
+                        + (parameters.isEmpty() ? "this endpoint takes none" : "expected " + description()));
             }
-            if (one.getValue().size() > 1) {
-                throw HttpRefusal.wrong("'" + one.getKey() + "' is there more than once");
+            if (entry.getValue().size() > 1) {
+                throw HttpStatusException.badRequest("'" + entry.getKey() + "' is given more than once");
             }
-            values.put(one.getKey(), one.getValue().get(0));
+            values.put(entry.getKey(), entry.getValue().get(0));
         }
         return values;
     }
 
-    /** How much of the path is fixed: among several routes of one path the one that says more counts. */
-    int exactness() {
+    /** Returns the number of literal path segments. If several routes match, the highest number wins. */
+    int specificity() {
         return (int) parts(path).stream().filter(part -> !isVariable(part)).count();
     }
 
-    /** For people, as {@code GET /ring}. */
-    String described() {
+    /** Formats the route for messages, such as {@code GET /ring}. */
+    String description() {
         List<String> query = new ArrayList<>(parameters);
         query.sort(null);
         return method + " " + path + (query.isEmpty() ? "" : "?" + String.join("&", query));

@@ -12,98 +12,100 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Table of which page is where. Filled before the port is opened, and unchanged from then on. */
+/** The HTTP routing table. Must not be modified after the server starts listening. */
 public final class Routes {
 
     private final List<Route> routes = new ArrayList<>();
 
-    /** What has been found for a request. */
-    sealed interface Found {
-        /** A page. */
-        record Here(Route route, Map<String, String> variables) implements Found {}
+    /** The result of a route lookup. */
+    sealed interface Lookup {
+        /** The matching route and its path variables. */
+        record Match(Route route, Map<String, String> variables) implements Lookup {}
 
-        /** None; what is answered instead. */
-        record Nowhere(Response response) implements Found {}
+        /** No route matches. Holds the 404 or 405 response. */
+        record NoMatch(Response response) implements Lookup {}
     }
 
-    /** A page to be read; HEAD is answered as well. */
-    public Routes get(String path, Page page, String... parameters) {
-        return add(new Route(HttpMethod.GET, path, Route.Need.READ, Set.of(parameters), page));
+    /** Adds a GET route, which also serves HEAD. */
+    public Routes get(String path, HttpEndpoint endpoint, String... parameters) {
+        return add(new Route(HttpMethod.GET, path, Route.AccessLevel.READ, Set.of(parameters), endpoint));
     }
 
-    /** A page that may be read by everybody, whatever the access. */
-    public Routes getByAnybody(String path, Page page, String... parameters) {
-        return add(new Route(HttpMethod.GET, path, Route.Need.NOTHING, Set.of(parameters), page));
+    /** Adds a GET route that never requires authentication. */
+    public Routes getPublic(String path, HttpEndpoint endpoint, String... parameters) {
+        return add(new Route(HttpMethod.GET, path, Route.AccessLevel.NOTHING, Set.of(parameters), endpoint));
     }
 
-    /** A page that shows values. */
-    public Routes getValues(String path, Page page, String... parameters) {
-        return add(new Route(HttpMethod.GET, path, Route.Need.VALUES, Set.of(parameters), page));
+    /** Adds a GET route that exposes cache values and always requires authentication. */
+    public Routes getValues(String path, HttpEndpoint endpoint, String... parameters) {
+        return add(new Route(HttpMethod.GET, path, Route.AccessLevel.VALUES, Set.of(parameters), endpoint));
     }
 
-    /** A change. */
-    public Routes post(String path, Page page, String... parameters) {
-        return add(new Route(HttpMethod.POST, path, Route.Need.CHANGE, Set.of(parameters), page));
+    /** Adds a POST route, which requires authentication. */
+    public Routes post(String path, HttpEndpoint endpoint, String... parameters) {
+        return add(new Route(HttpMethod.POST, path, Route.AccessLevel.CHANGE, Set.of(parameters), endpoint));
     }
 
-    /** A change that sets something. */
-    public Routes put(String path, Page page, String... parameters) {
-        return add(new Route(HttpMethod.PUT, path, Route.Need.CHANGE, Set.of(parameters), page));
+    /** Adds a PUT route, which requires authentication. */
+    public Routes put(String path, HttpEndpoint endpoint, String... parameters) {
+        return add(new Route(HttpMethod.PUT, path, Route.AccessLevel.CHANGE, Set.of(parameters), endpoint));
     }
 
     private Routes add(Route route) {
         if (routes.stream()
                 .anyMatch(other ->
                         other.method().equals(route.method()) && other.path().equals(route.path()))) {
-            throw new IllegalArgumentException("there is a " + route.described() + " already");
+            throw new IllegalArgumentException("route " + route.description() + " is already registered");
         }
         routes.add(route);
         return this;
     }
 
-    public Routes add(Pages pages) {
-        pages.addTo(this);
+    public Routes add(HttpEndpointGroup group) {
+        group.addTo(this);
         return this;
     }
 
-    /** All of them. */
+    /** Returns all routes in registration order. */
     public List<Route> all() {
         return List.copyOf(routes);
     }
 
-    Found find(HttpMethod method, String path) {
+    Lookup find(HttpMethod method, String path) {
         HttpMethod wanted = method.equals(HttpMethod.HEAD) ? HttpMethod.GET : method;
-        Map<Route, Map<String, String>> there = new LinkedHashMap<>();
+        Map<Route, Map<String, String>> matches = new LinkedHashMap<>();
         for (Route route : routes) {
             Map<String, String> variables = route.variablesOf(path);
             if (variables != null) {
-                there.put(route, variables);
+                matches.put(route, variables);
             }
         }
-        return there.entrySet().stream()
+        return matches.entrySet().stream()
                 .filter(entry -> entry.getKey().method().equals(wanted))
-                .max(Comparator.comparingInt(entry -> entry.getKey().exactness()))
-                .<Found>map(best -> new Found.Here(best.getKey(), best.getValue()))
-                .orElseGet(() -> new Found.Nowhere(there.isEmpty() ? noSuchPage() : notSo(there.keySet())));
+                .max(Comparator.comparingInt(entry -> entry.getKey().specificity()))
+                .<Lookup>map(best -> new Lookup.Match(best.getKey(), best.getValue()))
+                .orElseGet(
+                        () -> new Lookup.NoMatch(matches.isEmpty() ? notFound() : methodNotAllowed(matches.keySet())));
     }
 
-    private Response noSuchPage() {
+    private Response notFound() {
         return Response.error(
                 HttpResponseStatus.NOT_FOUND,
-                "no such page; there are "
-                        + routes.stream().map(Route::described).collect(Collectors.joining(", ")));
+                "no such endpoint; available: "
+                        + routes.stream().map(Route::description).collect(Collectors.joining(", ")));
     }
 
-    private static Response notSo(Set<Route> there) {
+    private static Response methodNotAllowed(Set<Route> matches) {
         Set<String> allowed = new TreeSet<>();
-        for (Route route : there) {
+        for (Route route : matches) {
             allowed.add(route.method().name());
             if (route.method().equals(HttpMethod.GET)) {
                 allowed.add(HttpMethod.HEAD.name());
             }
         }
         String methods = String.join(", ", allowed);
-        return Response.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "only " + methods + " is answered here")
-                .with(HttpHeaderNames.ALLOW.toString(), methods);
+        return Response.error(
+                        HttpResponseStatus.METHOD_NOT_ALLOWED, "this endpoint supports only " + methods + " requests")
+                .withHeader(HttpHeaderNames.ALLOW.toString(), methods);
     }
 }

@@ -1,15 +1,12 @@
 /**
- * An HTTP port that knows nothing of what is served there.
- *
+ * A small HTTP server on Netty, independent of the endpoints that it serves.
  * <ul>
- *   <li>{@link io.murmur.node.http.Page}: what answers a {@link io.murmur.node.http.PageRequest} with an {@link io.murmur.node.http.HttpAnswer};
- *       {@link io.murmur.node.http.Response}: an answer that is whole, {@link io.murmur.node.http.AnswerStream}: one that goes on.
- *   <li>{@link io.murmur.node.http.Pages}: pages that belong together; {@link io.murmur.node.http.Routes}: which page is where; {@link
- *       io.murmur.node.http.Route}: one of them, and what it takes.
- *   <li>{@link io.murmur.node.http.HttpRefusal}: what a page throws that does not do what it is asked for.
- *   <li>{@link io.murmur.node.http.HttpAccess}: who may.
- *   <li>{@link io.murmur.node.http.HttpServer}: the port and its bounds; {@link io.murmur.node.http.HttpConnection}: one connection, its
- *       requests in turn and its time limits.
+ *   <li>{@link io.murmur.node.http.HttpServer} accepts connections and enforces limits;
+ *       {@link io.murmur.node.http.HttpConnection} handles pipelining and timeouts.
+ *   <li>{@link io.murmur.node.http.Routes} maps each request to an {@link io.murmur.node.http.Page}.
+ *   <li>{@link io.murmur.node.http.HttpAccess} authorizes requests.
+ *   <li>{@link io.murmur.node.http.HttpResponder} sends a complete {@link io.murmur.node.http.Response} or opens a
+ *       {@link io.murmur.node.http.ResponseStream}.
  * </ul>
  */
 @NullMarked

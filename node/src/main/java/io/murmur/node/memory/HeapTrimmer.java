@@ -7,28 +7,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Trimmer of a heap that has grown far beyond what it holds. Under a steady load G1 lets a heap grow as long as that saves time, to gigabytes for a cache of megabytes. It shrinks
- * the heap only after marking, which it begins only when the heap is about half full. So this asks for a marking, which runs beside the node's work.
+ * Shrinks a heap that has grown far beyond its live data. Under steady load, G1 grows the heap to reduce GC time, even
+ * to gigabytes for megabytes of data. It shrinks the heap only after a marking cycle, which starts only when the heap
+ * is about half full. This class therefore requests concurrent marking cycles.
  */
 public final class HeapTrimmer {
 
-    /** Option of the JVM without which nothing is trimmed: a collection that is asked for would stop the node. */
+    /** The JVM option that trimming requires. Without it, an explicit GC would pause the node. */
     public static final String JVM_OPTION = "-XX:+ExplicitGCInvokesConcurrent";
 
-    /** A heap may be so large in any case, and so many times what its old generation holds. */
-    private static final long FREE_BYTES = 384L << 20;
+    /**
+     * The heap is trimmed only if it exceeds both this size and {@link #MAX_HEAP_RATIO} times the old generation's
+     * usage.
+     */
+    private static final long MIN_HEAP_BYTES = 384L << 20;
 
-    private static final int MAX_TIMES = 3;
-    private static final long EVERY_SECONDS = 5;
+    private static final int MAX_HEAP_RATIO = 3;
+    private static final long INTERVAL_SECONDS = 5;
 
     private HeapTrimmer() {}
 
     /**
-     * Trims until the process ends, on a thread of its own. Does nothing under other collectors than G1.
+     * Starts periodic trimming on a daemon thread. Does nothing unless the collector is G1.
      *
-     * @param isWanted whether memory counts more than processor time just now
+     * @param isEnabled returns whether saving memory currently matters more than saving CPU time
      */
-    public static void start(BooleanSupplier isWanted) {
+    public static void start(BooleanSupplier isEnabled) {
         if (!ManagementFactory.getRuntimeMXBean().getInputArguments().contains(JVM_OPTION)) {
             return;
         }
@@ -40,13 +44,14 @@ public final class HeapTrimmer {
                                 .daemon()
                                 .factory())
                         .scheduleWithFixedDelay(
-                                () -> trim(old, isWanted), EVERY_SECONDS, EVERY_SECONDS, TimeUnit.SECONDS));
+                                () -> trim(old, isEnabled), INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS));
     }
 
-    private static void trim(MemoryPoolMXBean old, BooleanSupplier isWanted) {
-        if (isWanted.getAsBoolean()
+    private static void trim(MemoryPoolMXBean old, BooleanSupplier isEnabled) {
+        if (isEnabled.getAsBoolean()
                 && Runtime.getRuntime().totalMemory()
-                        > Math.max(FREE_BYTES, MAX_TIMES * old.getUsage().getUsed())) {
+                        > Math.max(
+                                MIN_HEAP_BYTES, MAX_HEAP_RATIO * old.getUsage().getUsed())) {
             System.gc();
         }
     }

@@ -5,7 +5,7 @@ import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.security.Right;
+import io.murmur.security.Permission;
 import io.murmur.security.User;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,65 +14,71 @@ import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Authorization of a client's request: what of it its user may ask for. Of a batch each key is looked at on its own, as each fails on its own. */
+/**
+ * The result of checking a client request against its user's permissions. Each key of a batch is allowed or denied
+ * individually.
+ */
 sealed interface Authorization {
 
-    /** All of it. */
-    record All() implements Authorization {}
+    /** The whole request is allowed. */
+    record Allowed() implements Authorization {}
 
-    /** Nothing of it: the reply is there. */
-    record Nothing(ClientReply reply) implements Authorization {}
+    /** The whole request is denied with the given reply. */
+    record Denied(ClientReply reply) implements Authorization {}
 
     /**
-     * Some keys of a batch.
+     * Only some keys of a batch are allowed.
      *
-     * @param request of those
-     * @param refusals for each key of the whole, null at those that are permitted
+     * @param request the request reduced to the allowed keys
+     * @param denials the failure for each key of the original batch, or null where the key is allowed
      */
-    record Some(ClientRequest request, List<@Nullable Failure> refusals) implements Authorization {
+    record PartlyAllowed(ClientRequest request, List<@Nullable Failure> denials) implements Authorization {
 
-        /** The reply to the whole, of the reply to the part. */
-        ClientReply whole(ClientReply reply) {
+        /** Builds the reply to the original batch by inserting the failures of the denied keys. */
+        ClientReply mergeReply(ClientReply reply) {
             if (!(reply instanceof ClientReply.Many part)) {
                 return reply;
             }
             List<ClientReply.Result> results = new ArrayList<>();
-            int place = 0;
-            for (Failure refusal : refusals) {
-                results.add(refusal == null ? part.results().get(place++) : new ClientReply.Failed(refusal));
+            int index = 0;
+            for (Failure denial : denials) {
+                results.add(denial == null ? part.results().get(index++) : new ClientReply.Failed(denial));
             }
             return new ClientReply.Many(part.id(), part.epoch(), results);
         }
     }
 
-    All ALL = new All();
+    Allowed ALLOWED = new Allowed();
 
-    List<Right> READ_AND_WRITE = List.of(Right.READ, Right.WRITE);
+    List<Permission> READ_AND_WRITE = List.of(Permission.READ, Permission.WRITE);
 
     static Authorization of(ClientRequest request, User user) {
         return switch (request) {
-            case ClientRequest.GetRing ignored -> ALL;
-            case ClientRequest.Get get -> single(get, get.key(), List.of(Right.READ), user);
-            case ClientRequest.Put put -> single(put, put.key(), List.of(Right.WRITE), user);
-            case ClientRequest.Delete delete -> single(delete, delete.key(), List.of(Right.WRITE), user);
-            case ClientRequest.Clear clear -> single(clear, Key.of(clear.cache(), ""), List.of(Right.WRITE), user);
-            case ClientRequest.GetKeys keys -> single(keys, Key.of(keys.cache(), ""), List.of(Right.READ), user);
+            case ClientRequest.GetRing ignored -> ALLOWED;
+            case ClientRequest.Get get -> single(get, get.key(), List.of(Permission.READ), user);
+            case ClientRequest.Put put -> single(put, put.key(), List.of(Permission.WRITE), user);
+            case ClientRequest.Delete delete -> single(delete, delete.key(), List.of(Permission.WRITE), user);
+            case ClientRequest.Clear clear -> single(clear, Key.of(clear.cache(), ""), List.of(Permission.WRITE), user);
+            case ClientRequest.GetKeys keys -> single(keys, Key.of(keys.cache(), ""), List.of(Permission.READ), user);
             case ClientRequest.GetChanges changes ->
-                single(changes, Key.of(changes.cache(), ""), List.of(Right.READ), user);
-            // Settings of caches are no secret: the ring, which every user gets, has those that were made or changed.
-            case ClientRequest.ManageCache list when list.action() == ClientRequest.ManageCache.Action.LIST -> ALL;
+                single(changes, Key.of(changes.cache(), ""), List.of(Permission.READ), user);
+            // Cache settings are not secret: every user receives the ring, which contains them.
+            case ClientRequest.ManageCache list when list.action() == ClientRequest.ManageCache.Action.LIST -> ALLOWED;
             case ClientRequest.ManageCache manage ->
-                single(manage, Key.of(manage.cache(), ""), List.of(Right.ADMIN), user);
-            case ClientRequest.Change change -> single(change, change.key(), rights(change.operation()), user);
-            case ClientRequest.GetAll all -> batch(all, all.keys(), Right.READ, user, all::part);
-            case ClientRequest.PutAll all -> batch(all, all.keys(), Right.WRITE, user, all::part);
+                single(manage, Key.of(manage.cache(), ""), List.of(Permission.ADMIN), user);
+            case ClientRequest.Change change ->
+                single(change, change.key(), requiredPermissions(change.operation()), user);
+            case ClientRequest.GetAll all -> batch(all, all.keys(), Permission.READ, user, all::subset);
+            case ClientRequest.PutAll all -> batch(all, all.keys(), Permission.WRITE, user, all::subset);
         };
     }
 
-    /** Who is told what a key holds, or whether it holds what one expects, reads it. */
-    private static List<Right> rights(AtomicOperation operation) {
+    /**
+     * Returns the permissions that an operation requires. Returning or comparing the current value counts as a read.
+     */
+    private static List<Permission> requiredPermissions(AtomicOperation operation) {
         return switch (operation) {
-            case AtomicOperation.Replace ignored -> List.of(Right.WRITE);
+            case AtomicOperation.Replace ignored -> List.of(Permission.WRITE);
             case AtomicOperation.PutIfAbsent ignored -> READ_AND_WRITE;
             case AtomicOperation.CompareAndSet ignored -> READ_AND_WRITE;
             case AtomicOperation.CompareAndRemove ignored -> READ_AND_WRITE;
@@ -82,41 +88,44 @@ sealed interface Authorization {
         };
     }
 
-    private static @Nullable Failure refusal(Key key, Right right, User user) {
-        return user.may(right, key.cache())
+    private static @Nullable Failure denial(Key key, Permission permission, User user) {
+        return user.hasPermission(permission, key.cache())
                 ? null
                 : new Failure.Forbidden("user '" + user.name() + "' may not "
-                        + right.name().toLowerCase(Locale.ROOT) + " cache '" + key.cache() + "'");
+                        + permission.name().toLowerCase(Locale.ROOT) + " cache '" + key.cache() + "'");
     }
 
-    private static Authorization single(ClientRequest request, Key key, List<Right> rights, User user) {
-        for (Right right : rights) {
-            Failure refusal = refusal(key, right, user);
-            if (refusal != null) {
-                return new Nothing(new ClientReply.One(request.id(), 0, new ClientReply.Failed(refusal)));
+    private static Authorization single(
+            ClientRequest request, Key key, List<Permission> requiredPermissions, User user) {
+        for (Permission permission : requiredPermissions) {
+            Failure denial = denial(key, permission, user);
+            if (denial != null) {
+                return new Denied(new ClientReply.One(request.id(), 0, new ClientReply.Failed(denial)));
             }
         }
-        return ALL;
+        return ALLOWED;
     }
 
     private static Authorization batch(
             ClientRequest request,
             List<Key> keys,
-            Right right,
+            Permission permission,
             User user,
             Function<List<Integer>, ClientRequest> part) {
-        @Nullable Failure[] refusals = new @Nullable Failure[keys.size()];
+        @Nullable Failure[] denials = new @Nullable Failure[keys.size()];
         List<Integer> permitted = new ArrayList<>();
-        for (int place = 0; place < refusals.length; place++) {
-            refusals[place] = refusal(keys.get(place), right, user);
-            if (refusals[place] == null) {
-                permitted.add(place);
+        for (int index = 0; index < denials.length; index++) {
+            denials[index] = denial(keys.get(index), permission, user);
+            if (denials[index] == null) {
+                permitted.add(index);
             }
         }
         if (permitted.size() == keys.size()) {
-            return ALL;
+            return ALLOWED;
         }
-        Some some = new Some(part.apply(permitted), Arrays.asList(refusals));
-        return permitted.isEmpty() ? new Nothing(some.whole(new ClientReply.Many(request.id(), 0, List.of()))) : some;
+        PartlyAllowed partial = new PartlyAllowed(part.apply(permitted), Arrays.asList(denials));
+        return permitted.isEmpty()
+                ? new Denied(partial.mergeReply(new ClientReply.Many(request.id(), 0, List.of())))
+                : partial;
     }
 }

@@ -5,8 +5,8 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.security.User;
-import io.murmur.transport.BudgetShare;
 import io.murmur.transport.FrameDecoder;
+import io.murmur.transport.MemoryReservation;
 import io.murmur.transport.Outbox;
 import io.netty.channel.Channel;
 import java.util.ArrayList;
@@ -16,24 +16,26 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Calls of one client that are in flight, bounded in number and in bytes (invariant 9). On its connection's loop. */
+/**
+ * Dispatches the requests of one client connection, and limits the number and size of those in flight (invariant 9).
+ * Use it only on the connection's event loop.
+ */
 final class ClientCalls {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientCalls.class);
     private static final int MAX_IN_FLIGHT = 4096;
 
-    /** Reads gathered at most. */
-    private static final int LONGEST_ROW = 16;
+    private static final int MAX_READ_BATCH = 16;
 
     private final Receiver receiver;
     private final Channel channel;
     private final Outbox outbox;
-    private final BudgetShare room;
-    /** Reads that have come one after another, as long as more may be about to: their cells are brought near all at once. */
-    private final List<ClientRequest.Get> row = new ArrayList<>(LONGEST_ROW);
+    private final MemoryReservation memory;
+    /** Consecutive reads, buffered so that their cells can be prefetched into the CPU cache together. */
+    private final List<ClientRequest.Get> readBatch = new ArrayList<>(MAX_READ_BATCH);
 
-    /** Room that was found for the request that is about to come. */
-    private long comingBytes;
+    /** Memory reserved for the large request that is being received. */
+    private long reservedBytes;
 
     private int inFlight;
     private long inFlightBytes;
@@ -42,8 +44,8 @@ final class ClientCalls {
         this.receiver = receiver;
         this.channel = channel;
         this.outbox = outbox;
-        this.room = server.room(channel.eventLoop(), new RoomListener());
-        server.buffers().register(channel, outbox::longBytes);
+        this.memory = server.memoryShare(channel.eventLoop(), new MemoryListener());
+        server.buffers().register(channel, outbox::largeMessageBytes);
     }
 
     int inFlight() {
@@ -51,113 +53,119 @@ final class ClientCalls {
     }
 
     void close() {
-        row.clear();
-        room.close(inFlightBytes);
+        readBatch.clear();
+        memory.close(inFlightBytes);
     }
 
-    // ---- room
+    // ---- memory limit
 
-    /** Reads on when there is room. There is no time limit: a request says itself until when it is wanted. */
-    private final class RoomListener implements BudgetShare.Listener {
+    /**
+     * Resumes reading when memory is granted. The wait has no timeout, because each request carries its own deadline.
+     */
+    private final class MemoryListener implements MemoryReservation.Listener {
 
         @Override
-        public void granted() {
-            readIfMay();
-            FrameDecoder.readOn(channel);
+        public void onGranted() {
+            updateAutoRead();
+            FrameDecoder.resume(channel);
         }
 
         @Override
-        public void refused() {
-            throw new IllegalStateException("refused, though it waits without a limit");
+        public void onWaitTimeout() {
+            throw new IllegalStateException("a memory reservation without a timeout was rejected");
         }
 
         @Override
-        public void tooSlow() {
-            LOG.info("closing {}: a long request stopped on its way while others waited", channel.remoteAddress());
+        public void onReceiveTimeout() {
+            LOG.info(
+                    "closing {}: the client stalled while sending a large request, and others are waiting"
+                            + " for memory",
+                    channel.remoteAddress());
             channel.close();
         }
     }
 
-    /** Returns whether there is room for a long request. While there is none nothing is read. */
-    boolean hasRoom(int bytes) {
-        boolean isThere = room.take(bytes);
-        comingBytes = isThere ? bytes : 0;
-        readIfMay();
-        return isThere;
+    /** Tries to reserve memory for a large request. On failure, reading pauses until the memory is granted. */
+    boolean tryReserve(int bytes) {
+        boolean isReserved = memory.tryReserve(bytes);
+        reservedBytes = isReserved ? bytes : 0;
+        updateAutoRead();
+        return isReserved;
     }
 
-    /** Who does not read is not read from, nor who waits for room. */
-    void readIfMay() {
-        channel.config().setAutoRead(channel.isWritable() && !room.isWaiting());
+    /** Applies backpressure: stops reading from a client that is not consuming its replies or is waiting for memory. */
+    void updateAutoRead() {
+        channel.config().setAutoRead(channel.isWritable() && !memory.isWaiting());
     }
 
-    // ---- calls
+    // ---- requests
 
-    /** @param user null where whoever comes may do anything */
-    void take(ClientRequest request, @Nullable User user) {
+    /** @param user the authenticated user, or null if security is off */
+    void submit(ClientRequest request, @Nullable User user) {
         if (request instanceof ClientRequest.Get get) {
-            row.add(get);
-            if (row.size() == LONGEST_ROW) {
-                endRow(user);
+            readBatch.add(get);
+            if (readBatch.size() == MAX_READ_BATCH) {
+                flushReads(user);
             }
         } else {
-            endRow(user);
-            take(request, user, System.nanoTime());
+            flushReads(user);
+            submit(request, user, System.nanoTime());
         }
     }
 
-    /** Begins with the reads that have been gathered. */
-    void endRow(@Nullable User user) {
-        if (row.isEmpty()) {
+    /** Prefetches and dispatches the buffered reads. */
+    void flushReads(@Nullable User user) {
+        if (readBatch.isEmpty()) {
             return;
         }
-        if (row.size() > 1) {
-            receiver.expect(row.stream().map(ClientRequest.Get::key).toList());
+        if (readBatch.size() > 1) {
+            receiver.prefetch(readBatch.stream().map(ClientRequest.Get::key).toList());
         }
         long now = System.nanoTime();
-        for (ClientRequest.Get get : row) {
-            take(get, user, now);
+        for (ClientRequest.Get get : readBatch) {
+            submit(get, user, now);
         }
-        row.clear();
+        readBatch.clear();
     }
 
-    private void take(ClientRequest request, @Nullable User user, long cameNanos) {
-        long bytes = comingBytes;
-        comingBytes = 0;
+    private void submit(ClientRequest request, @Nullable User user, long arrivalNanos) {
+        long bytes = reservedBytes;
+        reservedBytes = 0;
         if (bytes > 0) {
-            room.hasCome();
+            memory.markReceived();
         }
         if (inFlight >= MAX_IN_FLIGHT) {
-            room.give(bytes);
-            Failure overloaded = new Failure.Overloaded(inFlight + " calls of this connection are in flight");
+            memory.release(bytes);
+            Failure overloaded = new Failure.Overloaded(inFlight + " requests are in flight on this connection");
             reply(new ClientReply.One(request.id(), 0, new ClientReply.Failed(overloaded)));
             return;
         }
-        switch (user == null ? Authorization.ALL : Authorization.of(request, user)) {
-            case Authorization.All ignored -> dispatch(request, cameNanos, bytes, UnaryOperator.identity());
-            case Authorization.Some some -> dispatch(some.request(), cameNanos, bytes, some::whole);
-            case Authorization.Nothing nothing -> {
-                room.give(bytes);
-                reply(nothing.reply());
+        switch (user == null ? Authorization.ALLOWED : Authorization.of(request, user)) {
+            case Authorization.Allowed ignored -> dispatch(request, arrivalNanos, bytes, UnaryOperator.identity());
+            case Authorization.PartlyAllowed partial ->
+                dispatch(partial.request(), arrivalNanos, bytes, partial::mergeReply);
+            case Authorization.Denied denied -> {
+                memory.release(bytes);
+                reply(denied.reply());
             }
         }
     }
 
-    /** @param bytes of room that the request takes until it is answered */
-    private void dispatch(ClientRequest request, long cameNanos, long bytes, UnaryOperator<ClientReply> whole) {
+    /** @param bytes the memory reserved for the request, which is released with the reply */
+    private void dispatch(ClientRequest request, long arrivalNanos, long bytes, UnaryOperator<ClientReply> mergeReply) {
         inFlight++;
         inFlightBytes += bytes;
-        receiver.call(request, cameNanos, channel.eventLoop(), answer -> {
+        receiver.call(request, arrivalNanos, channel.eventLoop(), response -> {
             inFlight--;
             inFlightBytes -= bytes;
-            room.answered(bytes, System.nanoTime() - cameNanos);
-            reply(whole.apply(answer));
+            memory.releaseCompleted(bytes, System.nanoTime() - arrivalNanos);
+            reply(mergeReply.apply(response));
         });
     }
 
-    private void reply(ClientReply answer) {
-        if (!outbox.send(answer) && channel.isActive()) {
-            LOG.info("closing {}: it does not read its replies", channel.remoteAddress());
+    private void reply(ClientReply response) {
+        if (!outbox.send(response) && channel.isActive()) {
+            LOG.info("closing {}: the client is not reading its replies", channel.remoteAddress());
             channel.close();
         }
     }

@@ -12,7 +12,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.transport.Connection;
-import io.murmur.transport.Opening;
+import io.murmur.transport.ConnectionSettings;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
@@ -29,77 +29,76 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One loop's connections to the other nodes, and the {@link Network} and {@link Liveness} made of them. What this loop says to a peer,
- * requests and replies alike, leaves on its own connection to that peer; what the peer says comes in on a connection that the peer opened.
- * While the own connection is missing, as when the peer has just returned and has not been found yet, all but requests leave on one that
- * the peer opened: whoever can ask is answered.
+ * Implements {@link Network} and {@link Liveness} with one event loop's outbound connections to the other nodes. Both
+ * requests and replies are sent on the outbound connection. While it is down, for example just after the peer has
+ * restarted, messages other than requests use an inbound connection from that peer, so its requests still get replies.
  *
- * <p>Who is at an address is what it says in its welcome: a seed's id need not be known, and a node that has taken another's address is not
- * taken for it.
+ * <p>Peers are identified by their handshake, not by their address. Seed ids therefore need no configuration, and a
+ * node that reuses an address is not mistaken for its predecessor.
  *
- * <p>A peer counts as alive while the connection to it stands and is not silent, and the failure detector does not object; a process that dies
- * takes its connections with it at once. While a connection is silent a second one is tried, and takes the first one's place once it is there:
- * after a cut it is there sooner than TCP sends again what was lost.
+ * <p>A peer is alive if its connection is open and responsive, and the failure detector has not declared it dead. A
+ * process crash is detected immediately, because its connections close. If a connection falls silent, a second one is
+ * opened and replaces it once ready. After a network partition this is faster than waiting for TCP retransmission.
+ *
+ * <p>Use it only on its event loop.
  */
 public final class PeerLinks implements Network, Liveness {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerLinks.class);
 
-    /** Bytes that may wait for one link's socket, but for long values. */
+    /** Maximum bytes queued for one connection, excluding large values. */
     private static final long MAX_WAITING_BYTES = 4L << 20;
 
-    private static final int LOOK_AT_SILENCE_MILLIS = 200;
+    private static final int SILENCE_CHECK_MILLIS = 200;
 
     private final NodeId self;
     private final EventLoop loop;
-    private final Opening opening;
+    private final ConnectionSettings connectionSettings;
     private final LongAdder dropped;
     private final Predicate<NodeId> isConvicted;
     private final Listener listener;
-    private final WayBack wayBack;
+    private final InboundConnections inbound;
     private final Map<String, Link> byAddress = new LinkedHashMap<>();
     private final Map<NodeId, Link> links = new HashMap<>();
-    private @Nullable ScheduledFuture<?> looking;
+    private @Nullable ScheduledFuture<?> silenceCheck;
 
-    /** What a loop is told; on the loop. */
+    /** Receives messages and connection events on the event loop. */
     public interface Listener {
-        /** From the own node, or from a peer on a connection of this loop. */
+        /** Called for a message that this node sent to itself, or that a peer sent on an outbound connection. */
         void received(NodeId from, Message message);
 
-        /** This node has let us in. */
-        void met(NodeId node, String address);
+        /** Called when a peer has accepted this node's handshake. */
+        void onConnected(NodeId node, String address);
 
-        /** Whoever is at this address is not reached, or does not let us in. */
-        void missed(String address, Connection.Obstacle why, String reason);
+        /** Called when a connection fails or is lost, or the peer rejects the handshake. */
+        void onConnectionFailed(String address, Connection.FailureKind cause, String reason);
     }
 
-    /** The connections that peers opened. */
-    public interface WayBack {
-        /** Hands a message to one of this peer's connections; false when there is none. From any thread. */
-        boolean answer(NodeId to, Message message);
+    /** Sends messages on inbound peer connections, as a fallback. */
+    public interface InboundConnections {
+        /** Sends a message on a connection that the peer opened. Returns false if there is none. Thread-safe. */
+        boolean sendToPeer(NodeId to, Message message);
     }
 
-    /**
-     * @param isConvicted by the failure detector; asked on the loop
-     */
+    /** @param isConvicted tests whether the failure detector has declared a node dead; called on the event loop */
     public PeerLinks(
             NodeId self,
             EventLoop loop,
-            Opening opening,
+            ConnectionSettings connectionSettings,
             LongAdder dropped,
             Predicate<NodeId> isConvicted,
             Listener listener,
-            WayBack wayBack) {
+            InboundConnections inbound) {
         this.self = self;
         this.loop = loop;
-        this.opening = opening;
+        this.connectionSettings = connectionSettings;
         this.dropped = dropped;
         this.isConvicted = isConvicted;
         this.listener = listener;
-        this.wayBack = wayBack;
+        this.inbound = inbound;
     }
 
-    /** Opens links to these addresses, those that are not open yet, and closes all others. On the loop. */
+    /** Opens any missing connections to these addresses, and closes all other connections. */
     public void connectTo(Collection<String> addresses) {
         for (Link link : new ArrayList<>(byAddress.values())) {
             if (!addresses.contains(link.address)) {
@@ -114,27 +113,27 @@ public final class PeerLinks implements Network, Liveness {
                 link.open();
             }
         }
-        if (looking == null && !byAddress.isEmpty()) {
-            looking = loop.scheduleWithFixedDelay(
-                    () -> byAddress.values().forEach(Link::lookAtSilence),
-                    LOOK_AT_SILENCE_MILLIS,
-                    LOOK_AT_SILENCE_MILLIS,
+        if (silenceCheck == null && !byAddress.isEmpty()) {
+            silenceCheck = loop.scheduleWithFixedDelay(
+                    () -> byAddress.values().forEach(Link::checkSilence),
+                    SILENCE_CHECK_MILLIS,
+                    SILENCE_CHECK_MILLIS,
                     TimeUnit.MILLISECONDS);
         }
     }
 
-    /** Greets everybody again: this node has something new to say of itself. On the loop. */
-    public void greetAgain() {
+    /** Resends the handshake to all peers, for example after this node has learned its cluster id. */
+    public void resendHandshakes() {
         for (Link link : byAddress.values()) {
-            link.send(opening.hello().get());
+            link.send(connectionSettings.hello().get());
         }
     }
 
-    /** Closes all links for good. On the loop. */
+    /** Closes all connections permanently. */
     public void close() {
         connectTo(List.of());
-        if (looking != null) {
-            looking.cancel(false);
+        if (silenceCheck != null) {
+            silenceCheck.cancel(false);
         }
     }
 
@@ -145,33 +144,33 @@ public final class PeerLinks implements Network, Liveness {
             return;
         }
         Link link = links.get(to);
-        if (link != null && message instanceof StoreWrites batch && link.line.connection.holdsBack(batch)) {
-            // Only those are to wait whose key a long message has.
+        if (link != null && message instanceof StoreWrites batch && link.current.connection.wouldDelay(batch)) {
+            // Split the batch, so that only the writes that share a key with a queued large message are delayed.
             batch.writes().forEach(write -> send(to, write));
             return;
         }
         boolean sent = (link != null && link.isReady())
                 ? link.send(message)
-                : (mayGoBack(message) && wayBack.answer(to, message));
+                : (canUseInboundConnection(message) && inbound.sendToPeer(to, message));
         if (!sent) {
             dropped.increment();
             if (link != null
                     && link.isReady()
                     && message instanceof Message.Request request
                     && !(request instanceof SyncRequest)) {
-                // Whoever asked need not wait until its time is over.
-                Failure full = new Failure.Overloaded("too much waits to be sent to " + link.name);
+                // Fail the request now instead of letting it time out.
+                Failure full = new Failure.Overloaded("the send queue is full for node " + link.name);
                 loop.execute(() -> listener.received(to, new PeerReply.Refused(request.id(), request.epoch(), full)));
             }
         }
     }
 
-    /** How each link stands. On the loop. */
-    public List<OpenConnection> seen() {
-        return byAddress.values().stream().map(Link::seen).toList();
+    /** Returns the state of each connection. */
+    public List<ConnectionSnapshot> snapshot() {
+        return byAddress.values().stream().map(Link::snapshot).toList();
     }
 
-    private static boolean mayGoBack(Message message) {
+    private static boolean canUseInboundConnection(Message message) {
         return !(message instanceof Message.Request);
     }
 
@@ -181,7 +180,9 @@ public final class PeerLinks implements Network, Liveness {
         return node.equals(self) || (link != null && link.isReady() && !link.isSilent && !isConvicted.test(node));
     }
 
-    /** Returns whether a connection to this node stands, though it may have said that it stops; the own node is always there. On the loop. */
+    /**
+     * Returns whether there is a connection to a node, even one that is shutting down. Always true for the local node.
+     */
     boolean isConnected(NodeId node) {
         Link link = links.get(node);
         return node.equals(self) || (link != null && link.isReady());
@@ -190,9 +191,9 @@ public final class PeerLinks implements Network, Liveness {
     private final class Link {
 
         private final String address;
-        private Line line;
-        /** Tried while the other one is silent. */
-        private @Nullable Line second;
+        private LinkConnection current;
+        /** The replacement connection that is being opened while the current one is silent. */
+        private @Nullable LinkConnection replacement;
 
         private boolean isSilent;
         private @Nullable NodeId peer;
@@ -202,27 +203,27 @@ public final class PeerLinks implements Network, Liveness {
 
         Link(String address) {
             this.address = address;
-            this.line = new Line(this);
+            this.current = new LinkConnection(this);
         }
 
         void open() {
-            line.connection.connect();
+            current.connection.connect();
         }
 
         void close() {
-            forget();
-            line.connection.close();
-            closeSecond();
+            unregister();
+            current.connection.close();
+            closeReplacement();
         }
 
-        private void closeSecond() {
-            if (second != null) {
-                second.connection.close();
-                second = null;
+        private void closeReplacement() {
+            if (replacement != null) {
+                replacement.connection.close();
+                replacement = null;
             }
         }
 
-        private void forget() {
+        private void unregister() {
             NodeId node = peer;
             if (node != null && links.remove(node, this)) {
                 for (Link other : byAddress.values()) {
@@ -233,84 +234,87 @@ public final class PeerLinks implements Network, Liveness {
             }
         }
 
-        /** Whoever is reached at another address already goes on being reached there: this may be a copy of it. */
-        private void remember(NodeId node) {
-            Link former = links.get(node);
-            if (former == null || !former.isReady()) {
+        /**
+         * Routes a node's messages over this link, unless it is already connected at another address. In that case this
+         * peer may be running on a copy of the node's data directory.
+         */
+        private void register(NodeId node) {
+            Link existing = links.get(node);
+            if (existing == null || !existing.isReady()) {
                 links.put(node, this);
             }
         }
 
-        void lookAtSilence() {
-            isSilent = line.connection.isSilent();
+        void checkSilence() {
+            isSilent = current.connection.isUnresponsive();
             if (!isSilent) {
-                closeSecond();
-            } else if (second == null) {
-                LOG.debug("{} is silent: tries another connection", address);
-                second = new Line(this);
-                second.connection.connect();
+                closeReplacement();
+            } else if (replacement == null) {
+                LOG.debug("{} is not responding; opening a replacement connection", address);
+                replacement = new LinkConnection(this);
+                replacement.connection.connect();
             }
         }
 
-        OpenConnection seen() {
-            return new OpenConnection(
-                    OpenConnection.Kind.TO_NODE,
+        ConnectionSnapshot snapshot() {
+            return new ConnectionSnapshot(
+                    ConnectionSnapshot.Kind.TO_NODE,
                     name,
                     address,
                     isReady() ? (System.nanoTime() - sinceNanos) / 1_000_000 : 0,
                     0,
-                    line.connection.waitingBytes(),
+                    current.connection.waitingBytes(),
                     isReady());
         }
 
         boolean isReady() {
-            return line.connection.isReady();
+            return current.connection.isReady();
         }
 
         boolean send(Message message) {
-            return line.connection.send(message);
+            return current.connection.send(message);
         }
 
-        void ready(Line on, Handshake.Welcome welcome) {
-            if (on.equals(second)) {
-                // What the first one's socket has taken is still delivered, if it can be.
-                line.connection.close();
-                line = on;
-                second = null;
+        void ready(LinkConnection source, Handshake.Welcome welcome) {
+            if (source.equals(replacement)) {
+                // Data already written to the old socket is still delivered if possible.
+                current.connection.close();
+                current = source;
+                replacement = null;
             }
             isSilent = false;
             NodeId node = welcome.node();
             if (peer != null && !peer.equals(node)) {
                 LOG.info("{} is now '{}' ({})", address, welcome.name(), node.abbreviated());
-                forget();
+                unregister();
             }
             lastLogged = "";
             LOG.debug("connected to {} at {}", welcome.name(), address);
             peer = node;
             name = welcome.name();
             sinceNanos = System.nanoTime();
-            remember(node);
-            listener.met(node, address);
+            register(node);
+            listener.onConnected(node, address);
         }
 
-        void lost(Line on, String reason, boolean wasReady) {
-            if (!on.equals(line)) {
+        void lost(LinkConnection source, String reason, boolean wasReady) {
+            if (!source.equals(current)) {
                 return;
             }
-            forget();
-            String text = (wasReady ? "lost " : "cannot reach ") + address + ": " + reason;
+            unregister();
+            String text = (wasReady ? "lost connection to " : "cannot reach ") + address + ": " + reason;
             if (!text.equals(lastLogged)) {
                 lastLogged = text;
                 LOG.info("{}", text);
             }
-            listener.missed(address, line.connection.obstacle(), reason);
+            listener.onConnectionFailed(address, current.connection.failureKind(), reason);
         }
 
         void received(Message message) {
             NodeId from = peer;
-            boolean isClients = message instanceof ClientRequest || message instanceof ClientReply;
-            if (from == null || isClients || !mayGoBack(message)) {
-                LOG.debug("{} sent on a link that is for replies: {}", address, message);
+            boolean isClientMessage = message instanceof ClientRequest || message instanceof ClientReply;
+            if (from == null || isClientMessage || !canUseInboundConnection(message)) {
+                LOG.debug("ignoring an unexpected message from {} on an outbound connection: {}", address, message);
             } else {
                 listener.received(from, message);
             }
@@ -318,34 +322,37 @@ public final class PeerLinks implements Network, Liveness {
     }
 
     /** One connection of a link. */
-    private final class Line implements Connection.Listener {
+    private final class LinkConnection implements Connection.Listener {
 
         private final Link link;
         private final Connection connection;
 
-        Line(Link link) {
+        LinkConnection(Link link) {
             this.link = link;
-            this.connection = new Connection(link.address, opening, loop, MAX_WAITING_BYTES, this);
+            this.connection = new Connection(link.address, connectionSettings, loop, MAX_WAITING_BYTES, this);
         }
 
         @Override
-        public void ready(Handshake.Welcome welcome) {
+        public void onReady(Handshake.Welcome welcome) {
             link.ready(this, welcome);
         }
 
         @Override
-        public void lost(String reason, boolean wasReady) {
+        public void onDisconnected(String reason, boolean wasReady) {
             link.lost(this, reason, wasReady);
         }
 
-        /** For clients; a peer is told by rumour, and may well be in the middle of an answer. */
+        /**
+         * Ignores the shutdown notice, which is meant for clients. Nodes learn of a shutdown through gossip, and
+         * replies may still be in flight.
+         */
         @Override
-        public void farewell() {
-            LOG.debug("{} says farewell to a node", link.address);
+        public void onGoAway() {
+            LOG.debug("ignoring a shutdown notice from {} on a peer connection", link.address);
         }
 
         @Override
-        public void received(Message message) {
+        public void onMessage(Message message) {
             link.received(message);
         }
     }

@@ -7,13 +7,16 @@ import io.murmur.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads that have come from another node one after another: their cells are brought near all at once ({@link Receiver#expect}). On its connection's loop. */
+/**
+ * Batches consecutive read requests from a peer, so that their cells are prefetched together
+ * ({@link Receiver#prefetch}). Use it only on the connection's event loop.
+ */
 final class PeerReads {
-    private static final int LONGEST_ROW = 32;
+    private static final int MAX_READ_BATCH = 32;
 
     private final Receiver receiver;
     private final NodeId from;
-    private final List<PeerRequest> row = new ArrayList<>();
+    private final List<PeerRequest> readBatch = new ArrayList<>();
     private final List<Key> keys = new ArrayList<>();
 
     PeerReads(Receiver receiver, NodeId from) {
@@ -21,32 +24,32 @@ final class PeerReads {
         this.from = from;
     }
 
-    /** Hands a request on behind those before it; a read at the latest when {@link #endRow} is called. */
-    void take(PeerRequest request) {
+    /** Dispatches a request in arrival order. A read may be buffered until {@link #flushReads} is called. */
+    void submit(PeerRequest request) {
         if (request instanceof PeerRequest.ReadDigest || request instanceof PeerRequest.Read) {
-            row.add(request);
+            readBatch.add(request);
             keys.add(request.key());
-            if (row.size() == LONGEST_ROW) {
-                endRow();
+            if (readBatch.size() == MAX_READ_BATCH) {
+                flushReads();
             }
         } else {
-            endRow();
+            flushReads();
             receiver.receive(from, request);
         }
     }
 
-    /** Hands on the reads that have been gathered. */
-    void endRow() {
-        if (row.isEmpty()) {
+    /** Prefetches and dispatches the buffered reads. */
+    void flushReads() {
+        if (readBatch.isEmpty()) {
             return;
         }
         try {
-            receiver.expect(keys);
-            for (PeerRequest read : row) {
+            receiver.prefetch(keys);
+            for (PeerRequest read : readBatch) {
                 receiver.receive(from, read);
             }
         } finally {
-            row.clear();
+            readBatch.clear();
             keys.clear();
         }
     }

@@ -12,14 +12,14 @@ import io.murmur.protocol.IdentityClaim;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
-import io.murmur.security.Listening;
-import io.murmur.security.RefusalLog;
+import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
+import io.murmur.security.ServerBootstraps;
 import io.murmur.transport.AcceptLimit;
-import io.murmur.transport.BudgetShare;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.FrameDecoder;
+import io.murmur.transport.MemoryReservation;
 import io.murmur.transport.Outbox;
 import io.murmur.transport.Transport;
 import io.netty.bootstrap.ServerBootstrap;
@@ -46,18 +46,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The port for nodes and clients: who may come in, and what is known of the connections. */
-public final class Server implements PeerLinks.WayBack {
+/**
+ * Listens on the cluster port for other nodes and Java clients, decides which to admit, and tracks their connections.
+ */
+public final class Server implements PeerLinks.InboundConnections {
 
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
 
     private static final WriteBufferWaterMark WATER_MARKS = new WriteBufferWaterMark(1 << 20, 4 << 20);
 
-    /** A reply may be 16 MiB; a client that lets more than two of them wait is closed. */
+    /** Maximum bytes queued for a client before it is disconnected. Fits two replies of the maximum size, 16 MiB. */
     private static final long MAX_WAITING_BYTES = 40L << 20;
 
-    /** Enough for any greeting: who has not greeted yet is not given more memory. */
-    private static final int MAX_GREETING_BYTES = 2 << 10;
+    /**
+     * Maximum frame size before the handshake completes. Limits the memory that an unauthenticated connection can use.
+     */
+    private static final int MAX_HANDSHAKE_BYTES = 2 << 10;
 
     private static final String FRAMES = "frames";
 
@@ -65,46 +69,46 @@ public final class Server implements PeerLinks.WayBack {
     private final NodeId self;
     private final Clock clock;
     private final Supplier<@Nullable Ring> ring;
-    private final Supplier<String> ringAwaited;
-    private final Judge judge;
+    private final Supplier<String> notServingReason;
+    private final IdentityCheck judge;
     private final @Nullable Security security;
     private final ByteBudget requestBytes;
     private final ClientBuffers buffers;
     private final DescriptorShares descriptors;
     private final AcceptLimit acceptLimit;
     private final AtomicInteger clients = new AtomicInteger();
-    private final RefusalLog refusals;
+    private final RejectionLog rejectionLog;
     private final Set<ServerConnection> connections = ConcurrentHashMap.newKeySet();
-    private final Map<NodeId, Deque<ServerConnection>> ofPeers = new ConcurrentHashMap<>();
+    private final Map<NodeId, Deque<ServerConnection>> peerConnections = new ConcurrentHashMap<>();
     private final LongAdder malformed = new LongAdder();
-    private final LongAdder strangers = new LongAdder();
-    private @Nullable Channel listening;
+    private final LongAdder clusterMismatches = new LongAdder();
+    private @Nullable Channel serverChannel;
     private volatile boolean draining;
 
-    /** Decides whether a node that greets is the one that it says it is. */
-    public interface Judge {
+    /** Verifies the identity that a node claims in its handshake. */
+    public interface IdentityCheck {
 
         /**
-         * Called on any thread.
+         * Verifies a claim asynchronously. Must be thread-safe.
          *
-         * @param then told once, on any thread: why it is not let in, or null
+         * @param callback called once, on any thread, with the rejection, or with null if the node is accepted
          */
-        void judge(NodeId node, IdentityClaim claim, Consumer<Handshake.@Nullable Rejected> then);
+        void judge(NodeId node, IdentityClaim claim, Consumer<Handshake.@Nullable Rejected> callback);
     }
 
     /**
-     * @param ring the current ring, null while there is none
-     * @param ringAwaited what clients wait for, for people; empty when they may come
-     * @param security null where whoever comes may come in
-     * @param requestBytes room for long requests of clients until they are answered
+     * @param ring supplies the current ring, or null if there is none yet
+     * @param notServingReason supplies the reason why clients cannot be served yet, or an empty string if they can
+     * @param security null if security is off
+     * @param requestBytes the memory limit for large client requests in flight
      */
     public Server(
             NodeConfiguration configuration,
             NodeId self,
             Clock clock,
             Supplier<@Nullable Ring> ring,
-            Supplier<String> ringAwaited,
-            Judge judge,
+            Supplier<String> notServingReason,
+            IdentityCheck judge,
             @Nullable Security security,
             ByteBudget requestBytes,
             ClientBuffers buffers,
@@ -113,31 +117,35 @@ public final class Server implements PeerLinks.WayBack {
         this.self = self;
         this.clock = clock;
         this.ring = ring;
-        this.ringAwaited = ringAwaited;
+        this.notServingReason = notServingReason;
         this.judge = judge;
         this.security = security;
         this.requestBytes = requestBytes;
         this.buffers = buffers;
         this.descriptors = descriptors;
         this.acceptLimit = new AcceptLimit(() -> descriptors.nativeConnections() + descriptors.peerConnections());
-        this.refusals = new RefusalLog(LOG, clock::monotonicNanos);
+        this.rejectionLog = new RejectionLog(LOG, clock::monotonicNanos);
     }
 
-    /** Binds the port; connections are spread over the loops. */
+    /** Binds the cluster port. Accepted connections are distributed across {@code loops}. */
     public void listen(EventLoopGroup acceptor, EventLoopGroup loops, Receiver receiver) throws IOException {
-        ServerBootstrap bootstrap = Listening.bootstrap(
+        ServerBootstrap bootstrap = ServerBootstraps.bootstrap(
                 acceptor,
                 loops,
                 WATER_MARKS,
-                Transport.SILENCE_SECONDS,
+                Transport.DEAD_PEER_SECONDS,
                 security,
                 channel -> channel.pipeline()
-                        .addLast(FRAMES, new FrameDecoder(new PeerMessageCodec(clock), MAX_GREETING_BYTES))
+                        .addLast(FRAMES, new FrameDecoder(new PeerMessageCodec(clock), MAX_HANDSHAKE_BYTES))
                         .addLast(new ServerConnection(this, receiver)));
-        listening = bind(bootstrap.handler(acceptLimit), configuration.host(), configuration.port(), "port");
+        serverChannel = bind(bootstrap.handler(acceptLimit), configuration.host(), configuration.port(), "port");
     }
 
-    /** Binds, or says in one line why not. */
+    /**
+     * Binds a port.
+     *
+     * @param key the name of the port's setting, for the error message
+     */
     public static Channel bind(ServerBootstrap bootstrap, String host, int port, String key) throws IOException {
         InetSocketAddress address = new InetSocketAddress(host, port);
         if (address.isUnresolved()) {
@@ -148,27 +156,28 @@ public final class Server implements PeerLinks.WayBack {
         ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException("cannot listen on " + host + ":" + port + ": "
-                    + bound.cause().getMessage() + "; stop what uses it, or choose another with '" + key + "'");
+                    + bound.cause().getMessage() + "; stop the process that uses the port, or choose another with '"
+                    + key + "'");
         }
         return bound.channel();
     }
 
     Outbox outbox(Channel channel) {
-        return new Outbox(channel, new PeerMessageCodec(clock), WireWriter.sharing(), MAX_WAITING_BYTES);
+        return new Outbox(channel, new PeerMessageCodec(clock), WireWriter.zeroCopy(), MAX_WAITING_BYTES);
     }
 
-    /** From here on frames may be long. */
-    void letIn(Channel channel, FrameDecoder.Room room) {
+    /** Raises the frame size limit of a channel after a successful handshake. */
+    void allowLargeFrames(Channel channel, FrameDecoder.MemoryLimiter memoryShare) {
         channel.pipeline()
                 .replace(
                         FRAMES,
                         FRAMES,
-                        new FrameDecoder(new PeerMessageCodec(clock), MessageCodec.MAX_BODY_BYTES, room));
+                        new FrameDecoder(new PeerMessageCodec(clock), MessageCodec.MAX_BODY_BYTES, memoryShare));
     }
 
-    /** What a client may take of the room for long requests. */
-    BudgetShare room(EventLoop loop, BudgetShare.Listener listener) {
-        return new BudgetShare(requestBytes, loop, BudgetShare.Patience.UNLIMITED, listener);
+    /** Creates a client's share of the memory limit for large requests. */
+    MemoryReservation memoryShare(EventLoop loop, MemoryReservation.Listener listener) {
+        return new MemoryReservation(requestBytes, loop, MemoryReservation.WaitPolicy.UNLIMITED, listener);
     }
 
     /** Returns the memory limit for slow clients, which the Redis port shares. */
@@ -201,27 +210,30 @@ public final class Server implements PeerLinks.WayBack {
         connections.remove(connection);
     }
 
-    /** The newest comes first: an older one may be of a former life of the peer, whose end was never told. */
+    /**
+     * Registers an inbound peer connection. The newest is preferred, because older ones may be half-open after the peer
+     * has restarted.
+     */
     void opened(NodeId peer, ServerConnection connection) {
-        ofPeers.compute(peer, (id, former) -> {
-            Deque<ServerConnection> connections = former == null ? new ConcurrentLinkedDeque<>() : former;
+        peerConnections.compute(peer, (id, existing) -> {
+            Deque<ServerConnection> connections = existing == null ? new ConcurrentLinkedDeque<>() : existing;
             connections.addFirst(connection);
             return connections;
         });
     }
 
     void closed(NodeId peer, ServerConnection connection) {
-        ofPeers.computeIfPresent(peer, (id, connections) -> {
+        peerConnections.computeIfPresent(peer, (id, connections) -> {
             connections.remove(connection);
             return connections.isEmpty() ? null : connections;
         });
     }
 
     @Override
-    public boolean answer(NodeId to, Message message) {
-        Deque<ServerConnection> connections = ofPeers.get(to);
+    public boolean sendToPeer(NodeId to, Message message) {
+        Deque<ServerConnection> connections = peerConnections.get(to);
         ServerConnection newest = connections == null ? null : connections.peekFirst();
-        return newest != null && newest.answer(message);
+        return newest != null && newest.sendToPeer(message);
     }
 
     void countMalformed() {
@@ -232,15 +244,16 @@ public final class Server implements PeerLinks.WayBack {
         return malformed.sum();
     }
 
-    /** How each connection stands; completes on the loop of the last. */
-    public CompletableFuture<List<OpenConnection>> seen() {
-        List<CompletableFuture<OpenConnection>> seen =
-                connections.stream().map(ServerConnection::seen).toList();
-        return CompletableFuture.allOf(seen.toArray(new CompletableFuture<?>[0]))
-                .thenApply(ignored -> seen.stream().map(CompletableFuture::join).toList());
+    /** Returns the state of each inbound connection. The future completes on an event loop. */
+    public CompletableFuture<List<ConnectionSnapshot>> snapshot() {
+        List<CompletableFuture<ConnectionSnapshot>> snapshot =
+                connections.stream().map(ServerConnection::snapshot).toList();
+        return CompletableFuture.allOf(snapshot.toArray(new CompletableFuture<?>[0]))
+                .thenApply(ignored ->
+                        snapshot.stream().map(CompletableFuture::join).toList());
     }
 
-    /** Those of all connections. */
+    /** Returns the channels of all inbound connections. */
     public Collection<Channel> channels() {
         return connections.stream().flatMap(ServerConnection::channel).toList();
     }
@@ -249,20 +262,20 @@ public final class Server implements PeerLinks.WayBack {
         return connections.size();
     }
 
-    /** Why nobody can talk to whoever greets like this, or null. */
+    /** Returns an error message if the handshake's protocol version is unsupported, otherwise null. */
     @Nullable
-    String objectionToProtocol(Handshake.Hello hello) {
+    String checkProtocolVersion(Handshake.Hello hello) {
         return hello.protocol() < MessageCodec.PROTOCOL
-                ? "protocol version " + hello.protocol() + " is too old; " + configuration.name() + " speaks "
+                ? "protocol version " + hello.protocol() + " is too old; " + configuration.name() + " uses version "
                         + MessageCodec.PROTOCOL
                 : null;
     }
 
-    /** Why whoever greets like this, and is who it says, cannot be let in, with the remedy; or null. */
-    Handshake.@Nullable Rejected objection(Handshake.Hello hello) {
-        String strange = strangeness(hello);
-        if (strange != null) {
-            return new Handshake.Rejected(strange, Handshake.Cause.OTHER_CLUSTER);
+    /** Returns the rejection for an authenticated handshake, or null if it is acceptable. */
+    Handshake.@Nullable Rejected checkHandshake(Handshake.Hello hello) {
+        String mismatch = checkCluster(hello);
+        if (mismatch != null) {
+            return new Handshake.Rejected(mismatch, Handshake.Cause.OTHER_CLUSTER);
         }
         if (draining) {
             return new Handshake.Rejected(configuration.name() + " is stopping; use another node");
@@ -270,81 +283,83 @@ public final class Server implements PeerLinks.WayBack {
         NodeId node = hello.node();
         if (self.equals(node) && hello.claim() == null) {
             return new Handshake.Rejected("this is node " + self + " itself, so '" + hello.name()
-                    + "' runs on a copy of its data folder; give it a folder of its own");
+                    + "' runs on a copy of its data directory; give it its own directory");
         }
-        String awaited = ringAwaited.get();
-        return node == null && !awaited.isEmpty()
-                ? new Handshake.Rejected(configuration.name() + " serves nobody yet: " + awaited)
+        String reason = notServingReason.get();
+        return node == null && !reason.isEmpty()
+                ? new Handshake.Rejected(configuration.name() + " is not serving clients yet: " + reason)
                 : null;
     }
 
-    /** Why whoever greets like this is of another cluster, or null. */
-    private @Nullable String strangeness(Handshake.Hello hello) {
+    /** Returns an error message if the handshake comes from another cluster, otherwise null. */
+    private @Nullable String checkCluster(Handshake.Hello hello) {
         IdentityClaim claim = hello.claim();
         return hello.cluster().isEmpty()
                 ? null
-                : strangeness(hello.cluster(), claim == null ? null : claim.cluster(), hello.node());
+                : checkCluster(hello.cluster(), claim == null ? null : claim.cluster(), hello.node());
     }
 
-    /** Why whoever welcomes this node like this is of another cluster, or null. From any thread. */
+    /** Returns an error message if the handshake response comes from another cluster, otherwise null. Thread-safe. */
     @Nullable
-    public String objection(Handshake.Welcome welcome) {
-        return strangeness(welcome.cluster(), welcome.clusterId(), welcome.node());
+    public String checkHandshake(Handshake.Welcome welcome) {
+        return checkCluster(welcome.cluster(), welcome.clusterId(), welcome.node());
     }
 
     /**
-     * In words that are true for both sides, since both are told.
+     * Describes a cluster mismatch, or returns null if there is none. Both sides log the message, so it must make sense
+     * on either.
      *
-     * @param name of its cluster
-     * @param id of its cluster, null when it has no ring
-     * @param node who it is, null when it is a client
+     * @param name the remote cluster name
+     * @param id the remote cluster id, or null if the remote side has no ring
+     * @param node the remote node, or null for a client
      */
-    private @Nullable String strangeness(String name, @Nullable ClusterId id, @Nullable NodeId node) {
-        Ring known = ring.get();
-        boolean isOther = known != null && id != null && node != null && !known.isOfCluster(id);
+    private @Nullable String checkCluster(String name, @Nullable ClusterId id, @Nullable NodeId node) {
+        Ring currentRing = ring.get();
+        boolean isOther = currentRing != null && id != null && node != null && !currentRing.belongsTo(id);
         if (name.equals(configuration.cluster()) && !isOther) {
             return null;
         }
         return "'" + configuration.name() + "' belongs to cluster '" + configuration.cluster() + "'"
-                + (known == null ? "" : " " + known.cluster()) + ", the other side to cluster '" + name + "'"
+                + (currentRing == null ? "" : " " + currentRing.cluster()) + ", the other side to cluster '" + name
+                + "'"
                 + (id == null ? "" : " " + id)
-                + "; correct 'cluster', or the address or seed that names the other, or start on an empty data folder"
-                + " to join it";
+                + "; correct 'cluster' or the seed addresses, or start with an empty data directory to join the"
+                + " other cluster";
     }
 
-    /** Whether a node that greets is the one that it says it is; see {@link Judge}. */
-    void judge(NodeId node, IdentityClaim claim, Consumer<Handshake.@Nullable Rejected> then) {
-        judge.judge(node, claim, then);
+    /** Verifies the identity that a node claims in its handshake; see {@link IdentityCheck}. */
+    void judge(NodeId node, IdentityClaim claim, Consumer<Handshake.@Nullable Rejected> callback) {
+        judge.judge(node, claim, callback);
     }
 
-    /** This node has a ring now, and knows by it who is of another cluster. From any thread. */
-    public void reviewPeers() {
-        connections.forEach(ServerConnection::reviewPeer);
+    /** Disconnects peers that belong to another cluster. Call it once this node knows its cluster id. Thread-safe. */
+    public void revalidatePeers() {
+        connections.forEach(ServerConnection::revalidatePeer);
     }
 
-    public void countStranger() {
-        strangers.increment();
+    public void countClusterMismatch() {
+        clusterMismatches.increment();
     }
 
-    /** How often this node and one, or a client, of another cluster have refused each other. */
-    public long strangers() {
-        return strangers.sum();
+    /** Returns the number of connections that either side rejected because of a cluster mismatch. */
+    public long clusterMismatches() {
+        return clusterMismatches.sum();
     }
 
-    /** Tells the operator who was refused, and why. */
-    void refused(String who, String why) {
-        refusals.note("refused " + who + ": " + why);
+    /** Logs a rejected connection with its reason. */
+    void logRejection(String remote, String reason) {
+        rejectionLog.log("rejected " + remote + ": " + reason);
     }
 
-    /** Null where whoever comes may come in, and do anything. */
+    /** Returns the security configuration, or null if security is off. */
     @Nullable
     Security security() {
         return security;
     }
 
-    /** Who is connected may now do what the users' file says now. From any thread. */
+    /** Applies the reloaded users file to all open connections. Thread-safe. */
     public void usersChanged() {
-        connections.forEach(ServerConnection::reviewUser);
+        connections.forEach(ServerConnection::revalidateUser);
     }
 
     boolean hasRing() {
@@ -362,18 +377,18 @@ public final class Server implements PeerLinks.WayBack {
                 current == null ? null : current.cluster());
     }
 
-    /** Takes no new connections from now on, and asks clients to hang up. */
+    /** Stops accepting connections, and asks clients to disconnect. */
     public void drain() {
         draining = true;
-        if (listening != null) {
-            listening.close().awaitUninterruptibly();
+        if (serverChannel != null) {
+            serverChannel.close().awaitUninterruptibly();
         }
-        connections.forEach(ServerConnection::sayFarewell);
+        connections.forEach(ServerConnection::sendShutdownNotice);
     }
 
-    /** Whether a client is still there. */
+    /** Returns whether any client is connected. */
     public boolean hasClients() {
-        return connections.stream().anyMatch(ServerConnection::isClients);
+        return connections.stream().anyMatch(ServerConnection::isClient);
     }
 
     boolean isDraining() {

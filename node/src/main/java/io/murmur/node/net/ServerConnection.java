@@ -13,7 +13,7 @@ import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.security.Authenticator;
 import io.murmur.security.Security;
-import io.murmur.security.TlsEntrance;
+import io.murmur.security.TlsDetector;
 import io.murmur.security.User;
 import io.murmur.transport.Addresses;
 import io.murmur.transport.Outbox;
@@ -33,44 +33,44 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One accepted connection, of a client or of another node. It greets first, and soon; what it sends is bounded in size by the frame
- * decoder and in number here; whoever does not read its replies is not read from; and anything that breaks the rules costs this
- * connection and nobody else anything (invariant 9).
+ * Handles one inbound connection from a client or another node. Requires a timely handshake, limits the size and number
+ * of requests, and stops reading when the remote side does not consume its replies. A protocol violation closes only
+ * this connection (invariant 9).
  */
 final class ServerConnection extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
-    private static final long GREETING_SECONDS = 5;
+    private static final long HANDSHAKE_TIMEOUT_SECONDS = 5;
 
     private final Server server;
     private final Receiver receiver;
     private volatile @Nullable Channel channel;
     private @Nullable Outbox outbox;
-    private @Nullable ScheduledFuture<?> greetingTimeout;
+    private @Nullable ScheduledFuture<?> handshakeTimeout;
     private volatile @Nullable NodeId peer;
 
-    /** How a node has greeted last. */
-    private Handshake.@Nullable Hello greeting;
+    /** The most recent handshake received. */
+    private Handshake.@Nullable Hello lastHello;
 
     private @Nullable User user;
-    private volatile Stage stage = Stage.UNKNOWN;
+    private volatile Stage stage = Stage.AWAITING_HANDSHAKE;
     private String name = "";
     private long sinceNanos;
 
-    /** Those of a client that has been let in; null before, and for a node. */
+    /** The request handler of an accepted client. Null before the handshake, and for nodes. */
     private @Nullable ClientCalls calls;
 
-    /** Those of a node that has been let in; null before, and for a client. */
+    /** The read batcher of an accepted node. Null before the handshake, and for clients. */
     private @Nullable PeerReads reads;
 
     private enum Stage {
-        /** It has yet to greet, and before that to agree on TLS where security is on. */
-        UNKNOWN,
-        /** Its credentials, or its claim to be a node, are being checked. */
-        CHECKED,
-        WELCOME,
-        /** It is being closed. What came along with the cause of that is not obeyed. */
-        ENDED
+        /** Waiting for the protocol handshake, which follows the TLS handshake if security is on. */
+        AWAITING_HANDSHAKE,
+        /** The client's credentials or the node's identity are being verified. */
+        AUTHENTICATING,
+        ESTABLISHED,
+        /** The connection is closing, and further messages are ignored. */
+        CLOSING
     }
 
     ServerConnection(Server server, Receiver receiver) {
@@ -83,44 +83,46 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         channel = ctx.channel();
         sinceNanos = System.nanoTime();
         outbox = server.outbox(ctx.channel());
-        greetingTimeout =
+        handshakeTimeout =
                 ctx.executor().scheduleWithFixedDelay(() -> checkHandshakeTimeout(ctx), 1, 1, TimeUnit.SECONDS);
         server.opened(this);
     }
 
-    /** Closes a connection without a handshake. It gets less time when the port is full, because a node may be waiting. */
+    /**
+     * Closes a connection without a handshake. It gets less time when the port is full, because a node may be waiting.
+     */
     private void checkHandshakeTimeout(ChannelHandlerContext ctx) {
-        long seconds = server.isFull() ? 1 : GREETING_SECONDS;
+        long seconds = server.isFull() ? 1 : HANDSHAKE_TIMEOUT_SECONDS;
         if (System.nanoTime() - sinceNanos >= TimeUnit.SECONDS.toNanos(seconds)) {
-            server.refused(Addresses.host(ctx.channel()), "it did not greet within " + seconds + " s");
+            server.logRejection(Addresses.host(ctx.channel()), "no handshake received within " + seconds + " s");
             ctx.close();
         }
     }
 
-    /** Tells a client that has been let in to send no more, and to hang up when it has its answers. On any thread. */
-    void sayFarewell() {
-        Channel to = channel;
-        if (to != null) {
-            to.eventLoop().execute(() -> {
+    /** Asks an accepted client to stop sending requests, and to disconnect after its last reply. Thread-safe. */
+    void sendShutdownNotice() {
+        Channel currentChannel = channel;
+        if (currentChannel != null) {
+            currentChannel.eventLoop().execute(() -> {
                 Outbox out = outbox;
-                if (stage == Stage.WELCOME && peer == null && out != null) {
-                    out.send(new Handshake.Farewell());
+                if (stage == Stage.ESTABLISHED && peer == null && out != null) {
+                    out.send(new Handshake.GoAway());
                 }
             });
         }
     }
 
-    /** Whether it is that of a client that has been let in. From any thread. */
-    boolean isClients() {
-        return stage == Stage.WELCOME && peer == null;
+    /** Returns whether this is a client connection with a completed handshake. Thread-safe. */
+    boolean isClient() {
+        return stage == Stage.ESTABLISHED && peer == null;
     }
 
-    /** None before it is open. */
+    /** Returns the channel, or an empty stream if it is not active yet. */
     Stream<Channel> channel() {
         return Stream.ofNullable(channel);
     }
 
-    /** Closes it and waits until it is closed. From a thread that is no loop's. */
+    /** Closes the connection and blocks until it is closed. Never call it on an event loop. */
     void close() {
         Channel open = channel;
         if (open != null) {
@@ -130,132 +132,136 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        cancelGreetingTimeout();
+        cancelHandshakeTimeout();
         server.closed(this);
         if (calls != null) {
             calls.close();
         }
-        stage = Stage.ENDED;
+        stage = Stage.CLOSING;
         NodeId node = peer;
         if (node != null) {
             server.closed(node, this);
         }
     }
 
-    private void cancelGreetingTimeout() {
-        if (greetingTimeout != null) {
-            greetingTimeout.cancel(false);
+    private void cancelHandshakeTimeout() {
+        if (handshakeTimeout != null) {
+            handshakeTimeout.cancel(false);
         }
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object read) {
         NodeId node = peer;
-        ClientCalls ofClient = calls;
-        if (read instanceof ClientRequest request && stage == Stage.WELCOME && ofClient != null) {
-            ofClient.take(request, user);
+        ClientCalls clientCalls = calls;
+        if (read instanceof ClientRequest request && stage == Stage.ESTABLISHED && clientCalls != null) {
+            clientCalls.submit(request, user);
             return;
         }
-        if (reads != null && node != null && stage == Stage.WELCOME) {
+        if (reads != null && node != null && stage == Stage.ESTABLISHED) {
             if (read instanceof PeerReply reply) {
                 receiver.receive(node, reply);
                 return;
             }
             if (read instanceof PeerRequest request && server.hasRing()) {
-                reads.take(request);
+                reads.submit(request);
                 return;
             }
-            reads.endRow();
+            reads.flushReads();
         }
         switch ((Message) read) {
-            case Message ignored when stage == Stage.ENDED -> LOG.trace("behind the end: {}", ignored);
-            case Message first when stage == Stage.UNKNOWN -> greet(ctx, first);
-            case Message unexpected when stage == Stage.CHECKED -> breakOff(ctx, "it did not wait to be let in");
-            case ClientRequest unexpected -> breakOff(ctx, "a node sent a client's request");
-            case ClientReply unexpected -> breakOff(ctx, "it sent a client's reply");
+            case Message ignored
+            when stage == Stage.CLOSING -> LOG.trace("ignoring a message on a closing connection: {}", ignored);
+            case Message first when stage == Stage.AWAITING_HANDSHAKE -> handleHandshake(ctx, first);
+            case Message unexpected
+            when stage == Stage.AUTHENTICATING -> abort(ctx, "received a message before the handshake completed");
+            case ClientRequest unexpected -> abort(ctx, "a node sent a client request");
+            case ClientReply unexpected -> abort(ctx, "received an unexpected client reply");
             case Handshake.Hello again
             when node != null && node.equals(again.node()) -> {
-                greeting = again;
-                reviewPeer();
+                lastHello = again;
+                revalidatePeer();
             }
-            case Handshake.Rejected refusal -> refusedBy(ctx, refusal);
-            case Handshake unexpected -> breakOff(ctx, "it greeted twice");
-            // A member that has a ring asks one that has none yet: lost, like any message may be.
-            case Message.Request early when node != null && !server.hasRing() -> LOG.debug("without a ring: {}", early);
+            case Handshake.Rejected rejection -> onRejectedByPeer(ctx, rejection);
+            case Handshake unexpected -> abort(ctx, "received a second handshake");
+            // Drop peer requests until this node has a ring. The protocol tolerates message loss.
+            case Message.Request early
+            when node != null && !server.hasRing() ->
+                LOG.debug("dropping a request because there is no ring yet: {}", early);
             case Message fromPeer when node != null -> receiver.receive(node, fromPeer);
             case Message unexpected ->
-                breakOff(ctx, "it sent an unexpected " + unexpected.getClass().getSimpleName());
+                abort(ctx, "received an unexpected " + unexpected.getClass().getSimpleName());
         }
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
         if (calls != null) {
-            calls.endRow(user);
+            calls.flushReads(user);
         }
         if (reads != null) {
-            reads.endRow();
+            reads.flushReads();
         }
         ctx.fireChannelReadComplete();
     }
 
-    private void greet(ChannelHandlerContext ctx, Message message) {
-        if (!(message instanceof Handshake.Hello said)) {
-            breakOff(ctx, "it did not greet first");
+    private void handleHandshake(ChannelHandlerContext ctx, Message message) {
+        if (!(message instanceof Handshake.Hello received)) {
+            abort(ctx, "the first message was not a handshake");
             return;
         }
-        cancelGreetingTimeout();
+        cancelHandshakeTimeout();
         Handshake.Hello hello = new Handshake.Hello(
-                said.protocol(),
-                printable(said.cluster()),
-                said.node(),
-                printable(said.name()),
-                said.credentials(),
-                said.claim());
+                received.protocol(),
+                printable(received.cluster()),
+                received.node(),
+                printable(received.name()),
+                received.credentials(),
+                received.claim());
         Security security = server.security();
-        String objection = server.objectionToProtocol(hello);
-        if (objection != null) {
-            refuse(ctx, hello, new Handshake.Rejected(objection));
+        String rejection = server.checkProtocolVersion(hello);
+        if (rejection != null) {
+            rejectHandshake(ctx, hello, new Handshake.Rejected(rejection));
         } else if (security == null) {
-            letIn(ctx, hello);
+            admit(ctx, hello);
         } else if (hello.node() != null) {
-            objection = security.objectionToPeer(ctx.channel());
-            if (objection == null) {
-                letIn(ctx, hello);
+            rejection = security.peerRejectionReason(ctx.channel());
+            if (rejection == null) {
+                admit(ctx, hello);
             } else {
-                refuse(ctx, hello, new Handshake.Rejected(objection));
+                rejectHandshake(ctx, hello, new Handshake.Rejected(rejection));
             }
         } else if (hello.credentials() == null) {
-            refuse(
+            rejectHandshake(
                     ctx,
                     hello,
-                    notAuthenticated("this node asks for a user and password or a token, and there is none"));
+                    notAuthenticated("this node requires a user and password or a token, but the client sent neither"));
         } else {
-            stage = Stage.CHECKED;
+            stage = Stage.AUTHENTICATING;
             security.authenticator()
                     .check(
                             hello.credentials(),
                             Addresses.host(ctx.channel()),
-                            verdict -> ctx.executor().execute(() -> checked(ctx, hello, verdict)));
+                            verdict -> ctx.executor().execute(() -> onAuthenticated(ctx, hello, verdict)));
         }
     }
 
-    private void checked(ChannelHandlerContext ctx, Handshake.Hello hello, Authenticator.Verdict verdict) {
-        if (stage != Stage.CHECKED) {
+    private void onAuthenticated(ChannelHandlerContext ctx, Handshake.Hello hello, Authenticator.Verdict verdict) {
+        if (stage != Stage.AUTHENTICATING) {
             return;
         }
         switch (verdict) {
-            case Authenticator.Verdict.Known known -> {
+            case Authenticator.Verdict.Authenticated known -> {
                 user = known.user();
-                letIn(ctx, hello);
-                // The file may have changed since.
-                reviewUser();
+                admit(ctx, hello);
+                // The users file may have changed during authentication.
+                revalidateUser();
             }
             case Authenticator.Verdict.Refused refused ->
-                refuse(
+                rejectHandshake(
                         ctx,
                         hello,
-                        refused.lasts()
+                        refused.isPermanent()
                                 ? notAuthenticated(refused.reason())
                                 : new Handshake.Rejected(refused.reason()));
         }
@@ -265,99 +271,100 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         return new Handshake.Rejected(reason, Handshake.Cause.NOT_AUTHENTICATED);
     }
 
-    private void letIn(ChannelHandlerContext ctx, Handshake.Hello hello) {
-        Handshake.Rejected objection = server.objection(hello);
+    private void admit(ChannelHandlerContext ctx, Handshake.Hello hello) {
+        Handshake.Rejected rejection = server.checkHandshake(hello);
         NodeId node = hello.node();
         IdentityClaim claim = hello.claim();
-        if (objection == null && node == null) {
-            objection = server.admitClient(ctx.channel());
+        if (rejection == null && node == null) {
+            rejection = server.admitClient(ctx.channel());
         }
-        if (objection != null) {
-            refuse(ctx, hello, objection);
+        if (rejection != null) {
+            rejectHandshake(ctx, hello, rejection);
         } else if (node == null || claim == null) {
-            welcome(ctx, hello);
+            completeHandshake(ctx, hello);
         } else {
-            stage = Stage.CHECKED;
-            server.judge(node, claim, verdict -> ctx.executor().execute(() -> judged(ctx, hello, verdict)));
+            stage = Stage.AUTHENTICATING;
+            server.judge(node, claim, verdict -> ctx.executor().execute(() -> onIdentityVerified(ctx, hello, verdict)));
         }
     }
 
-    private void judged(ChannelHandlerContext ctx, Handshake.Hello hello, Handshake.@Nullable Rejected verdict) {
-        if (stage != Stage.CHECKED) {
+    private void onIdentityVerified(
+            ChannelHandlerContext ctx, Handshake.Hello hello, Handshake.@Nullable Rejected verdict) {
+        if (stage != Stage.AUTHENTICATING) {
             return;
         }
         if (verdict == null) {
-            welcome(ctx, hello);
+            completeHandshake(ctx, hello);
         } else {
-            refuse(ctx, hello, verdict);
+            rejectHandshake(ctx, hello, verdict);
         }
     }
 
-    private void welcome(ChannelHandlerContext ctx, Handshake.Hello hello) {
+    private void completeHandshake(ChannelHandlerContext ctx, Handshake.Hello hello) {
         peer = hello.node();
-        greeting = hello;
-        stage = Stage.WELCOME;
+        lastHello = hello;
+        stage = Stage.ESTABLISHED;
         name = hello.name();
         send(server.welcome());
         if (peer == null) {
-            ClientCalls ofClient = new ClientCalls(server, receiver, ctx.channel(), Objects.requireNonNull(outbox));
-            calls = ofClient;
-            server.letIn(ctx.channel(), ofClient::hasRoom);
+            ClientCalls clientCalls = new ClientCalls(server, receiver, ctx.channel(), Objects.requireNonNull(outbox));
+            calls = clientCalls;
+            server.allowLargeFrames(ctx.channel(), clientCalls::tryReserve);
         } else {
             reads = new PeerReads(receiver, peer);
-            server.letIn(ctx.channel(), bytes -> true);
+            server.allowLargeFrames(ctx.channel(), bytes -> true);
             server.opened(peer, this);
         }
         if (server.isDraining()) {
-            // It began to just now, and may have passed this one by.
-            sayFarewell();
+            // Draining has just started and may have missed this connection.
+            sendShutdownNotice();
         }
     }
 
-    /** Whoever greeted does not want to speak with this node: it is of another cluster. */
-    private void refusedBy(ChannelHandlerContext ctx, Handshake.Rejected refusal) {
-        server.countStranger();
-        server.refused(
-                "'" + name + "' of " + Addresses.host(ctx.channel()),
-                "it does not want to be let in: " + printable(refusal.reason()));
-        breakOff(ctx, "it refused this node");
+    /** Closes the connection after the remote side has rejected this node as belonging to another cluster. */
+    private void onRejectedByPeer(ChannelHandlerContext ctx, Handshake.Rejected rejection) {
+        server.countClusterMismatch();
+        server.logRejection(
+                "'" + name + "' from " + Addresses.host(ctx.channel()),
+                "the remote side rejected this node: " + printable(rejection.reason()));
+        abort(ctx, "the remote side rejected this node");
     }
 
-    /** Goes by what this node, or the other side, knows by now of the cluster that it belongs to. From any thread. */
-    void reviewPeer() {
-        Channel own = channel;
-        if (own == null) {
+    /** Repeats the cluster check, after either side has learned its cluster id. Thread-safe. */
+    void revalidatePeer() {
+        Channel currentChannel = channel;
+        if (currentChannel == null) {
             return;
         }
-        own.eventLoop().execute(() -> {
-            Handshake.Hello said = greeting;
-            if (stage != Stage.WELCOME || peer == null || said == null) {
+        currentChannel.eventLoop().execute(() -> {
+            Handshake.Hello received = lastHello;
+            if (stage != Stage.ESTABLISHED || peer == null || received == null) {
                 return;
             }
-            Handshake.Rejected objection = server.objection(said);
-            if (objection != null && objection.cause() == Handshake.Cause.OTHER_CLUSTER) {
-                refuse(own.pipeline().context(this), said, objection);
+            Handshake.Rejected rejection = server.checkHandshake(received);
+            if (rejection != null && rejection.cause() == Handshake.Cause.OTHER_CLUSTER) {
+                rejectHandshake(currentChannel.pipeline().context(this), received, rejection);
             }
         });
     }
 
-    private void refuse(ChannelHandlerContext ctx, Handshake.Hello hello, Handshake.Rejected rejected) {
+    private void rejectHandshake(ChannelHandlerContext ctx, Handshake.Hello hello, Handshake.Rejected rejected) {
         if (rejected.cause() == Handshake.Cause.OTHER_CLUSTER) {
-            server.countStranger();
+            server.countClusterMismatch();
         }
         String as = hello.credentials() instanceof Credentials.Password password
                 ? " as user '" + printable(password.user()) + "'"
                 : "";
-        String who = (hello.node() == null ? "client '" : "node '") + hello.name() + "'" + as;
-        server.refused(who + " of " + Addresses.host(ctx.channel()), rejected.reason());
+        String remote = (hello.node() == null ? "client '" : "node '") + hello.name() + "'" + as;
+        server.logRejection(remote + " from " + Addresses.host(ctx.channel()), rejected.reason());
         reject(ctx, rejected);
     }
 
     private void reject(ChannelHandlerContext ctx, Handshake.Rejected rejected) {
-        stage = Stage.ENDED;
-        cancelGreetingTimeout();
+        stage = Stage.CLOSING;
+        cancelHandshakeTimeout();
         send(rejected);
-        // After the outbox has been flushed, which is a task of this loop as well.
+        // Close in a later task, so that the outbox is flushed first.
         ctx.executor().execute(ctx::close);
     }
 
@@ -367,85 +374,91 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** What a stranger says of itself goes into log lines and must not make further ones. */
+    /** Replaces control characters in untrusted text, to prevent log injection. */
     private static String printable(String text) {
         return text.replaceAll("[\\p{Cc}\\u2028\\u2029]", "?");
     }
 
-    /** How it stands, which its loop tells. From any thread, once the server knows it. */
-    CompletableFuture<OpenConnection> seen() {
+    /**
+     * Returns the connection's state, read on its event loop. Thread-safe once the connection is registered with the
+     * server.
+     */
+    CompletableFuture<ConnectionSnapshot> snapshot() {
         return CompletableFuture.supplyAsync(
-                this::asItStands, Objects.requireNonNull(channel).eventLoop());
+                this::currentState, Objects.requireNonNull(channel).eventLoop());
     }
 
-    private OpenConnection asItStands() {
-        Channel to = channel;
+    private ConnectionSnapshot currentState() {
+        Channel currentChannel = channel;
         Outbox out = outbox;
-        OpenConnection.Kind kind = stage != Stage.WELCOME
-                ? OpenConnection.Kind.STRANGER
-                : peer == null ? OpenConnection.Kind.CLIENT : OpenConnection.Kind.FROM_NODE;
-        return new OpenConnection(
+        ConnectionSnapshot.Kind kind = stage != Stage.ESTABLISHED
+                ? ConnectionSnapshot.Kind.STRANGER
+                : peer == null ? ConnectionSnapshot.Kind.CLIENT : ConnectionSnapshot.Kind.FROM_NODE;
+        return new ConnectionSnapshot(
                 kind,
                 name,
-                to == null ? "" : String.valueOf(to.remoteAddress()),
-                to == null ? 0 : (System.nanoTime() - sinceNanos) / 1_000_000,
+                currentChannel == null ? "" : String.valueOf(currentChannel.remoteAddress()),
+                currentChannel == null ? 0 : (System.nanoTime() - sinceNanos) / 1_000_000,
                 calls == null ? 0 : calls.inFlight(),
                 out == null ? 0 : out.waitingBytes(),
-                to == null || to.isWritable());
+                currentChannel == null || currentChannel.isWritable());
     }
 
-    /** Sends to the peer that opened this; false when the connection is gone. From any thread. */
-    boolean answer(Message message) {
+    /** Sends a message to the peer that opened this connection. Returns false if it is closed. Thread-safe. */
+    boolean sendToPeer(Message message) {
         Outbox out = outbox;
-        Channel to = channel;
-        if (out == null || to == null || !to.isActive()) {
+        Channel currentChannel = channel;
+        if (out == null || currentChannel == null || !currentChannel.isActive()) {
             return false;
         }
-        to.eventLoop().execute(() -> out.send(message));
+        currentChannel.eventLoop().execute(() -> out.send(message));
         return true;
     }
 
-    /** Goes by what the file of users says now: by other rights, or not at all. From any thread. */
-    void reviewUser() {
-        Channel own = channel;
+    /**
+     * Applies the reloaded users file: updates the user's permissions, or closes the connection if the user was removed
+     * or the credentials changed. Thread-safe.
+     */
+    void revalidateUser() {
+        Channel currentChannel = channel;
         Security security = server.security();
-        if (own == null || security == null) {
+        if (currentChannel == null || security == null) {
             return;
         }
-        own.eventLoop().execute(() -> {
+        currentChannel.eventLoop().execute(() -> {
             User before = user;
-            if (before == null || stage != Stage.WELCOME) {
+            if (before == null || stage != Stage.ESTABLISHED) {
                 return;
             }
             User now = security.users().named(before.name());
             if (now != null && now.secret().equals(before.secret())) {
                 user = now;
             } else {
-                String why =
-                        "user '" + before.name() + "' " + (now == null ? "is no user any more" : "has a new secret");
-                ChannelHandlerContext ctx = own.pipeline().context(this);
-                server.refused(Addresses.host(ctx.channel()), why);
-                reject(ctx, notAuthenticated(why));
+                String reason = "user '" + before.name() + "' "
+                        + (now == null ? "has been removed" : "has a new password or token");
+                ChannelHandlerContext ctx = currentChannel.pipeline().context(this);
+                server.logRejection(Addresses.host(ctx.channel()), reason);
+                reject(ctx, notAuthenticated(reason));
             }
         });
     }
 
-    /** Back pressure: who does not read is not read from. */
+    /** Applies backpressure: stops reading while the remote side is not consuming its replies. */
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (calls == null) {
             ctx.channel().config().setAutoRead(ctx.channel().isWritable());
         } else {
-            calls.readIfMay();
+            calls.updateAutoRead();
         }
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (TlsEntrance.PLAIN_TEXT.equals(event)) {
-            String why = "this port speaks TLS and nothing else";
-            server.refused(Addresses.host(ctx.channel()), why);
-            reject(ctx, new Handshake.Rejected(why));
+        if (TlsDetector.PLAIN_TEXT.equals(event)) {
+            String reason = "this port requires TLS";
+            server.logRejection(Addresses.host(ctx.channel()), reason);
+            reject(ctx, new Handshake.Rejected(reason));
         } else if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
             failed(ctx, TlsFailure.ofHandshake(handshake.cause()));
         }
@@ -455,15 +468,15 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         Throwable reason = cause.getCause() instanceof MalformedException malformed ? malformed : cause;
         TlsFailure tls = TlsFailure.of(cause);
-        if (stage == Stage.ENDED) {
+        if (stage == Stage.CLOSING) {
             LOG.debug("{}: {}", ctx.channel().remoteAddress(), reason.toString());
             ctx.close();
         } else if (reason instanceof MalformedException) {
             server.countMalformed();
-            if (stage == Stage.UNKNOWN) {
-                server.refused(Addresses.host(ctx.channel()), String.valueOf(reason.getMessage()));
+            if (stage == Stage.AWAITING_HANDSHAKE) {
+                server.logRejection(Addresses.host(ctx.channel()), String.valueOf(reason.getMessage()));
             }
-            breakOff(ctx, reason.getMessage());
+            abort(ctx, reason.getMessage());
         } else if (tls != null) {
             failed(ctx, tls);
         } else if (reason instanceof IOException) {
@@ -471,23 +484,23 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             ctx.close();
         } else {
             LOG.error(
-                    "a request of {} failed unexpectedly; closing its connection",
+                    "a request from {} failed unexpectedly; closing its connection",
                     ctx.channel().remoteAddress(),
                     reason);
-            stage = Stage.ENDED;
+            stage = Stage.CLOSING;
             ctx.close();
         }
     }
 
     private void failed(ChannelHandlerContext ctx, TlsFailure tls) {
-        if (stage != Stage.ENDED) {
-            server.refused(Addresses.host(ctx.channel()), tls.reason());
-            breakOff(ctx, tls.reason());
+        if (stage != Stage.CLOSING) {
+            server.logRejection(Addresses.host(ctx.channel()), tls.reason());
+            abort(ctx, tls.reason());
         }
     }
 
-    private void breakOff(ChannelHandlerContext ctx, @Nullable String reason) {
-        stage = Stage.ENDED;
+    private void abort(ChannelHandlerContext ctx, @Nullable String reason) {
+        stage = Stage.CLOSING;
         LOG.debug("closing {}: {}", ctx.channel().remoteAddress(), reason);
         ctx.close();
     }

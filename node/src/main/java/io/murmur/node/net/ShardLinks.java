@@ -8,23 +8,23 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Links of a node's shards to the other nodes, each on its shard's thread. */
+/** Holds the outbound peer connections of all shards, and accesses each set on its shard's event loop. */
 public final class ShardLinks {
 
     private final List<PeerLinks> links = new ArrayList<>();
     private final List<EventLoop> loops = new ArrayList<>();
 
-    /** Adds those of the next shard; before any other method is called. */
-    public void add(EventLoop loop, PeerLinks own) {
+    /** Adds the connections of the next shard. Add all shards before calling any other method. */
+    public void add(EventLoop loop, PeerLinks peerLinks) {
         loops.add(loop);
-        links.add(own);
+        links.add(peerLinks);
     }
 
-    /** Has each shard's links lead to these addresses. From any thread. */
+    /** Connects every shard to exactly these addresses. Thread-safe. */
     public void connectTo(Set<String> addresses) {
         for (int index = 0; index < links.size(); index++) {
-            PeerLinks own = links.get(index);
-            loops.get(index).execute(() -> own.connectTo(addresses));
+            PeerLinks peerLinks = links.get(index);
+            loops.get(index).execute(() -> peerLinks.connectTo(addresses));
         }
     }
 
@@ -33,22 +33,26 @@ public final class ShardLinks {
         loops.get(0).execute(() -> links.get(0).send(node, message));
     }
 
-    /** Returns whether a connection of the first shard to another node stands, be it on its way out. On that shard's thread. */
+    /**
+     * Returns whether the first shard is connected to a node, even one that is shutting down. Call it on that shard's
+     * event loop.
+     */
     public boolean isConnected(NodeId other) {
         return links.get(0).isConnected(other);
     }
 
-    /** Returns how the links of each shard stand, in the order of the shards. */
-    public CompletableFuture<List<List<OpenConnection>>> seen() {
-        List<CompletableFuture<List<OpenConnection>>> seen = new ArrayList<>();
+    /** Returns the state of each shard's connections, in shard order. */
+    public CompletableFuture<List<List<ConnectionSnapshot>>> snapshot() {
+        List<CompletableFuture<List<ConnectionSnapshot>>> snapshot = new ArrayList<>();
         for (int index = 0; index < links.size(); index++) {
-            seen.add(CompletableFuture.supplyAsync(links.get(index)::seen, loops.get(index)));
+            snapshot.add(CompletableFuture.supplyAsync(links.get(index)::snapshot, loops.get(index)));
         }
-        return CompletableFuture.allOf(seen.toArray(CompletableFuture<?>[]::new))
-                .thenApply(ignored -> seen.stream().map(CompletableFuture::join).toList());
+        return CompletableFuture.allOf(snapshot.toArray(CompletableFuture<?>[]::new))
+                .thenApply(ignored ->
+                        snapshot.stream().map(CompletableFuture::join).toList());
     }
 
-    /** Closes all, and waits for that. */
+    /** Closes all connections. Blocks. */
     public void close() {
         for (int index = 0; index < links.size(); index++) {
             loops.get(index).submit(links.get(index)::close).awaitUninterruptibly();

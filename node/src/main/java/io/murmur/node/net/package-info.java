@@ -9,7 +9,7 @@
  *   <li>{@link io.murmur.node.net.PeerReads}: batches consecutive read requests of another node.
  *   <li>{@link io.murmur.node.net.PeerLinks}: one event loop's outgoing connections to the other nodes;
  *       {@link io.murmur.node.net.ShardLinks} holds those of all shards.
- *   <li>{@link io.murmur.node.net.OpenConnection}: a snapshot of a connection's state, for operators.
+ *   <li>{@link io.murmur.node.net.ConnectionSnapshot}: a snapshot of a connection's state, for operators.
  * </ul>
  */
 @NullMarked

@@ -18,7 +18,7 @@ public final class ChangeAdapter implements ChangeBackend {
 
     @Override
     public void listen(Listener listener) {
-        engine.withChangeTracker(tracker -> tracker.listen(new ChangeTracker.Listener() {
+        engine.withChangeTracker(tracker -> tracker.setListener(new ChangeTracker.Listener() {
             @Override
             public void changed(List<TrackingMessage.Change> changes) {
                 listener.changed(changes.stream()
@@ -47,7 +47,7 @@ public final class ChangeAdapter implements ChangeBackend {
     public void stopIf(BooleanSupplier isIdle) {
         engine.withChangeTracker(tracker -> {
             if (isIdle.getAsBoolean()) {
-                tracker.end();
+                tracker.stop();
             }
         });
     }

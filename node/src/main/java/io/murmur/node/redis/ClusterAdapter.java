@@ -9,7 +9,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.control.CacheAdmin;
-import io.murmur.node.control.Control;
+import io.murmur.node.control.ControlLoop;
 import io.murmur.node.net.ShardLinks;
 import io.murmur.redis.backend.ClusterBackend;
 import io.murmur.redis.backend.RedisTopology;
@@ -26,7 +26,7 @@ public final class ClusterAdapter implements ClusterBackend {
 
     private final NodeId self;
     private final Engine engine;
-    private final Control control;
+    private final ControlLoop control;
     private final ShardLinks links;
     private final CacheAdmin cacheAdmin;
     private final BooleanSupplier isStopping;
@@ -34,7 +34,7 @@ public final class ClusterAdapter implements ClusterBackend {
     public ClusterAdapter(
             NodeId self,
             Engine engine,
-            Control control,
+            ControlLoop control,
             ShardLinks links,
             CacheAdmin cacheAdmin,
             BooleanSupplier isStopping) {
@@ -48,7 +48,7 @@ public final class ClusterAdapter implements ClusterBackend {
 
     @Override
     public @Nullable String notReadyBecause() {
-        return control.awaitedByClients();
+        return control.notServingReason();
     }
 
     @Override
@@ -69,49 +69,48 @@ public final class ClusterAdapter implements ClusterBackend {
 
     @Override
     public CompletableFuture<RedisTopology> topology() {
-        return engine.look(view -> topology(view, self))
+        return engine.queryCluster(view -> topology(view, self))
                 .thenCompose(known -> engine.shards()
                         .get(0)
-                        .ask(shard -> known.reaching(
+                        .query(shard -> known.withReachability(
                                 node -> node.equals(self) ? !isStopping.getAsBoolean() : shard.isAlive(node),
                                 node -> node.equals(self) ? isStopping.getAsBoolean() : links.isConnected(node))));
     }
 
     /** Combines the ring with gossip. A node that gossip has not reported yet has port 0. */
     public static RedisTopology topology(ClusterView view, NodeId self) {
-        Map<NodeId, RedisTopology.Place> places = new LinkedHashMap<>();
+        Map<NodeId, RedisTopology.NodeEndpoint> nodes = new LinkedHashMap<>();
         Ring ring = view.ring();
         if (ring != null) {
             for (Member member : ring.participants()) {
                 boolean isAlive = member.id().equals(self) || !view.isDead(member.id());
-                places.put(member.id(), new RedisTopology.Place(member, 0, isAlive, 0));
+                nodes.put(member.id(), new RedisTopology.NodeEndpoint(member, 0, isAlive, 0));
             }
         }
-        for (EndpointView heard : view.endpoints()) {
-            NodeId id = heard.state().digest().node();
-            RedisTopology.Place place = places.get(id);
-            if (place != null) {
-                // Of a node that has moved the ring and rumour tell one after the other; until they agree clients would
-                // miss it.
-                boolean isAtHome = heard.state()
+        for (EndpointView endpoint : view.endpoints()) {
+            NodeId id = endpoint.state().digest().node();
+            RedisTopology.NodeEndpoint entry = nodes.get(id);
+            if (entry != null) {
+                // The ring and gossip learn a node's new address at different times. Clients may not reach the node
+                // until both agree.
+                boolean addressMatches = endpoint.state()
                         .attributes()
                         .member()
                         .address()
-                        .equals(place.member().address());
-                // Nor is a client sent to a suspect: Jedis has waited 4 s for it when it asks for the map, and gives up
-                // after 10 s.
-                // Should the suspect live after all, the other owners serve its keys as well.
-                boolean serves = isAtHome && (id.equals(self) || heard.standing() == LivenessState.ALIVE);
-                places.put(
+                        .equals(entry.member().address());
+                // Do not send clients to a suspected node either: Jedis requests the slot map after waiting 4 s, and
+                // gives up after 10 s. If the node is alive after all, the other replicas can still serve its keys.
+                boolean serves = addressMatches && (id.equals(self) || endpoint.liveness() == LivenessState.ALIVE);
+                nodes.put(
                         id,
-                        new RedisTopology.Place(
-                                place.member(),
-                                heard.state().attributes().respPort(),
+                        new RedisTopology.NodeEndpoint(
+                                entry.member(),
+                                endpoint.state().attributes().respPort(),
                                 serves,
-                                heard.state().attributes().status() == EndpointStatus.STOPPING,
-                                heard.state().digest().generation()));
+                                endpoint.state().attributes().status() == EndpointStatus.STOPPING,
+                                endpoint.state().digest().generation()));
             }
         }
-        return new RedisTopology(self, ring, places);
+        return new RedisTopology(self, ring, nodes);
     }
 }

@@ -3,11 +3,11 @@ package io.murmur.node.redis;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.GroupFunction;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
-import io.murmur.engine.KeyReplicas;
+import io.murmur.engine.ReplicaInspector;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
@@ -16,7 +16,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.quorum.paxos.GroupLock;
+import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.redis.backend.DataBackend;
@@ -51,13 +51,13 @@ public final class DataAdapter implements DataBackend {
     }
 
     @Override
-    public void call(ClientRequest request, long sinceNanos, Executor home, Consumer<ClientReply> callback) {
-        engine.call(request, sinceNanos, home, callback);
+    public void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> callback) {
+        engine.call(request, sinceNanos, callerLoop, callback);
     }
 
     @Override
     public void prefetch(List<Key> keys) {
-        engine.expect(keys);
+        engine.prefetch(keys);
     }
 
     @Override
@@ -66,9 +66,9 @@ public final class DataAdapter implements DataBackend {
             long sinceNanos,
             long deadlineNanos,
             ChangeFunction<R> change,
-            Executor home,
+            Executor callerLoop,
             Consumer<CasOutcome<R>> callback) {
-        engine.change(key, sinceNanos, deadlineNanos, change, home, callback);
+        engine.change(key, sinceNanos, deadlineNanos, change, callerLoop, callback);
     }
 
     @Override
@@ -76,14 +76,14 @@ public final class DataAdapter implements DataBackend {
             List<Key> keys,
             long sinceNanos,
             long deadlineNanos,
-            GroupFunction<R> change,
-            Executor home,
+            TransactionFunction<R> change,
+            Executor callerLoop,
             Consumer<CasOutcome<R>> callback) {
-        engine.shardOf(keys.get(0)).changeAll(keys, sinceNanos, deadlineNanos, change, home, callback);
+        engine.shardOf(keys.get(0)).changeAll(keys, sinceNanos, deadlineNanos, change, callerLoop, callback);
     }
 
     @Override
-    public void listKeys(KeyQuery query, Executor home, Consumer<KeyPage> onPage, Consumer<Failure> onFailure) {
+    public void listKeys(KeyQuery query, Executor callerLoop, Consumer<KeyPage> onPage, Consumer<Failure> onFailure) {
         KeysCall call = new KeysCall(
                 query.cache(),
                 query.firstSlot(),
@@ -92,7 +92,7 @@ public final class DataAdapter implements DataBackend {
                 Math.min(query.limit(), SyncRequest.MAX_HEADS),
                 query.level(),
                 query.deadlineNanos());
-        engine.keys(call, home, outcome -> {
+        engine.keys(call, callerLoop, outcome -> {
             switch (outcome) {
                 case KeysOutcome.Page page -> onPage.accept(new KeyPage(page.live(), page.last()));
                 case KeysOutcome.Failed failed -> onFailure.accept(failed.failure());
@@ -103,17 +103,17 @@ public final class DataAdapter implements DataBackend {
     @Override
     public CompletableFuture<Integer> countHolders(Key key, int replicas, Version version) {
         CompletableFuture<Integer> counted = new CompletableFuture<>();
-        engine.copies(
+        engine.inspectReplicas(
                 key,
                 replicas,
-                seen -> counted.complete((int) seen.copies().stream()
-                        .filter(copy -> !copy.isNext() && holds(copy.answer(), version))
+                result -> counted.complete((int) result.copies().stream()
+                        .filter(copy -> !copy.isNext() && holds(copy.response(), version))
                         .count()));
         return counted;
     }
 
-    private static boolean holds(KeyReplicas.Answer answer, Version version) {
-        return answer instanceof KeyReplicas.Answer.Holds holds
+    private static boolean holds(ReplicaInspector.Response response, Version version) {
+        return response instanceof ReplicaInspector.Response.Stored holds
                 && holds.cell() != null
                 && holds.cell().version().compareTo(version) >= 0;
     }
@@ -155,9 +155,9 @@ public final class DataAdapter implements DataBackend {
         private void visit(Storage.ScanOutcome.Page page) {
             long now = clock.wallMillis();
             for (Storage.Entry entry : page.entries()) {
-                GroupLock lock = GroupLock.of(entry.cell());
+                TransactionLock lock = TransactionLock.of(entry.cell());
                 if (entry.key().cache().equals(cache)
-                        && Cell.visible(lock == null ? entry.cell() : lock.former(), now) != null
+                        && Cell.visible(lock == null ? entry.cell() : lock.previous(), now) != null
                         && !visitor.test(entry.key().bytes())) {
                     done.complete(false);
                     return;

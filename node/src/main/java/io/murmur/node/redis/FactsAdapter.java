@@ -6,7 +6,7 @@ import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import io.murmur.node.config.NodeConfiguration;
-import io.murmur.node.control.Control;
+import io.murmur.node.control.ControlLoop;
 import io.murmur.redis.backend.CacheCounts;
 import io.murmur.redis.backend.NodeFacts;
 import io.murmur.storage.runtime.StoreCounters;
@@ -22,13 +22,13 @@ public record FactsAdapter(
         Profile profile, Clock clock, Caches caches, Engine engine, BooleanSupplier readiness, IntSupplier port)
         implements NodeFacts {
 
-    /** Returns the fixed facts of a node. */
+    /** Returns the properties of a node that do not change while it runs. */
     public static Profile profile(NodeId self, NodeConfiguration configuration) {
         return new Profile(
                 self,
                 configuration.name(),
                 configuration.cluster(),
-                Control.RELEASE,
+                ControlLoop.RELEASE,
                 configuration.host(),
                 configuration.data(),
                 configuration.shards(),
@@ -69,13 +69,13 @@ public record FactsAdapter(
     public CompletableFuture<Map<String, StoredKeys>> keys() {
         return mapValues(
                 engine.keyCounts(),
-                count -> new StoredKeys(count.keys(), count.bytes(), count.expiring(), count.meanLifeMillis()));
+                count -> new StoredKeys(count.keys(), count.bytes(), count.expiring(), count.meanTtlMillis()));
     }
 
     @Override
     public CompletableFuture<Map<String, Usage>> uses() {
         return mapValues(
-                EngineShard.cacheUses(engine.shards()),
+                EngineShard.cacheUsage(engine.shards()),
                 use -> new Usage(new CacheCounts(use.hits(), use.misses(), use.expired(), use.evicted()), use.bytes()));
     }
 
@@ -90,7 +90,7 @@ public record FactsAdapter(
 
     @Override
     public CompletableFuture<Long> pendingCalls() {
-        return EngineShard.askEach(
+        return EngineShard.queryAll(
                         engine.shards(), shard -> (long) shard.quorum().pendingCalls())
                 .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum());
     }

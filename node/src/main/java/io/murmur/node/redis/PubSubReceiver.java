@@ -11,8 +11,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Delivers the publications of other nodes in order, and reports possible losses. A loss is reported at a gap in a stream,
- * before any later publication is delivered, and when a stream falls silent without having been ended. Thread-safe.
+ * Delivers the publications of other nodes in order, and reports possible losses. A loss is reported at a gap in a
+ * stream, before any later publication is delivered, and when a stream falls silent without having been ended.
+ * Thread-safe.
  */
 final class PubSubReceiver {
 

@@ -19,18 +19,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends this node's publications to all other nodes, in order, at most once, and with flow control. Thread-safe.
  *
- * <p>Each peer has a window of unacknowledged bytes. Publications beyond it are queued, and publishers are asked to wait.
- * The queue is dropped if it overflows or the peer does not respond, so that one node cannot block all publishers. Nothing
- * is retransmitted: the peer's {@link PubSubReceiver} detects the gap.
+ * <p>Each peer has a window of unacknowledged bytes. Publications beyond it are queued, and publishers are asked to
+ * wait. The queue is dropped if it overflows or the peer does not respond, so that one node cannot block all
+ * publishers. Nothing is retransmitted: the peer's {@link PubSubReceiver} detects the gap.
  */
 final class PubSubSender {
 
-    /** The interval for {@link #tick} and {@link PubSubReceiver#tick}. Timeouts count ticks, so a pause of this process does not expire them. */
+    /**
+     * The interval for {@link #tick} and {@link PubSubReceiver#tick}. Timeouts count ticks, so a pause of this process
+     * does not expire them.
+     */
     static final int TICK_MILLIS = 100;
 
     static final int TIMEOUT_TICKS = 50;
 
-    /** The timeout for a peer that is considered down. It may still answer over a connection that it has opened itself. */
+    /**
+     * The timeout for a peer that is considered down. It may still answer over a connection that it has opened itself.
+     */
     static final int DOWN_TIMEOUT_TICKS = 5;
 
     /** Well below the limit of a link, which also carries replication. */
@@ -111,7 +116,10 @@ final class PubSubSender {
         }
     }
 
-    /** Ends the streams, so that peers keep their subscribers. The future completes when all responsive peers have confirmed that. */
+    /**
+     * Ends the streams, so that peers keep their subscribers. The future completes when all responsive peers have
+     * confirmed that.
+     */
     synchronized CompletableFuture<?> close() {
         CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
         closed = done;

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * Options by which a command speaks to a node where security is on. A password is in a file or in the environment, and never an argument, which anybody
- * on the machine can see.
+ * Command-line options for connecting to a node that has security enabled. The password comes from a file or the
+ * environment, never from an argument, because other users of the machine can see arguments.
  */
 public final class LoginOptions {
 
@@ -17,53 +17,54 @@ public final class LoginOptions {
             names = "--tls-trust",
             paramLabel = "FILE",
             defaultValue = "${env:MURMUR_TLS_TRUST}",
-            description = "speak TLS, to nodes of these authorities, a PEM file (or: MURMUR_TLS_TRUST)")
+            description = "connect with TLS, trusting the CA certificates in this PEM file (or: MURMUR_TLS_TRUST)")
     private @Nullable Path trust;
 
     @Option(
             names = "--user",
             paramLabel = "NAME",
             defaultValue = "${env:MURMUR_USER}",
-            description = "the user to be (or: MURMUR_USER); the password is in --password-file, or in MURMUR_PASSWORD")
+            description = "user name (or: MURMUR_USER); the password is read from --password-file or MURMUR_PASSWORD")
     private @Nullable String user;
 
     @Option(names = "--password-file", paramLabel = "FILE", description = "a file whose first line is the password")
     private @Nullable Path passwordFile;
 
-    /** Authorities of nodes; null for plain text. */
+    /** Returns the PEM file of trusted CA certificates, or null to connect without TLS. */
     public @Nullable Path trust() {
-        // A variable that is empty says nothing.
+        // Treat an empty environment variable as unset.
         return trust == null || trust.toString().isEmpty() ? null : trust;
     }
 
     /**
-     * The user to be, or null.
+     * Returns the credentials, or null if no user was given.
      *
-     * @throws IOException when there is a user and no password, or its file cannot be read
+     * @throws IOException if the password is missing or its file is unreadable
      */
     public Credentials.@Nullable Password login() throws IOException {
         return login(ignored -> null);
     }
 
-    /** Asks somebody for a user's password; null when there is nobody who knows. */
+    /** Prompts for a user's password. Returns null if no password can be obtained. */
     @FunctionalInterface
-    public interface Asking {
+    public interface PasswordPrompt {
         @Nullable
         String password(String user) throws IOException;
     }
 
     /**
-     * The user to be, or null. A password that is neither in a file nor in the environment is asked for.
+     * Returns the credentials, or null if no user was given. Prompts for the password if it is neither in a file nor in
+     * the environment.
      *
-     * @throws IOException when there is a user and no password, or its file cannot be read
+     * @throws IOException if the password is missing or its file is unreadable
      */
-    public Credentials.@Nullable Password login(Asking asking) throws IOException {
+    public Credentials.@Nullable Password login(PasswordPrompt prompt) throws IOException {
         if (user == null || user.isEmpty()) {
             return null;
         }
         String password = passwordFile == null ? System.getenv("MURMUR_PASSWORD") : firstLine(passwordFile);
         if (password == null) {
-            password = asking.password(user);
+            password = prompt.password(user);
         }
         if (password == null) {
             throw new IOException("user '" + user + "' needs a password, in --password-file or in MURMUR_PASSWORD");
@@ -71,7 +72,7 @@ public final class LoginOptions {
         return new Credentials.Password(user, password);
     }
 
-    /** Of a file with a secret. */
+    /** Reads the first line of a password or token file. */
     public static String firstLine(Path file) throws IOException {
         try {
             return Files.readString(file).lines().findFirst().orElse("");

@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Two partitions in two regions: the first is of a, b in one and d, e in the other, the second of b, c and e, d. */
+/**
+ * Uses two partitions in two regions. The first is owned by a, b (west) and d, e (east); the second by b, c and e, d.
+ */
 class BackupOwnersTest {
 
     private static final String RING = """
@@ -28,7 +30,7 @@ class BackupOwnersTest {
     }
 
     @Test
-    void theOwnersOfAKeyAreTheFirstOfEachRegion() throws Exception {
+    void replicasAreFirstOwnersInEachRegion() throws Exception {
         int second = Slots.COUNT / 2;
 
         assertThat(owners().isOwner("1-a", 0, 2)).isTrue();
@@ -39,16 +41,16 @@ class BackupOwnersTest {
     }
 
     @Test
-    void halfOfTheOwnersMayBeMissingWhereverTheyAre() throws Exception {
-        assertThat(owners().areTooMany(List.of("1-a", "1-b"), 2)).isFalse();
-        assertThat(owners().areTooMany(List.of("1-a", "1-b", "1-d"), 2)).isTrue();
-        assertThat(owners().areTooMany(List.of("1-a", "1-b"), 1)).isFalse();
-        assertThat(owners().areTooMany(List.of("1-d", "1-a"), 1)).isTrue();
+    void toleratesHalfOfReplicasMissingAcrossRegions() throws Exception {
+        assertThat(owners().isMajorityMissing(List.of("1-a", "1-b"), 2)).isFalse();
+        assertThat(owners().isMajorityMissing(List.of("1-a", "1-b", "1-d"), 2)).isTrue();
+        assertThat(owners().isMajorityMissing(List.of("1-a", "1-b"), 1)).isFalse();
+        assertThat(owners().isMajorityMissing(List.of("1-d", "1-a"), 1)).isTrue();
     }
 
-    /** It may hold what was deleted after its partition had gone to others, who have forgotten that by now. */
+    /** A previous owner may still hold keys that the new owners have since deleted and purged. */
     @Test
-    void whatANodeHoldsThatOwnsItNoMoreDoesNotCount() throws Exception {
+    void ignoresDataFromNodeThatIsNotAReplica() throws Exception {
         JsonNode cache =
                 JsonNodeFactory.instance.objectNode().put("name", "sessions").put("replicas", 1);
         Backup backup = new Backup(
@@ -57,7 +59,7 @@ class BackupOwnersTest {
         SavedFile ofFirst = new SavedFile(Backup.nameOf("1-a", 7, "12.mapdb"), 1, 7);
         SavedFile ofSecond = new SavedFile(Backup.nameOf("1-b", -7, "12.mapdb"), 1, -7);
 
-        assertThat(backup.counts(ofFirst, key)).isTrue();
-        assertThat(backup.counts(ofSecond, key)).isFalse();
+        assertThat(backup.isFromReplica(ofFirst, key)).isTrue();
+        assertThat(backup.isFromReplica(ofSecond, key)).isFalse();
     }
 }

@@ -28,16 +28,16 @@ class BucketStoreTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, BucketStore.PART_BYTES, BucketStore.PART_BYTES + 1})
-    void aFileIsThereOnlyWhenItIsFinished(int size, TestBucket bucket) throws IOException {
+    void fileIsVisibleOnlyAfterFinish(int size, TestBucket bucket) throws IOException {
         BackupStore store = BucketStore.open(bucket.url("shop"));
         byte[] bytes = new byte[size];
         new Random(size).nextBytes(bytes);
 
-        try (BackupStore.Draft draft = store.create("tables/a", size)) {
-            draft.append(Arrays.copyOfRange(bytes, 0, size / 3));
-            draft.append(Arrays.copyOfRange(bytes, size / 3, size));
+        try (BackupStore.PendingFile pending = store.create("tables/a", size)) {
+            pending.append(Arrays.copyOfRange(bytes, 0, size / 3));
+            pending.append(Arrays.copyOfRange(bytes, size / 3, size));
             assertThat(store.list("tables")).isEmpty();
-            draft.finish();
+            pending.finish();
         }
 
         assertThat(Arrays.mismatch(store.read("tables/a"), bytes)).isEqualTo(-1);
@@ -49,17 +49,19 @@ class BucketStoreTest {
     }
 
     @Test
-    void aSchemeMayBeInUpperCase(TestBucket bucket) {
-        assertThatThrownBy(() -> BackupFolder.at(bucket.url("shop").replace("s3:", "S3:"))
+    void acceptsUpperCaseUrlScheme(TestBucket bucket) {
+        assertThatThrownBy(() -> BackupRepository.at(bucket.url("shop").replace("s3:", "S3:"))
                         .read(null))
                 .hasMessage("there is no backup in " + bucket.url("shop/"));
-        assertThatThrownBy(() -> BackupFolder.at("HTTPS://host/shop")).hasMessageContaining("not at another URL");
+        assertThatThrownBy(() -> BackupRepository.at("HTTPS://host/shop"))
+                .hasMessageContaining("unsupported URL scheme");
     }
 
     @Test
-    void anUnfinishedUploadLeavesNoParts(TestBucket bucket) throws IOException {
-        try (BackupStore.Draft draft = BucketStore.open(bucket.url("")).create("a", BucketStore.PART_BYTES + 1)) {
-            draft.append(new byte[BucketStore.PART_BYTES + 1]);
+    void abortedUploadLeavesNoParts(TestBucket bucket) throws IOException {
+        try (BackupStore.PendingFile pending =
+                BucketStore.open(bucket.url("")).create("a", BucketStore.PART_BYTES + 1)) {
+            pending.append(new byte[BucketStore.PART_BYTES + 1]);
             assertThat(bucket.unfinishedUploads()).isOne();
         }
 
@@ -68,7 +70,7 @@ class BucketStoreTest {
     }
 
     @Test
-    void aFolderListsItsOwnFilesAndFolders(TestBucket bucket) throws IOException {
+    void listsOnlyDirectChildren(TestBucket bucket) throws IOException {
         for (String key : List.of("a/b/c/2", "a/b/c/1/x", "a/b/c/1/y", "a/b/cd/3", "a/bc/c/4")) {
             bucket.put(key, new byte[1]);
         }
@@ -79,19 +81,19 @@ class BucketStoreTest {
     }
 
     @Test
-    void theProcessThatCameLastHasTheFolder(TestBucket bucket) throws IOException {
+    void latestProcessTakesOverLock(TestBucket bucket) throws IOException {
         try (BackupStore.Lock first = BucketStore.open(bucket.url("")).lock("changes")) {
             first.check();
             try (BackupStore.Lock second = BucketStore.open(bucket.url("")).lock("changes")) {
                 second.check();
                 assertThatThrownBy(first::check)
-                        .hasMessageContaining("another process saves changes to " + bucket.url("changes"));
+                        .hasMessageContaining("another process is archiving changes to " + bucket.url("changes"));
             }
         }
     }
 
     @Test
-    void aBrokenDownloadIsNotCalledDamage(TestBucket bucket) throws IOException {
+    void doesNotReportTruncatedDownloadAsCorruption(TestBucket bucket) throws IOException {
         HttpServer breaking = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         String file = new ChangeSegment(
                         new ChangeArchive(BucketStore.open(bucket.url("")), "changes", "cache"),

@@ -19,13 +19,13 @@ class ChangeArchiveTest {
 
     private final List<ChangeSegment> saved = new ArrayList<>();
 
-    private Path save(long atSecond, long completeUntil, boolean startsOver) throws IOException {
+    private Path save(long atSecond, long completeUntil, boolean startsSnapshot) throws IOException {
         saved.add(new ChangeSegment(
                 archive(),
                 saved.size() + 1,
                 Instant.ofEpochSecond(atSecond),
                 Instant.ofEpochSecond(completeUntil),
-                startsOver));
+                startsSnapshot));
         saved.getLast()
                 .write(new ChangeSegment.Content("position", List.of(new ChangeSegment.State(new byte[9], null, 0))));
         return Path.of(saved.getLast().location());
@@ -42,7 +42,7 @@ class ChangeArchiveTest {
     }
 
     @Test
-    void aReplayEndsOnlyWhereTheChangesAreWholeAndPastTheBackup() throws IOException {
+    void replayEndsAtCompleteSegmentAfterBackup() throws IOException {
         save(10, 10, true);
         save(20, 12, false);
         save(30, 30, false);
@@ -54,27 +54,26 @@ class ChangeArchiveTest {
         assertThat(replayed(15, 45)).containsExactly(2L, 3L);
         assertThat(replayed(15, 55)).containsExactly(4L, 5L);
         assertThat(replayed(5, 35)).containsExactly(1L, 2L, 3L);
-        assertThatThrownBy(() -> replayed(15, 901)).hasMessageContaining("say --to 1970-01-01T00:00:50Z");
+        assertThatThrownBy(() -> replayed(15, 901)).hasMessageContaining("use --to 1970-01-01T00:00:50Z");
 
         assertThat(archive().removeBefore(Instant.ofEpochSecond(25))).isPositive();
         assertThat(replayed(25, 35)).containsExactly(3L);
     }
 
     @Test
-    void filesOfTwoProcessesAtOnceAreNotReplayed() throws IOException {
+    void rejectsSegmentsFromConcurrentArchivers() throws IOException {
         save(10, 10, true);
         save(20, 20, false);
         saved.removeLast();
         Path second = save(21, 21, false);
         save(30, 30, false);
 
-        assertThatThrownBy(() -> replayed(15, 35))
-                .hasMessageContaining(second + " has the number of the file before it");
+        assertThatThrownBy(() -> replayed(15, 35)).hasMessageContaining(second + " has a duplicate sequence number");
         assertThat(replayed(25, 35)).containsExactly(3L);
     }
 
     @Test
-    void aDraftOfAKilledProcessIsDeletedByTheNext() throws IOException {
+    void lockDeletesLeftoverPartialFiles() throws IOException {
         Path whole = save(10, 10, true);
         Path draft = Files.createFile(Path.of(whole + ".part"));
 
@@ -85,7 +84,7 @@ class ChangeArchiveTest {
     }
 
     @Test
-    void aMissingOrDamagedFileIsNamed() throws IOException {
+    void reportsMissingAndDamagedSegments() throws IOException {
         save(10, 10, true);
         Files.delete(save(20, 20, false));
         Path third = save(30, 30, false);

@@ -26,7 +26,10 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
-/** A new bucket for one test, at an S3Proxy that checks signatures. Meanwhile the system properties of AWS lead there. */
+/**
+ * A fresh bucket for one test, on an S3Proxy server that verifies signatures. The AWS system properties point to that
+ * server until the bucket is closed.
+ */
 public final class TestBucket implements AutoCloseable {
 
     public static final String SECRET = "the-secret-of-the-tests";
@@ -78,7 +81,7 @@ public final class TestBucket implements AutoCloseable {
     }
 
     /** Returns whether an object is the one that {@link #put} wrote, and has not been uploaded again. */
-    public boolean isAsPut(String key) {
+    public boolean isUnchangedSincePut(String key) {
         return s3.headObject(head -> head.bucket(name).key(key)).metadata().equals(MARK);
     }
 
@@ -96,7 +99,7 @@ public final class TestBucket implements AutoCloseable {
         s3.close();
     }
 
-    /** Gives a bucket to a test that has such a parameter. All tests of a process share one server. */
+    /** Injects a {@link TestBucket} parameter into tests. All tests in a JVM share one server. */
     public static final class Extension implements ParameterResolver {
 
         @Override
@@ -115,7 +118,7 @@ public final class TestBucket implements AutoCloseable {
         }
     }
 
-    /** The process of S3Proxy, which the build has put in {@code target}. It keeps objects in memory. */
+    /** Runs S3Proxy with in-memory storage, from the jar that the build copies to {@code target}. */
     static final class Server implements AutoCloseable {
 
         private static final Pattern STARTED = Pattern.compile("Started .*\\{127\\.0\\.0\\.1:(\\d+)}");
@@ -146,13 +149,13 @@ public final class TestBucket implements AutoCloseable {
                     .redirectErrorStream(true)
                     .redirectOutput(log.toFile())
                     .start();
-            // Also when the start fails, or the build is interrupted.
+            // Stop the process even if startup fails or the build is interrupted.
             Runtime.getRuntime().addShutdownHook(new Thread(this::close));
             Await.until(
                     "S3Proxy listens, see " + log,
                     Duration.ofMinutes(2),
                     () -> port().isPresent() || !process.isAlive());
-            // A name, since the library puts the bucket in the path by itself when the host is a number.
+            // Use a host name: with an IP address, the SDK would choose path-style access on its own.
             endpoint = "http://localhost:" + port().orElseThrow(() -> new IOException("S3Proxy has ended, see " + log));
         }
 

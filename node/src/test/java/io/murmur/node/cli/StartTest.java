@@ -31,41 +31,44 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** What keeps a node from starting: one clear line and exit code 2, and nothing held back that another start would need. */
+/**
+ * Tests node startup and shutdown. A failed start must print one clear line, exit with code 2 and release its
+ * resources.
+ */
 class StartTest {
 
-    /** 128 + the number of the signal, as every shell and supervisor reports it: the JVM ends so once its hooks are done. */
+    /** The JVM exits with 128 plus the signal number after running its shutdown hooks. */
     private static final int SIGTERM_EXIT_CODE = 128 + 15;
 
     @TempDir
     private Path folder = Path.of(".");
 
-    private record Ended(int exitCode, String line) {}
+    private record ExitStatus(int exitCode, String line) {}
 
-    private static Ended murmur(String... arguments) {
+    private static ExitStatus murmur(String... arguments) {
         StringWriter err = new StringWriter();
         CommandLine command = Main.commandLine().setErr(new PrintWriter(err, true));
         int exitCode = command.execute(arguments);
-        return new Ended(exitCode, err.toString().strip());
+        return new ExitStatus(exitCode, err.toString().strip());
     }
 
-    private static void assertRefused(Ended ended, String... parts) {
-        assertThat(ended.line()).doesNotContain("\n").contains(parts);
-        assertThat(ended.exitCode()).isEqualTo(2);
+    private static void assertStartFails(ExitStatus status, String... parts) {
+        assertThat(status.line()).doesNotContain("\n").contains(parts);
+        assertThat(status.exitCode()).isEqualTo(2);
     }
 
     @Test
-    void aPortInUseIsNamed() throws IOException {
+    void reportsPortInUse() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String port = Integer.toString(taken.getLocalPort());
             String data = folder.resolve("data").toString();
 
-            assertRefused(
+            assertStartFails(
                     murmur("node", "--data", data, "--port", port, "--http-port", "0"),
                     "127.0.0.1:" + port,
                     "in use",
                     "'port'");
-            assertRefused(
+            assertStartFails(
                     murmur("node", "--data", data, "--port", "" + TrainingRun.freePort(), "--http-port", port),
                     "127.0.0.1:" + port,
                     "in use",
@@ -74,7 +77,7 @@ class StartTest {
     }
 
     @Test
-    void aFailedStartLeavesFolderAndPortsToTheNextOne() throws Exception {
+    void failedStartReleasesDirectoryAndPorts() throws Exception {
         try (TestCluster cluster = new TestCluster(folder, List.of("a"), Map.of())) {
             try (ServerSocket taken = new ServerSocket(cluster.port("a"), 1, InetAddress.getLoopbackAddress())) {
                 assertThatThrownBy(() -> cluster.start("a"))
@@ -89,11 +92,11 @@ class StartTest {
     }
 
     @Test
-    void aFolderThatAnotherNodeHasIsNamed() throws Exception {
+    void reportsDataDirectoryInUse() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a")) {
-            assertThat(cluster.node("a").readiness().isThere()).isTrue();
+            assertThat(cluster.node("a").readiness().isReady()).isTrue();
 
-            assertRefused(
+            assertStartFails(
                     murmur("node", "--data", folder.resolve("a").toString()),
                     folder.resolve("a").toString(),
                     "in use by another process",
@@ -102,25 +105,26 @@ class StartTest {
     }
 
     @Test
-    void aFolderThatCannotBeWrittenIsNamed() throws IOException {
+    void reportsUnwritableDataDirectory() throws IOException {
         Path file = Files.writeString(folder.resolve("file"), "no folder");
 
-        assertRefused(
+        assertStartFails(
                 murmur("node", "--data", file.resolve("data").toString()),
                 file.resolve("data").toString(),
                 "cannot be written");
     }
 
     @Test
-    void aWrongSettingIsNamed() {
-        assertRefused(murmur("node", "--port", "none"), "port is 'none'", "the command line");
-        assertRefused(murmur("node", "--set", "colour=red"), "'colour'", "did you mean");
-        assertRefused(murmur("node", "--config", folder.resolve("none.yaml").toString()), "none.yaml", "no such file");
+    void reportsInvalidSetting() {
+        assertStartFails(murmur("node", "--port", "none"), "port is 'none'", "the command line");
+        assertStartFails(murmur("node", "--set", "colour=red"), "'colour'", "did you mean");
+        assertStartFails(
+                murmur("node", "--config", folder.resolve("none.yaml").toString()), "none.yaml", "no such file");
     }
 
     @Test
-    void anUnknownHostIsNamed() {
-        assertRefused(
+    void reportsUnknownHost() {
+        assertStartFails(
                 murmur(
                         "node",
                         "--data",
@@ -134,7 +138,7 @@ class StartTest {
     }
 
     @Test
-    void damageToTheIdentityOrTheRingIsNamed() throws Exception {
+    void reportsDamagedIdentityOrRingFile() throws Exception {
         TestCluster cluster = TestCluster.started(folder, "a");
         cluster.close();
         Path ring = folder.resolve("a/ring/decided");
@@ -155,9 +159,9 @@ class StartTest {
     }
 
     @Test
-    void aNodeThatStopsServesWhatItsClientsHaveSentUntilTheyHangUp() throws Exception {
+    void stoppingNodeServesClientsUntilTheyDisconnect() throws Exception {
         TestCluster cluster = TestCluster.started(folder, "a");
-        RawConnection client = RawConnection.greeted(cluster.port("a"));
+        RawConnection client = RawConnection.connectAsClient(cluster.port("a"));
 
         CompletableFuture<Void> stopped = CompletableFuture.runAsync(() -> {
             try {
@@ -166,7 +170,7 @@ class StartTest {
                 throw new UncheckedIOException(e);
             }
         });
-        assertThat(client.receive()).isEqualTo(new Handshake.Farewell());
+        assertThat(client.receive()).isEqualTo(new Handshake.GoAway());
         for (int i = 0; i < 3; i++) {
             client.send(Requests.put(i, "key-" + i, new byte[] {1}, Level.ONE));
             assertThat(client.receive()).isInstanceOf(ClientReply.One.class);
@@ -178,23 +182,23 @@ class StartTest {
     }
 
     @Test
-    void aNodeThatStopsDoesNotWaitLongForAClientThatStays() throws Exception {
+    void stoppingNodeDoesNotWaitForIdleClient() throws Exception {
         TestCluster cluster = new TestCluster(folder, List.of("a"), Map.of("timeouts.drain", "2m"));
         cluster.start("a");
         cluster.awaitConnected();
         Duration drain = cluster.configuration("a").drainTimeout();
-        try (RawConnection client = RawConnection.greeted(cluster.port("a"))) {
-            long begun = System.nanoTime();
+        try (RawConnection client = RawConnection.connectAsClient(cluster.port("a"))) {
+            long startNanos = System.nanoTime();
             cluster.close();
 
-            assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(drain.dividedBy(2));
-            assertThat(client.receive()).isEqualTo(new Handshake.Farewell());
-            assertThat(client.isClosedByOtherSide()).isTrue();
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(drain.dividedBy(2));
+            assertThat(client.receive()).isEqualTo(new Handshake.GoAway());
+            assertThat(client.isClosedByPeer()).isTrue();
         }
     }
 
     @Test
-    void aMembersAddressMayChange() throws Exception {
+    void memberCanRestartWithNewAddress() throws Exception {
         TestCluster before = TestCluster.started(folder, "a", "b");
         NodeId identity = before.node("a").self();
         before.close();
@@ -215,7 +219,7 @@ class StartTest {
 
     @Test
     @Tag("slow")
-    void sigtermStopsARealProcessWithTheExitCodeOfTheSignal() throws Exception {
+    void sigtermStopsProcessWithExitCode143() throws Exception {
         TestCluster addresses = new TestCluster(folder, List.of("a"), Map.of());
         Process process = new ProcessBuilder(
                         ProcessHandle.current().info().command().orElseThrow(),
@@ -244,7 +248,7 @@ class StartTest {
                 .start();
         try {
             Await.until("ready", () -> output().contains("ready: 1 members"));
-            try (RawConnection client = RawConnection.greeted(addresses.port("a"))) {
+            try (RawConnection client = RawConnection.connectAsClient(addresses.port("a"))) {
                 client.send(Requests.put(1, "key", new byte[] {1}, Level.ONE));
                 client.receive();
             }

@@ -11,12 +11,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A training run that fails leaves no archive, and all still works: only this test tells. */
+/**
+ * Verifies the training run, whose failure would otherwise go unnoticed because nodes also work without its archive.
+ */
 @Tag("slow")
 final class TrainingRunTest {
 
-    /** Three levels; one node away, back, one joining, one leaving. */
-    private static final int PARTS = 7;
+    /** Three consistency levels, plus a node that is down, restarts, joins and leaves. */
+    private static final int PHASES = 7;
 
     private static final int CALLS = 320;
 
@@ -24,17 +26,17 @@ final class TrainingRunTest {
     private Path folder;
 
     @Test
-    void itPlaysAWholeLifeAndNoCallFails() throws Exception {
+    void completesAllPhasesWithoutFailedRequests() throws Exception {
         try (TrainingRun run = new TrainingRun(folder, CALLS)) {
-            run.play();
+            run.run();
 
             Ring ring = Objects.requireNonNull(
                     Objects.requireNonNull(run.running().get("a")).engine().ring());
             assertEquals(Set.of("a", "b", "c"), run.running().keySet());
             assertEquals(3, ring.members().size());
-            // Founded; d joining, and a member; d leaving, and gone. Each owner that has caught up is one more.
-            assertTrue(ring.epoch() >= 5, () -> "d has not come and gone: epoch " + ring.epoch());
-            assertEquals(PARTS * CALLS, run.succeeded());
+            // One epoch for founding, two for the join and two for the leave, plus one for each completed transfer.
+            assertTrue(ring.epoch() >= 5, () -> "d has not joined and left: epoch " + ring.epoch());
+            assertEquals(PHASES * CALLS, run.succeeded());
         }
     }
 }

@@ -3,7 +3,7 @@ package io.murmur.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.model.CacheBudget;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Durability;
 import io.murmur.model.Level;
 import java.io.IOException;
@@ -44,7 +44,7 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void withNothingSaidANodeIsAClusterOfOneOnLoopback() {
+    void defaultsToSingleNodeClusterOnLoopback() {
         NodeConfiguration configuration = flags();
 
         assertThat(configuration.name()).isEqualTo("node");
@@ -60,7 +60,7 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void flagsWinOverTheEnvironmentThatOverTheFileThatOverTheDefaults() throws IOException {
+    void precedenceIsFlagsThenEnvironmentThenFile() throws IOException {
         Path file = file("""
                 replicas: 5
                 partitions: 512
@@ -79,7 +79,7 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void aFileMayNestOrDotItsKeysAndListItsItems() throws IOException {
+    void parsesNestedKeysDottedKeysAndLists() throws IOException {
         NodeConfiguration configuration = yaml("""
                 name: b
                 port: 7102
@@ -118,7 +118,7 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void anEmptyFileSaysNothing() throws IOException {
+    void emptyFileUsesDefaults() throws IOException {
         assertThat(yaml("# all by default\n").name()).isEqualTo("node");
     }
 
@@ -131,35 +131,35 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void aCacheMayHaveABudget() {
+    void parsesCacheSizeLimits() {
         var caches = flags("caches", "small:max-bytes=2MiB,few:max-entries=9:eviction=none")
                 .caches();
 
-        assertThat(Objects.requireNonNull(caches.get("small")).budget())
-                .isEqualTo(new CacheBudget(2 << 20, Long.MAX_VALUE, CacheBudget.Eviction.LFU));
-        assertThat(Objects.requireNonNull(caches.get("few")).budget())
-                .isEqualTo(new CacheBudget(Long.MAX_VALUE, 9, CacheBudget.Eviction.NONE));
-        assertThat(Objects.requireNonNull(caches.get("default")).budget()).isEqualTo(CacheBudget.NONE);
+        assertThat(Objects.requireNonNull(caches.get("small")).sizeLimit())
+                .isEqualTo(new CacheSizeLimit(2 << 20, Long.MAX_VALUE, CacheSizeLimit.Eviction.LFU));
+        assertThat(Objects.requireNonNull(caches.get("few")).sizeLimit())
+                .isEqualTo(new CacheSizeLimit(Long.MAX_VALUE, 9, CacheSizeLimit.Eviction.NONE));
+        assertThat(Objects.requireNonNull(caches.get("default")).sizeLimit()).isEqualTo(CacheSizeLimit.NONE);
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            cluster                   | a b       | 1 to 64 of a-z
-            name                      | näme      | 1 to 64 of a-z
+            cluster                   | a b       | 1 to 64 characters from a-z
+            name                      | näme      | 1 to 64 characters from a-z
             data                      | ' '       | must not be empty
             host                      | ' '       | must not be empty
             port                      | 0         | from 1 to 65535
             port                      | 65536     | from 1 to 65535
             port                      | http      | whole number from 1 to 65535
             http.port                 | -1        | from 0 to 65535
-            region                    | a/b       | 1 to 64 of a-z
-            zone                      | ''        | 1 to 64 of a-z
+            region                    | a/b       | 1 to 64 characters from a-z
+            zone                      | ''        | 1 to 64 characters from a-z
             weight                    | 0         | from 1 to 1000
-            seeds                     | a         | an address is host:port
+            seeds                     | a         | an address must be host:port
             seeds                     | a:x       | whole number from 1 to 65535
             seeds                     | a:70000   | from 1 to 65535
             initial-nodes             | 1001      | from 0 to 1000
-            join                      | perhaps   | true or false is needed
+            join                      | perhaps   | must be true or false
             partitions                | 1000      | power of two
             partitions                | 32768     | from 1 to 16384
             replicas                  | 0         | from 1 to 16
@@ -168,7 +168,7 @@ class ConfigurationReaderTest {
             caches                    | a:read=SOME   | unknown level
             caches                    | a:replicas=4  | from 1 to 3
             caches                    | a:durability=never | fsync or interval
-            caches                    | a:colour=red  | there are replicas, read, write, durability, ttl
+            caches                    | a:colour=red  | expected one of replicas, read, write, durability, ttl
             caches                    | a:ttl=soon    | a duration is a number with
             caches                    | a:ttl=0s      | from 1ms to 36525d, or none
             caches                    | a:ttl=36526d  | ttl of cache 'a' is '36526d': it must be from 1ms to 36525d, or none
@@ -177,8 +177,8 @@ class ConfigurationReaderTest {
             caches                    | murmur.functions | is reserved
             caches                    | a:max-entries=9:eviction=fifo | lfu, lru, ttl or none
             caches                    | a:max-entries=0 | from 1 to
-            caches                    | a:max-bytes=0B | leave it out for no bound
-            caches                    | a!            | 1 to 64 of a-z
+            caches                    | a:max-bytes=0B | omit it for no limit
+            caches                    | a!            | 1 to 64 characters from a-z
             limits.max-key-bytes      | 65KiB     | from 1 to 65536 bytes
             limits.max-value-bytes    | 9MiB      | from 0 to 8388608 bytes
             limits.warn-value-bytes   | many      | a size is a number with
@@ -197,7 +197,7 @@ class ConfigurationReaderTest {
             storage.sync-interval     | 999999999999d | from 1ms to 365d
             storage.free-disk-floor   | 0.95      | from 0 to 0.9
             """)
-    void aWrongValueIsRefusedWithItsKeyItsOriginAndTheRemedy(String key, String value, String remedy) {
+    void invalidValueErrorNamesKeySourceAndFix(String key, String value, String remedy) {
         assertThatThrownBy(() -> flags(key, value))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining(key)
@@ -208,7 +208,7 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void anErrorNamesTheFileOrTheVariableTheValueCameFrom() throws IOException {
+    void errorNamesSourceFileOrVariable() throws IOException {
         Path file = file("port: none");
 
         assertThatThrownBy(() -> ConfigurationReader.read(file, Map.of(), Map.of()))
@@ -218,9 +218,9 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void anUnknownKeyIsRefusedWithTheNearestKnownOne() throws IOException {
+    void rejectsUnknownKeyWithSuggestion() throws IOException {
         assertThatThrownBy(() -> flags("partition", "8")).hasMessageContaining("did you mean 'partitions'");
-        assertThatThrownBy(() -> flags("storage.hot-bytes", "7MiB")).hasMessageContaining("is no setting");
+        assertThatThrownBy(() -> flags("storage.hot-bytes", "7MiB")).hasMessageContaining("is not a known setting");
         assertThatThrownBy(() -> flags("timeouts.reed", "8s")).hasMessageContaining("did you mean 'timeouts.read'");
         assertThatThrownBy(() -> ConfigurationReader.read(null, Map.of("MURMUR_REPLICA", "2"), Map.of()))
                 .hasMessageContaining("MURMUR_REPLICA,")
@@ -231,7 +231,7 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void aFileThatCannotBeReadIsRefusedInOneLine() throws IOException {
+    void reportsUnreadableFileInOneLine() throws IOException {
         assertThatThrownBy(() -> ConfigurationReader.read(folder.resolve("none.yaml"), Map.of(), Map.of()))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("none.yaml")
@@ -249,14 +249,14 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void aKeyThatStandsTwiceInAFileIsRefused() {
+    void rejectsDuplicateKeyInFile() {
         assertThatThrownBy(() -> yaml("port: 7101\nport: 7102\n"))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("port");
     }
 
     @Test
-    void aNodeKnowsWhetherItIsASeedByTheAddressItIsReachedAt() {
+    void detectsSeedByAdvertisedAddress() {
         String three = "a.example:7101,127.0.0.1:7102,c.example:7101";
 
         assertThat(flags("seeds", three, "advertised-host", "c.example").isSeed())
@@ -268,66 +268,67 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void aClusterBeginsWithAsManyNodesAsItHasSeedsUnlessToldOtherwise() {
+    void initialNodesDefaultsToSeedCount() {
         assertThat(flags("seeds", "a:1,b:1,c:1").initialNodes()).isEqualTo(3);
         assertThat(flags("seeds", "a:1,b:1,c:1", "initial-nodes", "6").initialNodes())
                 .isEqualTo(6);
     }
 
     @Test
-    void aCacheThatIsNamedTwiceIsRefused() {
+    void rejectsDuplicateCacheName() {
         assertThatThrownBy(() -> flags("caches", "a:read=ONE,a:read=ALL"))
                 .hasMessageContaining("caches")
                 .hasMessageContaining("twice");
     }
 
     @Test
-    void aValueThatIsWarnedOfLaterThanItIsRefusedIsNoContradiction() {
+    void allowsWarningThresholdAboveMaxValueSize() {
         NodeConfiguration configuration = flags("limits.max-value-bytes", "1KiB");
 
         assertThat(configuration.limits().maxValueBytes()).isEqualTo(1024);
     }
 
     @Test
-    void whereEachValueCameFromIsKept() throws IOException {
+    void recordsSourceOfEachValue() throws IOException {
         Path file = file("port: 7111\nzone: attic\n");
 
         NodeConfiguration configuration = ConfigurationReader.read(
                 file, Map.of("MURMUR_ZONE", "cellar", "MURMUR_HTTP_TOKEN", "very-secret"), map("name", "a"));
 
-        assertThat(configuration.said())
+        assertThat(configuration.rawValues())
                 .contains(
-                        new Said(Setting.PORT, "7111", file.toString()),
-                        new Said(Setting.ZONE, "cellar", "MURMUR_ZONE"),
-                        new Said(Setting.NAME, "a", "the command line"),
-                        new Said(Setting.REGION, "region-1", "the default"))
+                        new SettingValue(Setting.PORT, "7111", file.toString()),
+                        new SettingValue(Setting.ZONE, "cellar", "MURMUR_ZONE"),
+                        new SettingValue(Setting.NAME, "a", "the command line"),
+                        new SettingValue(Setting.REGION, "region-1", "the default"))
                 .hasSize(Setting.values().length);
         assertThat(Objects.requireNonNull(configuration.httpToken()).value()).isEqualTo("very-secret");
     }
 
     @Test
-    void theTokenIsShownNeitherInWordsNorInErrors() {
+    void masksTokenInToStringAndErrors() {
         assertThat(flags("http.token", "very-secret").httpToken()).hasToString("********");
         assertThatThrownBy(() -> flags("http.token", "short"))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("http.token is '********' (from the command line): a token is 8 to 512 of")
+                .hasMessageContaining("http.token is '********' (from the command line): a token must be 8 to 512")
                 .hasMessageNotContaining("short");
         assertThatThrownBy(() -> flags("http.token", "very-secret", "http.token-file", "/run/secrets/token"))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("leave one out")
+                .hasMessageContaining("remove one of them")
                 .hasMessageNotContaining("very-secret");
     }
 
     @ParameterizedTest
     @EnumSource
     void everySettingIsDocumentedAndReadableFromTheEnvironment(Setting setting) {
-        assertThat(setting.meaning()).isNotBlank();
+        assertThat(setting.description()).isNotBlank();
         assertThat(Setting.ofKey(setting.key())).isEqualTo(setting);
-        assertThat(setting.environment()).matches("MURMUR_[A-Z_]+");
-        if (!setting.fallback().isEmpty()) {
-            assertThat(ConfigurationReader.read(null, Map.of(setting.environment(), setting.fallback()), Map.of()))
+        assertThat(setting.environmentVariable()).matches("MURMUR_[A-Z_]+");
+        if (!setting.defaultValue().isEmpty()) {
+            assertThat(ConfigurationReader.read(
+                            null, Map.of(setting.environmentVariable(), setting.defaultValue()), Map.of()))
                     .usingRecursiveComparison()
-                    .ignoringFields("said")
+                    .ignoringFields("rawValues")
                     .isEqualTo(flags());
         }
     }

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Requests a second and their 99th percentile, of what has come lately. */
+/** Tests the request rate and the p99 latency of a measurement interval. */
 class LoadMeterTest {
 
     private static final long SECOND = 1_000_000_000L;
@@ -22,22 +22,22 @@ class LoadMeterTest {
 
     private final Latencies latencies = new Latencies();
 
-    private void took(Operation operation, long micros, int times) {
+    private void recordRequests(Operation operation, long micros, int times) {
         for (int i = 0; i < times; i++) {
             latencies.record(operation, micros * 1000);
         }
     }
 
-    private static EndpointLoad load(Latencies lately, long nanos) {
-        return LoadMeter.load(lately, nanos, 0, 0);
+    private static EndpointLoad load(Latencies recent, long nanos) {
+        return LoadMeter.load(recent, nanos, 0, 0);
     }
 
     @Test
-    void onlyWhatCameSinceCounts() {
-        took(Operation.GET, 400_000, 1000);
+    void countsOnlyRequestsSinceSnapshot() {
+        recordRequests(Operation.GET, 400_000, 1000);
         Latencies before = latencies.snapshot();
-        took(Operation.GET, 700, 40);
-        took(Operation.PUT, 700, 60);
+        recordRequests(Operation.GET, 700, 40);
+        recordRequests(Operation.PUT, 700, 60);
 
         EndpointLoad load = load(latencies.since(before), 5 * SECOND);
 
@@ -46,17 +46,17 @@ class LoadMeterTest {
     }
 
     @Test
-    void aSlowOneInAHundredIsTheNinetyNinthPercentileAndOneInAThousandIsNot() {
-        took(Operation.PUT, 80, 980);
-        took(Operation.PUT, 20_000, 20);
+    void p99IgnoresOutliersBelowOnePercent() {
+        recordRequests(Operation.PUT, 80, 980);
+        recordRequests(Operation.PUT, 20_000, 20);
         assertThat(load(latencies, SECOND).p99Micros()).isBetween(10_001L, 25_000L);
 
-        took(Operation.PUT, 80, 19_000);
+        recordRequests(Operation.PUT, 80, 19_000);
         assertThat(load(latencies, SECOND).p99Micros()).isLessThanOrEqualTo(100);
     }
 
     @Test
-    void aNodeIsMeasuredFromOneTimeToTheNext() throws Exception {
+    void measuresNodeLoadSincePreviousMeasurement() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a");
                 MurmurClient client = cluster.client()) {
             LoadMeter meter = cluster.node("a").loadMeter();
@@ -69,21 +69,21 @@ class LoadMeterTest {
             assertThat(load.p99Micros()).isPositive();
             assertThat(load.storedBytes()).isGreaterThan(50 * 5);
             assertThat(meter.measure().join().requestsPerSecond())
-                    .as("nothing has come since")
+                    .as("no requests since the previous measurement")
                     .isZero();
         }
     }
 
     @Test
-    void aRingAskedForIsNoRequest() {
-        took(Operation.GET_RING, 900_000, 50);
+    void excludesRingLookups() {
+        recordRequests(Operation.GET_RING, 900_000, 50);
 
         assertThat(load(latencies, SECOND)).isEqualTo(EndpointLoad.NONE);
     }
 
     @Test
-    void beyondTheLastBoundIsAtLeastThat() {
-        took(Operation.GET, 7_000_000, 3);
+    void capsP99AtHighestBucketBound() {
+        recordRequests(Operation.GET, 7_000_000, 3);
 
         assertThat(load(latencies, SECOND).p99Micros()).isEqualTo(BOUNDS_MICROS[BOUNDS_MICROS.length - 1]);
     }

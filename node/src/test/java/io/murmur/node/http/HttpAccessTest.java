@@ -28,19 +28,19 @@ class HttpAccessTest {
         return headers;
     }
 
-    /** Without security the answer is there at once. */
-    private @Nullable Response objection(Route.Need need, String... namesAndValues) {
-        List<Optional<Response>> told = new ArrayList<>();
+    /** Returns the error response, or null if allowed. The check is synchronous when security is off. */
+    private @Nullable Response rejection(Route.AccessLevel need, String... namesAndValues) {
+        List<Optional<Response>> results = new ArrayList<>();
         access.check(
                 need,
                 headers(namesAndValues),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
-                objection -> told.add(Optional.ofNullable(objection)));
-        return told.get(0).orElse(null);
+                rejection -> results.add(Optional.ofNullable(rejection)));
+        return results.get(0).orElse(null);
     }
 
     private @Nullable Response change(String... namesAndValues) {
-        return objection(Route.Need.CHANGE, namesAndValues);
+        return rejection(Route.AccessLevel.CHANGE, namesAndValues);
     }
 
     private static int status(@Nullable Response response) {
@@ -48,11 +48,11 @@ class HttpAccessTest {
     }
 
     @Test
-    void whoeverShowsTheTokenMayChange() {
+    void allowsChangeWithValidToken() {
         assertThat(change("Authorization", "Bearer the-token", "Content-Type", "application/json"))
                 .isNull();
         assertThat(change("Authorization", "bearer  the-token ", "Content-Type", "application/json; charset=utf-8"))
-                .as("the scheme's case counts nothing")
+                .as("the scheme is case-insensitive")
                 .isNull();
     }
 
@@ -68,25 +68,25 @@ class HttpAccessTest {
                 "Basic the-token",
                 "the-token"
             })
-    void whoeverDoesNotMayNot(String authorization) {
-        Response refusal = change("Authorization", authorization, "Content-Type", "application/json");
+    void rejectsChangeWithInvalidToken(String authorization) {
+        Response response = change("Authorization", authorization, "Content-Type", "application/json");
 
-        assertThat(status(refusal)).isEqualTo(401);
-        assertThat(Objects.requireNonNull(refusal).headers())
+        assertThat(status(response)).isEqualTo(401);
+        assertThat(Objects.requireNonNull(response).headers())
                 .containsEntry("www-authenticate", "Bearer realm=\"murmur\"");
-        assertThat(new String(refusal.body(), StandardCharsets.UTF_8))
+        assertThat(new String(response.body(), StandardCharsets.UTF_8))
                 .contains("the token is in the drawer")
                 .doesNotContain("the-token");
     }
 
     @Test
-    void everybodyMayRead() {
-        assertThat(objection(Route.Need.READ)).isNull();
-        assertThat(objection(Route.Need.NOTHING)).isNull();
+    void allowsAnonymousReads() {
+        assertThat(rejection(Route.AccessLevel.READ)).isNull();
+        assertThat(rejection(Route.AccessLevel.NOTHING)).isNull();
     }
 
     @Test
-    void aPageOfAnotherOriginChangesNothing() {
+    void rejectsCrossOriginAndNonJsonChanges() {
         assertThat(status(change(
                         "Authorization", "Bearer the-token",
                         "Content-Type", "application/json",

@@ -19,26 +19,27 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Time limits, on a loop whose time is the test's. */
+/** Tests HTTP timeouts and limits on an embedded channel with a manual clock. */
 class HttpConnectionTest {
 
-    private static final String WHOLE = "GET /here HTTP/1.1\r\nHost: a\r\n\r\n";
+    private static final String COMPLETE_REQUEST = "GET /here HTTP/1.1\r\nHost: a\r\n\r\n";
 
-    private final List<HttpAnswer> unanswered = new ArrayList<>();
+    private final List<HttpResponder> unanswered = new ArrayList<>();
     private final List<String> changes = new ArrayList<>();
     private final Routes routes = new Routes()
-            .get("/here", (request, answer) -> answer.with(Response.text("text/plain", "yes")))
-            .get("/later", (request, answer) -> unanswered.add(answer))
-            .get("/broken", (request, answer) -> {
+            .get("/here", (request, responder) -> responder.respond(Response.text("text/plain", "yes")))
+            .get("/later", (request, responder) -> unanswered.add(responder))
+            .get("/broken", (request, responder) -> {
                 throw new IllegalStateException("a bug");
             })
             .get(
                     "/number",
-                    (request, answer) -> answer.with(Response.text("text/plain", "" + request.parameter("n", 7, 1, 9))),
+                    (request, responder) ->
+                            responder.respond(Response.text("text/plain", "" + request.parameter("n", 7, 1, 9))),
                     "n")
-            .post("/change", (request, answer) -> {
+            .post("/change", (request, responder) -> {
                 changes.add(request.text());
-                answer.with(Response.text("text/plain", request.text()));
+                responder.respond(Response.text("text/plain", request.text()));
             });
 
     private final HttpServer server =
@@ -58,159 +59,159 @@ class HttpConnectionTest {
         };
     }
 
-    private static void says(EmbeddedChannel channel, String text) {
+    private static void send(EmbeddedChannel channel, String text) {
         channel.writeInbound(Unpooled.copiedBuffer(text, StandardCharsets.ISO_8859_1));
     }
 
-    private static String heard(EmbeddedChannel channel) {
-        StringBuilder heard = new StringBuilder();
+    private static String received(EmbeddedChannel channel) {
+        StringBuilder received = new StringBuilder();
         for (ByteBuf bytes = channel.readOutbound(); bytes != null; bytes = channel.readOutbound()) {
-            heard.append(bytes.toString(StandardCharsets.UTF_8));
+            received.append(bytes.toString(StandardCharsets.UTF_8));
             bytes.release();
         }
-        return heard.toString();
+        return received.toString();
     }
 
-    private static void pass(EmbeddedChannel channel, long seconds) {
+    private static void advanceSeconds(EmbeddedChannel channel, long seconds) {
         channel.advanceTimeBy(seconds, TimeUnit.SECONDS);
         channel.runScheduledPendingTasks();
     }
 
     @Test
-    void aHeadThatTricklesInIsCutOffHoweverLivelyItTrickles() {
+    void slowHeadersTimeOut() {
         EmbeddedChannel channel = connect(server);
-        try (Logged logged = new Logged(HttpServer.class)) {
-            says(channel, "GET /here HTTP/1.1\r\n");
+        try (CapturedLog logged = new CapturedLog(HttpServer.class)) {
+            send(channel, "GET /here HTTP/1.1\r\n");
             for (int second = 1; second < 10; second++) {
-                pass(channel, 1);
-                says(channel, "X-" + second + ": y\r\n");
+                advanceSeconds(channel, 1);
+                send(channel, "X-" + second + ": y\r\n");
             }
             assertThat(channel.isOpen()).isTrue();
 
-            pass(channel, 1);
+            advanceSeconds(channel, 1);
 
-            assertThat(heard(channel)).startsWith("HTTP/1.1 408 ");
+            assertThat(received(channel)).startsWith("HTTP/1.1 408 ");
             assertThat(channel.isOpen()).isFalse();
             assertThat(logged.lines())
                     .singleElement()
                     .asString()
-                    .contains("127.0.0.1:4711: 408, no whole request within 10000 ms of its first byte");
+                    .contains("127.0.0.1:4711: 408, request not complete within 10000 ms of its first byte");
         }
     }
 
     @Test
-    void soIsABodyThatDoes() {
+    void slowBodyTimesOut() {
         EmbeddedChannel channel = connect(server);
-        says(channel, "POST /change HTTP/1.1\r\nContent-Length: 1000\r\n\r\n");
+        send(channel, "POST /change HTTP/1.1\r\nContent-Length: 1000\r\n\r\n");
         for (int second = 1; second < 10; second++) {
-            pass(channel, 1);
-            says(channel, "x");
+            advanceSeconds(channel, 1);
+            send(channel, "x");
         }
-        pass(channel, 1);
+        advanceSeconds(channel, 1);
 
-        assertThat(heard(channel)).startsWith("HTTP/1.1 408 ");
+        assertThat(received(channel)).startsWith("HTTP/1.1 408 ");
         assertThat(channel.isOpen()).isFalse();
     }
 
-    /** The clock does not begin anew with the requests that came before, on the same connection and in the same packet. */
+    /** The request timeout also applies to a partial request that follows a complete one in the same packet. */
     @Test
-    void soIsAHeadThatBeganBehindAWholeRequest() {
+    void slowPipelinedRequestTimesOut() {
         EmbeddedChannel channel = connect(server);
-        says(channel, WHOLE + "GET /here HTTP/1.1\r\n");
-        assertThat(heard(channel)).startsWith("HTTP/1.1 200 ");
+        send(channel, COMPLETE_REQUEST + "GET /here HTTP/1.1\r\n");
+        assertThat(received(channel)).startsWith("HTTP/1.1 200 ");
 
         for (int second = 0; second < 10; second++) {
-            says(channel, "X-" + second + ": y\r\n");
-            pass(channel, 1);
+            send(channel, "X-" + second + ": y\r\n");
+            advanceSeconds(channel, 1);
         }
 
         assertThat(channel.isOpen()).isFalse();
     }
 
     @Test
-    void whoAsksNothingIsClosedAfterAWhile() {
+    void closesIdleConnection() {
         EmbeddedChannel channel = connect(server);
-        pass(channel, 29);
-        says(channel, WHOLE);
-        assertThat(heard(channel)).startsWith("HTTP/1.1 200 ");
-        pass(channel, 29);
+        advanceSeconds(channel, 29);
+        send(channel, COMPLETE_REQUEST);
+        assertThat(received(channel)).startsWith("HTTP/1.1 200 ");
+        advanceSeconds(channel, 29);
         assertThat(channel.isOpen()).isTrue();
 
-        pass(channel, 1);
+        advanceSeconds(channel, 1);
 
         assertThat(channel.isOpen()).isFalse();
-        assertThat(heard(channel)).isEmpty();
+        assertThat(received(channel)).isEmpty();
     }
 
     @Test
-    void aPageThatDoesNotAnswerInTimeIsAnsweredFor() {
+    void returns503WhenEndpointTimesOut() {
         EmbeddedChannel channel = connect(server);
-        says(channel, "GET /later HTTP/1.1\r\n\r\n" + WHOLE);
-        pass(channel, 29);
-        assertThat(heard(channel)).isEmpty();
+        send(channel, "GET /later HTTP/1.1\r\n\r\n" + COMPLETE_REQUEST);
+        advanceSeconds(channel, 29);
+        assertThat(received(channel)).isEmpty();
 
-        pass(channel, 1);
-        unanswered.get(0).with(Response.text("text/plain", "too late"));
+        advanceSeconds(channel, 1);
+        unanswered.get(0).respond(Response.text("text/plain", "too late"));
         channel.runPendingTasks();
 
-        assertThat(heard(channel)).startsWith("HTTP/1.1 503 ").doesNotContain("too late", "200");
+        assertThat(received(channel)).startsWith("HTTP/1.1 503 ").doesNotContain("too late", "200");
         assertThat(channel.isOpen()).isFalse();
     }
 
     @Test
-    void whatIsAnsweredTwiceIsAnsweredOnce() {
+    void ignoresSecondResponse() {
         EmbeddedChannel channel = connect(server);
-        says(channel, "GET /later HTTP/1.1\r\n\r\n" + WHOLE);
+        send(channel, "GET /later HTTP/1.1\r\n\r\n" + COMPLETE_REQUEST);
 
-        unanswered.get(0).with(Response.text("text/plain", "first"));
-        unanswered.get(0).with(Response.text("text/plain", "second"));
+        unanswered.get(0).respond(Response.text("text/plain", "first"));
+        unanswered.get(0).respond(Response.text("text/plain", "second"));
         channel.runPendingTasks();
 
-        assertThat(heard(channel)).contains("first").doesNotContain("second").endsWith("yes");
+        assertThat(received(channel)).contains("first").doesNotContain("second").endsWith("yes");
     }
 
     @Test
-    void aBrokenPageIsAnsweredWith500AndTheConnectionGoesOn() {
+    void endpointExceptionReturns500AndKeepsConnection() {
         EmbeddedChannel channel = connect(server);
-        try (Logged logged = new Logged(HttpServer.class)) {
-            says(channel, "GET /broken HTTP/1.1\r\n\r\n");
-            says(channel, WHOLE);
+        try (CapturedLog logged = new CapturedLog(HttpServer.class)) {
+            send(channel, "GET /broken HTTP/1.1\r\n\r\n");
+            send(channel, COMPLETE_REQUEST);
 
-            assertThat(heard(channel)).startsWith("HTTP/1.1 500 ").endsWith("yes");
+            assertThat(received(channel)).startsWith("HTTP/1.1 500 ").endsWith("yes");
             assertThat(logged.lines()).singleElement().asString().contains("GET /broken");
         }
     }
 
     @Test
-    void headIsAnsweredLikeGetButForTheBody() {
+    void headReturnsHeadersWithoutBody() {
         EmbeddedChannel channel = connect(server);
 
-        says(channel, "HEAD /here HTTP/1.1\r\n\r\n");
+        send(channel, "HEAD /here HTTP/1.1\r\n\r\n");
 
-        assertThat(heard(channel))
+        assertThat(received(channel))
                 .startsWith("HTTP/1.1 200 ")
                 .contains("content-length: 3")
                 .endsWith("\r\n\r\n");
     }
 
     @Test
-    void aParameterThatIsUnknownWrongOrTwiceThereIsNamed() {
+    void rejectsUnknownInvalidAndRepeatedParameters() {
         EmbeddedChannel channel = connect(server);
 
-        says(channel, "GET /here?x=1 HTTP/1.1\r\n\r\n");
-        assertThat(heard(channel)).startsWith("HTTP/1.1 400 ").contains("there is no parameter 'x' here");
-        says(channel, "GET /number?m=1 HTTP/1.1\r\n\r\n");
-        assertThat(heard(channel))
+        send(channel, "GET /here?x=1 HTTP/1.1\r\n\r\n");
+        assertThat(received(channel)).startsWith("HTTP/1.1 400 ").contains("unknown parameter 'x'");
+        send(channel, "GET /number?m=1 HTTP/1.1\r\n\r\n");
+        assertThat(received(channel))
                 .startsWith("HTTP/1.1 400 ")
-                .contains("no parameter 'm' here; there is GET /number?n");
-        says(channel, "GET /number?n=10 HTTP/1.1\r\n\r\n");
-        assertThat(heard(channel))
+                .contains("unknown parameter 'm'; expected GET /number?n");
+        send(channel, "GET /number?n=10 HTTP/1.1\r\n\r\n");
+        assertThat(received(channel))
                 .startsWith("HTTP/1.1 400 ")
                 .contains("n is '10': a whole number from 1 to 9 is needed");
-        says(channel, "GET /number?n=1&n=2 HTTP/1.1\r\n\r\n");
-        assertThat(heard(channel)).startsWith("HTTP/1.1 400 ").contains("'n' is there more than once");
-        says(channel, "GET /number?n=9 HTTP/1.1\r\n\r\nGET /number HTTP/1.1\r\n\r\n");
-        assertThat(heard(channel)).contains("\r\n\r\n9HTTP").endsWith("\r\n\r\n7");
+        send(channel, "GET /number?n=1&n=2 HTTP/1.1\r\n\r\n");
+        assertThat(received(channel)).startsWith("HTTP/1.1 400 ").contains("'n' is given more than once");
+        send(channel, "GET /number?n=9 HTTP/1.1\r\n\r\nGET /number HTTP/1.1\r\n\r\n");
+        assertThat(received(channel)).contains("\r\n\r\n9HTTP").endsWith("\r\n\r\n7");
     }
 
     private static String change(int length) {
@@ -219,24 +220,24 @@ class HttpConnectionTest {
     }
 
     @Test
-    void aBodyIsTakenWholeOrRefused() {
+    void rejectsOversizedBody() {
         EmbeddedChannel channel = connect(server);
 
-        says(channel, change(HttpServer.MAX_BODY_BYTES));
-        assertThat(heard(channel)).startsWith("HTTP/1.1 200 ").hasSizeGreaterThan(HttpServer.MAX_BODY_BYTES);
-        says(channel, change(HttpServer.MAX_BODY_BYTES + 1));
-        assertThat(heard(channel)).startsWith("HTTP/1.1 413 ");
-        says(channel, change(3));
-        assertThat(heard(channel)).startsWith("HTTP/1.1 200 ").endsWith("xxx");
+        send(channel, change(HttpServer.MAX_BODY_BYTES));
+        assertThat(received(channel)).startsWith("HTTP/1.1 200 ").hasSizeGreaterThan(HttpServer.MAX_BODY_BYTES);
+        send(channel, change(HttpServer.MAX_BODY_BYTES + 1));
+        assertThat(received(channel)).startsWith("HTTP/1.1 413 ");
+        send(channel, change(3));
+        assertThat(received(channel)).startsWith("HTTP/1.1 200 ").endsWith("xxx");
     }
 
     @Test
-    void aChangeWithoutTheTokenIsRefusedAndLogged() {
+    void rejectsAndLogsChangeWithWrongToken() {
         EmbeddedChannel channel = connect(server);
-        try (Logged logged = new Logged(HttpServer.class)) {
-            says(channel, change(3).replace("the-token", "another-token"));
+        try (CapturedLog logged = new CapturedLog(HttpServer.class)) {
+            send(channel, change(3).replace("the-token", "another-token"));
 
-            assertThat(heard(channel)).startsWith("HTTP/1.1 401 ").contains("it is here");
+            assertThat(received(channel)).startsWith("HTTP/1.1 401 ").contains("it is here");
             assertThat(logged.lines())
                     .singleElement()
                     .asString()
@@ -245,12 +246,12 @@ class HttpConnectionTest {
         }
     }
 
-    /** Security whose checks take as long as the test likes. */
-    private static final class Slow extends HttpAccess {
+    /** Access control whose checks complete only when the test triggers them. */
+    private static final class DelayedAccess extends HttpAccess {
 
         private final List<Consumer<@Nullable Response>> waiting = new ArrayList<>();
 
-        Slow() {
+        DelayedAccess() {
             super("the-token", "", null);
         }
 
@@ -260,78 +261,84 @@ class HttpConnectionTest {
         }
 
         @Override
-        void check(Route.Need need, HttpHeaders headers, InetSocketAddress remote, Consumer<@Nullable Response> then) {
-            waiting.add(then);
+        void check(
+                Route.AccessLevel need,
+                HttpHeaders headers,
+                InetSocketAddress remote,
+                Consumer<@Nullable Response> callback) {
+            waiting.add(callback);
         }
     }
 
     @Test
-    void whatIsAllowedTooLateIsNotDone() {
-        Slow access = new Slow();
+    void skipsRequestAuthorizedAfterTimeoutOrDisconnect() {
+        DelayedAccess access = new DelayedAccess();
         HttpServer slow = new HttpServer(routes, access, HttpServer.Bounds.DEFAULT);
-        EmbeddedChannel patient = connect(slow);
-        says(patient, change(3));
-        pass(patient, 30);
-        assertThat(heard(patient)).startsWith("HTTP/1.1 503 ");
+        EmbeddedChannel timedOut = connect(slow);
+        send(timedOut, change(3));
+        advanceSeconds(timedOut, 30);
+        assertThat(received(timedOut)).startsWith("HTTP/1.1 503 ");
         EmbeddedChannel gone = connect(slow);
-        says(gone, change(3));
+        send(gone, change(3));
         gone.close();
-        EmbeddedChannel there = connect(slow);
-        says(there, change(3));
+        EmbeddedChannel connected = connect(slow);
+        send(connected, change(3));
 
-        access.waiting.forEach(then -> then.accept(null));
+        access.waiting.forEach(callback -> callback.accept(null));
 
-        assertThat(heard(there)).startsWith("HTTP/1.1 200 ");
+        assertThat(received(connected)).startsWith("HTTP/1.1 200 ");
         assertThat(changes).hasSize(1);
     }
 
     @Test
-    void aFullHttpsPortSaysNothingInTheClear() {
+    void httpsPortSendsNoPlaintextAtConnectionLimit() {
         HttpServer.Bounds defaults = HttpServer.Bounds.DEFAULT;
         HttpServer small = new HttpServer(
                 routes,
-                new Slow(),
+                new DelayedAccess(),
                 new HttpServer.Bounds(
-                        1, 1, defaults.request(), defaults.idle(), defaults.answer(), defaults.unreadBytes()));
-        says(connect(small), WHOLE);
-        try (Logged logged = new Logged(HttpServer.class)) {
+                        1, 1, defaults.request(), defaults.idle(), defaults.response(), defaults.unreadBytes()));
+        send(connect(small), COMPLETE_REQUEST);
+        try (CapturedLog logged = new CapturedLog(HttpServer.class)) {
             EmbeddedChannel second = connect(small);
 
-            assertThat(heard(second)).isEmpty();
+            assertThat(received(second)).isEmpty();
             assertThat(second.isOpen()).isFalse();
-            assertThat(logged.lines()).anyMatch(line -> line.contains("there are 1 connections"));
+            assertThat(logged.lines()).anyMatch(line -> line.contains("limit of 1 connections reached"));
         }
     }
 
     @Test
-    void whoHasLetWaitLongestMakesRoomForWhoComes() {
+    void evictsLongestIdleConnectionAtLimit() {
         HttpServer.Bounds defaults = HttpServer.Bounds.DEFAULT;
         HttpServer small = new HttpServer(
                 routes,
                 new HttpAccess("the-token", "", null),
                 new HttpServer.Bounds(
-                        2, 1, defaults.request(), defaults.idle(), defaults.answer(), defaults.unreadBytes()));
+                        2, 1, defaults.request(), defaults.idle(), defaults.response(), defaults.unreadBytes()));
         EmbeddedChannel busy = connect(small);
-        says(busy, "GET /later HTTP/1.1\r\n\r\n");
+        send(busy, "GET /later HTTP/1.1\r\n\r\n");
         EmbeddedChannel slow = connect(small);
-        says(slow, "GET /he");
-        try (Logged logged = new Logged(HttpServer.class)) {
+        send(slow, "GET /he");
+        try (CapturedLog logged = new CapturedLog(HttpServer.class)) {
             EmbeddedChannel third = connect(small);
 
             assertThat(slow.isOpen()).isFalse();
             assertThat(busy.isOpen()).isTrue();
-            says(third, "GET /later HTTP/1.1\r\n\r\n");
+            send(third, "GET /later HTTP/1.1\r\n\r\n");
 
             EmbeddedChannel fourth = connect(small);
-            assertThat(heard(fourth)).startsWith("HTTP/1.1 503 ");
+            assertThat(received(fourth)).startsWith("HTTP/1.1 503 ");
             assertThat(fourth.isOpen()).isFalse();
             assertThat(logged.lines())
                     .hasSize(2)
-                    .anyMatch(line -> line.contains("closed, to make room"))
-                    .anyMatch(line -> line.contains("503, there are 2 connections"));
+                    .anyMatch(line -> line.contains("closed the longest-idle connection"))
+                    .anyMatch(line -> line.contains("503, limit of 2 connections reached"));
         }
 
         busy.close();
-        assertThat(connect(small).isOpen()).as("a place is given back").isTrue();
+        assertThat(connect(small).isOpen())
+                .as("closing a connection frees capacity")
+                .isTrue();
     }
 }

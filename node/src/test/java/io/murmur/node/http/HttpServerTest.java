@@ -24,13 +24,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Over sockets: who keeps others out, and answers that go on. */
+/** Tests connection limits and streaming responses over real sockets. */
 class HttpServerTest {
 
     private static final HttpServer.Bounds BOUNDS = new HttpServer.Bounds(
             16, 2, Duration.ofMillis(400), Duration.ofSeconds(30), Duration.ofSeconds(2), 1 << 16);
 
-    private final BlockingQueue<AnswerStream> streams = new LinkedBlockingQueue<>();
+    private final BlockingQueue<ResponseStream> streams = new LinkedBlockingQueue<>();
     private final EventLoopGroup loop = Transport.loops(1, "http-test");
     private final List<Socket> sockets = new ArrayList<>();
     private HttpServer server = new HttpServer(new Routes(), new HttpAccess("", "", null), BOUNDS);
@@ -42,8 +42,8 @@ class HttpServerTest {
 
     private HttpServer listening(HttpServer.Bounds bounds) throws IOException {
         Routes routes = new Routes()
-                .get("/here", (request, answer) -> answer.with(Response.text("text/plain", "yes")))
-                .get("/events", (request, answer) -> streams.add(answer.stream("text/event-stream")));
+                .get("/here", (request, responder) -> responder.respond(Response.text("text/plain", "yes")))
+                .get("/events", (request, responder) -> streams.add(responder.stream("text/event-stream")));
         HttpServer listening = new HttpServer(routes, new HttpAccess("the-token", "", null), bounds);
         listening.listen(
                 loop.next(),
@@ -74,40 +74,40 @@ class HttpServerTest {
         return socket;
     }
 
-    private static void says(Socket socket, String text) throws IOException {
+    private static void send(Socket socket, String text) throws IOException {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    private static String heard(Socket socket) throws IOException {
+    private static String received(Socket socket) throws IOException {
         return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
-    private static String heardSoFar(Socket socket, String end) throws IOException {
-        StringBuilder heard = new StringBuilder();
+    private static String readUntil(Socket socket, String end) throws IOException {
+        StringBuilder received = new StringBuilder();
         InputStream in = socket.getInputStream();
-        while (heard.indexOf(end) < 0) {
+        while (received.indexOf(end) < 0) {
             int read = in.read();
             if (read < 0) {
-                throw new AssertionError("it ended with " + heard);
+                throw new AssertionError("connection closed after receiving " + received);
             }
-            heard.append((char) read);
+            received.append((char) read);
         }
-        return heard.toString();
+        return received.toString();
     }
 
-    private AnswerStream taken() throws InterruptedException {
-        AnswerStream stream = streams.poll(20, TimeUnit.SECONDS);
+    private ResponseStream nextStream() throws InterruptedException {
+        ResponseStream stream = streams.poll(20, TimeUnit.SECONDS);
         if (stream == null) {
-            throw new AssertionError("nobody has asked");
+            throw new AssertionError("no stream was opened");
         }
         return stream;
     }
 
-    private static boolean isCutOff(Socket socket) {
+    private static boolean isDisconnected(Socket socket) {
         try {
-            says(socket, "X: y\r\n");
+            send(socket, "X: y\r\n");
             socket.setSoTimeout(20);
-            return socket.getInputStream().read() < 0 || isCutOff(socket);
+            return socket.getInputStream().read() < 0 || isDisconnected(socket);
         } catch (SocketTimeoutException e) {
             return false;
         } catch (IOException e) {
@@ -115,22 +115,22 @@ class HttpServerTest {
         }
     }
 
-    /** Slow loris: every place is taken by somebody who says a little now and then. */
+    /** Slowloris attack: clients that trickle their headers occupy every connection. */
     @Test
-    void whoSaysItSlowlyIsCutOffWhileOthersAreServed() throws Exception {
+    void disconnectsSlowClientsWhileServingOthers() throws Exception {
         List<Socket> slow = new ArrayList<>();
         for (int i = 0; i < BOUNDS.connections(); i++) {
             slow.add(connect());
-            says(slow.get(i), "GET /here HTTP/1.1\r\n");
+            send(slow.get(i), "GET /here HTTP/1.1\r\n");
         }
         long start = System.nanoTime();
         int served = 0;
         while (!slow.isEmpty()) {
             assertThat(System.nanoTime() - start).isLessThan(TimeUnit.SECONDS.toNanos(20));
-            slow.removeIf(HttpServerTest::isCutOff);
+            slow.removeIf(HttpServerTest::isDisconnected);
             try (Socket another = connect()) {
-                says(another, "GET /here HTTP/1.1\r\nConnection: close\r\n\r\n");
-                assertThat(heard(another)).startsWith("HTTP/1.1 200 ").endsWith("yes");
+                send(another, "GET /here HTTP/1.1\r\nConnection: close\r\n\r\n");
+                assertThat(received(another)).startsWith("HTTP/1.1 200 ").endsWith("yes");
                 served++;
             }
         }
@@ -139,13 +139,13 @@ class HttpServerTest {
     }
 
     @Test
-    void whatIsSentOnAStreamArrivesAtOnceAndInOrder() throws Exception {
+    void streamsEventsImmediatelyAndInOrder() throws Exception {
         Socket socket = connect();
-        says(socket, "GET /events HTTP/1.1\r\n\r\n");
-        AnswerStream stream = taken();
+        send(socket, "GET /events HTTP/1.1\r\n\r\n");
+        ResponseStream stream = nextStream();
 
         stream.send("data: one\n\n");
-        assertThat(heardSoFar(socket, "one"))
+        assertThat(readUntil(socket, "one"))
                 .startsWith("HTTP/1.1 200 ")
                 .contains("content-type: text/event-stream", "transfer-encoding: chunked", "cache-control: no-store");
         for (int i = 0; i < 100; i++) {
@@ -153,21 +153,23 @@ class HttpServerTest {
         }
         stream.close();
 
-        List<String> events =
-                heard(socket).lines().filter(line -> line.startsWith("data: ")).toList();
+        List<String> events = received(socket)
+                .lines()
+                .filter(line -> line.startsWith("data: "))
+                .toList();
         assertThat(events).hasSize(100).startsWith("data: 0", "data: 1").endsWith("data: 99");
         assertThat(stream.isOpen()).isFalse();
     }
 
     @Test
-    void theEndOfAReaderIsTold() throws Exception {
+    void notifiesWhenStreamClientDisconnects() throws Exception {
         Socket socket = connect();
-        says(socket, "GET /events HTTP/1.1\r\n\r\n");
-        AnswerStream stream = taken();
+        send(socket, "GET /events HTTP/1.1\r\n\r\n");
+        ResponseStream stream = nextStream();
         CountDownLatch closed = new CountDownLatch(2);
         stream.onClose(closed::countDown);
         stream.send("data\n\n");
-        heardSoFar(socket, "data");
+        readUntil(socket, "data");
         assertThat(closed.getCount()).isEqualTo(2);
 
         socket.close();
@@ -178,27 +180,26 @@ class HttpServerTest {
     }
 
     @Test
-    void whoDoesNotReadAStreamIsDropped() throws Exception {
+    void disconnectsStreamClientAtBufferLimit() throws Exception {
         Socket socket = connect();
-        says(socket, "GET /events HTTP/1.1\r\n\r\n");
-        AnswerStream stream = taken();
-        try (Logged logged = new Logged(HttpServer.class)) {
+        send(socket, "GET /events HTTP/1.1\r\n\r\n");
+        ResponseStream stream = nextStream();
+        try (CapturedLog logged = new CapturedLog(HttpServer.class)) {
             CountDownLatch closed = new CountDownLatch(1);
             stream.onClose(closed::countDown);
             String event = "data: " + "x".repeat(1000) + "\n\n";
 
-            // Unbounded if nobody were dropped: what waits is counted as it is sent, so that this thread cannot run
-            // ahead of the loop.
+            // Pending bytes are counted in send(), so this thread cannot queue unbounded data ahead of the event loop.
             for (long sent = 0; stream.isOpen() && sent < (64L << 20); sent += event.length()) {
                 stream.send(event);
             }
 
             assertThat(closed.await(20, TimeUnit.SECONDS)).isTrue();
-            assertThat(logged.lines()).anyMatch(line -> line.contains("dropped: it does not read: "));
+            assertThat(logged.lines()).anyMatch(line -> line.contains("dropped: the client is not reading: "));
         }
         assertThatThrownBy(() -> {
                     while (socket.getInputStream().read() >= 0) {
-                        // To the end, which is an error or comes early.
+                        // Drain until EOF or a connection reset.
                     }
                     throw new SocketException("the end");
                 })
@@ -206,52 +207,52 @@ class HttpServerTest {
     }
 
     @Test
-    void whoIsSentNothingMoreIsDroppedWhenItHasNotReadForLong() throws Exception {
+    void disconnectsStalledStreamClientAfterTimeout() throws Exception {
         HttpServer patient = listening(
                 new HttpServer.Bounds(16, 2, BOUNDS.request(), BOUNDS.idle(), Duration.ofMillis(300), Long.MAX_VALUE));
         Socket socket = connect(patient);
-        says(socket, "GET /events HTTP/1.1\r\n\r\n");
-        AnswerStream stream = taken();
+        send(socket, "GET /events HTTP/1.1\r\n\r\n");
+        ResponseStream stream = nextStream();
         CountDownLatch closed = new CountDownLatch(1);
         stream.onClose(closed::countDown);
 
-        // In one piece, and more than the kernel holds for it.
+        // A single write that exceeds the kernel's socket buffers.
         stream.send("x".repeat(32 << 20));
 
         assertThat(closed.await(20, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
-    void thereAreNoMoreStreamsThanThereMayBe() throws Exception {
+    void enforcesStreamLimit() throws Exception {
         for (int i = 0; i < BOUNDS.streams(); i++) {
-            says(connect(), "GET /events HTTP/1.1\r\n\r\n");
+            send(connect(), "GET /events HTTP/1.1\r\n\r\n");
         }
-        AnswerStream first = taken();
-        AnswerStream second = taken();
+        ResponseStream first = nextStream();
+        ResponseStream second = nextStream();
         first.send("a");
         second.send("b");
         Socket third = connect();
-        says(third, "GET /events HTTP/1.1\r\n\r\n");
+        send(third, "GET /events HTTP/1.1\r\n\r\n");
 
-        assertThat(heard(third)).startsWith("HTTP/1.1 503 ").contains("there are 2 answers that go on");
-        assertThat(taken().isOpen()).isFalse();
+        assertThat(received(third)).startsWith("HTTP/1.1 503 ").contains("limit of 2 streaming responses reached");
+        assertThat(nextStream().isOpen()).isFalse();
 
         CountDownLatch closed = new CountDownLatch(1);
         first.close();
         first.onClose(closed::countDown);
         assertThat(closed.await(20, TimeUnit.SECONDS)).isTrue();
         Socket fourth = connect();
-        says(fourth, "GET /events HTTP/1.1\r\n\r\n");
-        taken().send("to the fourth");
-        assertThat(heardSoFar(fourth, "to the fourth")).startsWith("HTTP/1.1 200 ");
+        send(fourth, "GET /events HTTP/1.1\r\n\r\n");
+        nextStream().send("to the fourth");
+        assertThat(readUntil(fourth, "to the fourth")).startsWith("HTTP/1.1 200 ");
     }
 
     @Test
-    void headOfAStreamIsItsHead() throws Exception {
+    void headOfStreamReturnsOnlyHeaders() throws Exception {
         Socket socket = connect();
-        says(socket, "HEAD /events HTTP/1.1\r\n\r\n");
+        send(socket, "HEAD /events HTTP/1.1\r\n\r\n");
 
-        assertThat(heard(socket)).startsWith("HTTP/1.1 200 ").endsWith("\r\n\r\n");
-        taken().send("nothing");
+        assertThat(received(socket)).startsWith("HTTP/1.1 200 ").endsWith("\r\n\r\n");
+        nextStream().send("nothing");
     }
 }

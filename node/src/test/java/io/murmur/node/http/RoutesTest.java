@@ -12,23 +12,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RoutesTest {
 
-    private static final Page PAGE = (request, answer) -> {};
+    private static final HttpEndpoint ENDPOINT = (request, responder) -> {};
 
     private final Routes routes = new Routes()
-            .get("/", PAGE)
-            .get("/ring", PAGE)
-            .get("/ring/{key}", PAGE, "cache")
-            .get("/keys/{cache}/{key}", PAGE)
-            .get("/keys/{cache}/{key}/history", PAGE)
-            .get("/log-levels", PAGE)
-            .put("/log-levels", PAGE)
-            .post("/ring/changes", PAGE);
+            .get("/", ENDPOINT)
+            .get("/ring", ENDPOINT)
+            .get("/ring/{key}", ENDPOINT, "cache")
+            .get("/keys/{cache}/{key}", ENDPOINT)
+            .get("/keys/{cache}/{key}/history", ENDPOINT)
+            .get("/log-levels", ENDPOINT)
+            .put("/log-levels", ENDPOINT)
+            .post("/ring/changes", ENDPOINT);
 
     private String found(HttpMethod method, String path) {
         return switch (routes.find(method, path)) {
-            case Routes.Found.Here here ->
-                here.route().path() + (here.variables().isEmpty() ? "" : " " + here.variables());
-            case Routes.Found.Nowhere nowhere -> nowhere.response().status().code() + "";
+            case Routes.Lookup.Match match ->
+                match.route().path() + (match.variables().isEmpty() ? "" : " " + match.variables());
+            case Routes.Lookup.NoMatch noMatch -> noMatch.response().status().code() + "";
         };
     }
 
@@ -50,41 +50,42 @@ class RoutesTest {
                 "/rings | 404",
                 "'' | 404"
             })
-    void aPathIsThatOfTheRouteThatSaysMostOfIt(String path, String route) {
+    void mostSpecificRouteWins(String path, String route) {
         assertThat(found(HttpMethod.GET, path)).isEqualTo(route);
         assertThat(found(HttpMethod.HEAD, path)).isEqualTo(route);
     }
 
-    /** What is there for one method does not hide what another finds. */
+    /** A more specific route for one method does not shadow the routes of another method. */
     @Test
-    void theMethodDecidesFirst() {
+    void matchesMethodBeforeSpecificity() {
         assertThat(found(HttpMethod.POST, "/ring/changes")).isEqualTo("/ring/changes");
         assertThat(found(HttpMethod.GET, "/ring/changes")).isEqualTo("/ring/{key} {key=changes}");
     }
 
-    private Response refused(HttpMethod method, String path) {
+    private Response errorFor(HttpMethod method, String path) {
         return switch (routes.find(method, path)) {
-            case Routes.Found.Here here -> throw new AssertionError(here);
-            case Routes.Found.Nowhere nowhere -> nowhere.response();
+            case Routes.Lookup.Match match -> throw new AssertionError(match);
+            case Routes.Lookup.NoMatch noMatch -> noMatch.response();
         };
     }
 
     @Test
-    void aPageThatDoesNotTakeTheMethodSaysWhichItTakes() {
-        Response refusal = refused(HttpMethod.DELETE, "/log-levels");
+    void unsupportedMethodReturns405WithAllowHeader() {
+        Response response = errorFor(HttpMethod.DELETE, "/log-levels");
 
-        assertThat(refusal.status().code()).isEqualTo(405);
-        assertThat(refusal.headers()).isEqualTo(Map.of("allow", "GET, HEAD, PUT"));
+        assertThat(response.status().code()).isEqualTo(405);
+        assertThat(response.headers()).isEqualTo(Map.of("allow", "GET, HEAD, PUT"));
     }
 
     @Test
-    void whereThereIsNoPageAllAreListed() {
-        assertThat(new String(refused(HttpMethod.GET, "/nothing").body(), StandardCharsets.UTF_8))
+    void notFoundListsAllRoutes() {
+        assertThat(new String(errorFor(HttpMethod.GET, "/nothing").body(), StandardCharsets.UTF_8))
                 .contains("GET /ring, GET /ring/{key}?cache, ", "PUT /log-levels, POST /ring/changes");
     }
 
     @Test
-    void noTwoPagesAreInOnePlace() {
-        assertThatThrownBy(() -> routes.get("/ring", PAGE)).hasMessageContaining("there is a GET /ring already");
+    void rejectsDuplicateRoute() {
+        assertThatThrownBy(() -> routes.get("/ring", ENDPOINT))
+                .hasMessageContaining("route GET /ring is already registered");
     }
 }

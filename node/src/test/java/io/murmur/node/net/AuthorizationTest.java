@@ -10,7 +10,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Origin;
-import io.murmur.security.Right;
+import io.murmur.security.Permission;
 import io.murmur.security.SecretHash;
 import io.murmur.security.User;
 import java.util.EnumSet;
@@ -27,13 +27,20 @@ class AuthorizationTest {
     private static final User USER = new User(
             "alice",
             SecretHash.OfToken.of("token"),
-            Map.of("readable", Set.of(Right.READ), "writable", Set.of(Right.WRITE), "own", Set.of(Right.ADMIN)));
+            Map.of(
+                    "readable",
+                    Set.of(Permission.READ),
+                    "writable",
+                    Set.of(Permission.WRITE),
+                    "own",
+                    Set.of(Permission.ADMIN)));
 
     private static final ClientReply.Result FOUND = new ClientReply.Value(null, null, 1);
     private static final ClientReply.Result FOUND_TOO = new ClientReply.Value(null, null, 2);
 
-    private static ClientReply.Result forbidden(String what, String cache) {
-        return new ClientReply.Failed(new Failure.Forbidden("user 'alice' may not " + what + " cache '" + cache + "'"));
+    private static ClientReply.Result forbidden(String action, String cache) {
+        return new ClientReply.Failed(
+                new Failure.Forbidden("user 'alice' may not " + action + " cache '" + cache + "'"));
     }
 
     private static Authorization get(String cache) {
@@ -49,30 +56,30 @@ class AuthorizationTest {
     }
 
     @Test
-    void readingAndWritingAreRightsOfTheirOwn() {
-        assertThat(get("readable")).isEqualTo(Authorization.ALL);
-        assertThat(put("writable")).isEqualTo(Authorization.ALL);
-        assertThat(delete("writable")).isEqualTo(Authorization.ALL);
-        assertThat(get("own")).isEqualTo(Authorization.ALL);
-        assertThat(put("own")).isEqualTo(Authorization.ALL);
+    void readAndWriteAreSeparatePermissions() {
+        assertThat(get("readable")).isEqualTo(Authorization.ALLOWED);
+        assertThat(put("writable")).isEqualTo(Authorization.ALLOWED);
+        assertThat(delete("writable")).isEqualTo(Authorization.ALLOWED);
+        assertThat(get("own")).isEqualTo(Authorization.ALLOWED);
+        assertThat(put("own")).isEqualTo(Authorization.ALLOWED);
 
         assertThat(get("writable"))
-                .isEqualTo(new Authorization.Nothing(new ClientReply.One(1, 0, forbidden("read", "writable"))));
+                .isEqualTo(new Authorization.Denied(new ClientReply.One(1, 0, forbidden("read", "writable"))));
         assertThat(put("readable"))
-                .isEqualTo(new Authorization.Nothing(new ClientReply.One(1, 0, forbidden("write", "readable"))));
+                .isEqualTo(new Authorization.Denied(new ClientReply.One(1, 0, forbidden("write", "readable"))));
         assertThat(delete("readable"))
-                .isEqualTo(new Authorization.Nothing(new ClientReply.One(1, 0, forbidden("write", "readable"))));
-        assertThat(get("another")).isInstanceOf(Authorization.Nothing.class);
+                .isEqualTo(new Authorization.Denied(new ClientReply.One(1, 0, forbidden("write", "readable"))));
+        assertThat(get("another")).isInstanceOf(Authorization.Denied.class);
     }
 
     @Test
-    void whoeverMakesOrDropsACacheAdministersIt() {
+    void managingCacheRequiresAdminPermission() {
         for (ClientRequest.ManageCache.Action action :
                 EnumSet.complementOf(EnumSet.of(ClientRequest.ManageCache.Action.LIST))) {
             assertThat(Authorization.of(new ClientRequest.ManageCache(1, 1, 0, action, "own", List.of()), USER))
-                    .isEqualTo(Authorization.ALL);
+                    .isEqualTo(Authorization.ALLOWED);
             assertThat(Authorization.of(new ClientRequest.ManageCache(1, 1, 0, action, "writable", List.of()), USER))
-                    .isEqualTo(new Authorization.Nothing(new ClientReply.One(1, 0, forbidden("admin", "writable"))));
+                    .isEqualTo(new Authorization.Denied(new ClientReply.One(1, 0, forbidden("admin", "writable"))));
         }
     }
 
@@ -81,7 +88,7 @@ class AuthorizationTest {
         ClientRequest list =
                 new ClientRequest.ManageCache(1, 1, 0, ClientRequest.ManageCache.Action.LIST, "another", List.of());
 
-        assertThat(Authorization.of(list, USER)).isEqualTo(Authorization.ALL);
+        assertThat(Authorization.of(list, USER)).isEqualTo(Authorization.ALLOWED);
     }
 
     private static Authorization change(String cache, AtomicOperation operation) {
@@ -102,57 +109,57 @@ class AuthorizationTest {
 
     @ParameterizedTest
     @MethodSource("operations")
-    void anAtomicOperationWritesAndReadsTooWhenItTellsWhatIsThere(AtomicOperation operation) {
-        Authorization notRead = new Authorization.Nothing(new ClientReply.One(1, 0, forbidden("read", "writable")));
-        boolean tells = !(operation instanceof AtomicOperation.Replace);
+    void atomicOperationAlsoRequiresReadIfItRevealsValue(AtomicOperation operation) {
+        Authorization notRead = new Authorization.Denied(new ClientReply.One(1, 0, forbidden("read", "writable")));
+        boolean revealsValue = !(operation instanceof AtomicOperation.Replace);
 
-        assertThat(change("own", operation)).isEqualTo(Authorization.ALL);
+        assertThat(change("own", operation)).isEqualTo(Authorization.ALLOWED);
         assertThat(change("readable", operation))
-                .isEqualTo(new Authorization.Nothing(new ClientReply.One(1, 0, forbidden("write", "readable"))));
-        assertThat(change("writable", operation)).isEqualTo(tells ? notRead : Authorization.ALL);
+                .isEqualTo(new Authorization.Denied(new ClientReply.One(1, 0, forbidden("write", "readable"))));
+        assertThat(change("writable", operation)).isEqualTo(revealsValue ? notRead : Authorization.ALLOWED);
     }
 
     @Test
-    void theRingIsForEveryUser() {
-        assertThat(Authorization.of(new ClientRequest.GetRing(1, 1, 0), USER)).isEqualTo(Authorization.ALL);
+    void everyUserMayReadRing() {
+        assertThat(Authorization.of(new ClientRequest.GetRing(1, 1, 0), USER)).isEqualTo(Authorization.ALLOWED);
     }
 
     @Test
-    void ofABatchEachKeyIsPermittedOnItsOwnAndAnsweredInItsPlace() {
+    void authorizesBatchPerKeyAndPreservesOrder() {
         Key first = Key.of("readable", "1");
         Key second = Key.of("own", "2");
         ClientRequest.GetAll all = new ClientRequest.GetAll(
                 7, 3, 9, List.of(Key.of("writable", "x"), first, Key.of("another", "y"), second), null);
 
-        Authorization.Some some = (Authorization.Some) Authorization.of(all, USER);
+        Authorization.PartlyAllowed some = (Authorization.PartlyAllowed) Authorization.of(all, USER);
 
         assertThat(some.request()).isEqualTo(new ClientRequest.GetAll(7, 3, 9, List.of(first, second), null));
-        assertThat(some.whole(new ClientReply.Many(7, 4, List.of(FOUND, FOUND_TOO))))
+        assertThat(some.mergeReply(new ClientReply.Many(7, 4, List.of(FOUND, FOUND_TOO))))
                 .isEqualTo(new ClientReply.Many(
                         7, 4, List.of(forbidden("read", "writable"), FOUND, forbidden("read", "another"), FOUND_TOO)));
     }
 
     @Test
-    void ofABatchOfWritesOnlyWhatIsPermittedGoesOn() {
+    void forwardsOnlyPermittedWritesOfBatch() {
         ClientRequest.Entry mine = new ClientRequest.Entry(Key.of("own", "1"), new byte[] {1});
         ClientRequest.Entry others = new ClientRequest.Entry(Key.of("readable", "2"), new byte[] {2});
         Origin origin = new Origin(new Version(1, new NodeId(1, 2)), 8, true);
         ClientRequest.PutAll all = new ClientRequest.PutAll(7, 3, 9, List.of(others, mine), 5, null, true, origin);
 
-        Authorization.Some some = (Authorization.Some) Authorization.of(all, USER);
+        Authorization.PartlyAllowed some = (Authorization.PartlyAllowed) Authorization.of(all, USER);
 
         assertThat(some.request()).isEqualTo(new ClientRequest.PutAll(7, 3, 9, List.of(mine), 5, null, true, origin));
     }
 
     @Test
-    void aBatchOfWhichNothingIsPermittedIsAnsweredAtOnce() {
+    void deniesBatchWithNoPermittedKeys() {
         ClientRequest.GetAll all = new ClientRequest.GetAll(7, 3, 9, List.of(Key.of("a", "x"), Key.of("b", "y")), null);
 
         assertThat(Authorization.of(all, USER))
-                .isEqualTo(new Authorization.Nothing(
+                .isEqualTo(new Authorization.Denied(
                         new ClientReply.Many(7, 0, List.of(forbidden("read", "a"), forbidden("read", "b")))));
         assertThat(Authorization.of(new ClientRequest.GetAll(7, 3, 9, List.of(), null), USER))
-                .as("an empty one is answered as it always was")
-                .isEqualTo(Authorization.ALL);
+                .as("an empty batch is allowed")
+                .isEqualTo(Authorization.ALLOWED);
     }
 }

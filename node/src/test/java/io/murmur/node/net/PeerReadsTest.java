@@ -21,29 +21,29 @@ class PeerReadsTest implements Receiver {
     private static final NodeId PEER = new NodeId(1, 1);
     private static final Key KEY = Key.of("default", "key");
 
-    private final List<String> happened = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
     private final PeerReads reads = new PeerReads(this, PEER);
 
     @Test
-    void readsAreExpectedTogetherAndNoWritePassesThem() {
-        reads.take(new PeerRequest.Read(1, 1, 0, KEY, true));
-        reads.take(new PeerRequest.ReadDigest(2, 1, 0, KEY));
-        reads.take(new PeerRequest.Write(3, 1, 0, KEY, new Cell.Tombstone(new Version(1, PEER))));
-        reads.take(new PeerRequest.ReadDigest(4, 1, 0, KEY));
-        reads.endRow();
-        reads.endRow();
+    void prefetchesReadsTogetherAndPreservesOrderWithWrites() {
+        reads.submit(new PeerRequest.Read(1, 1, 0, KEY, true));
+        reads.submit(new PeerRequest.ReadDigest(2, 1, 0, KEY));
+        reads.submit(new PeerRequest.Write(3, 1, 0, KEY, new Cell.Tombstone(new Version(1, PEER))));
+        reads.submit(new PeerRequest.ReadDigest(4, 1, 0, KEY));
+        reads.flushReads();
+        reads.flushReads();
 
-        assertThat(happened).containsExactly("2 keys", "1", "2", "3", "1 keys", "4");
+        assertThat(events).containsExactly("2 keys", "1", "2", "3", "1 keys", "4");
     }
 
     @Override
     public void receive(NodeId from, Message message) {
-        happened.add(String.valueOf(((PeerRequest) message).id()));
+        events.add(String.valueOf(((PeerRequest) message).id()));
     }
 
     @Override
-    public void expect(List<Key> keys) {
-        happened.add(keys.size() + " keys");
+    public void prefetch(List<Key> keys) {
+        events.add(keys.size() + " keys");
     }
 
     @Override

@@ -14,7 +14,7 @@ public interface AccessListener {
     /** Ignores all notifications. */
     AccessListener NONE = new AccessListener() {};
 
-    /** Called when a read of {@code key} is about to be answered. */
+    /** Called just before a read of {@code key} returns its result. */
     default void onRead(Key key, boolean isFound) {}
 
     /**
@@ -27,9 +27,9 @@ public interface AccessListener {
     /**
      * Reports which replicas took part in a read.
      *
-     * @param asked the places in {@code plan} of the replicas that have seen the read, as a bit mask
+     * @param contacted the replicas that received the read, as a bit mask of indexes in {@code plan}
      */
-    default void onReplicasRead(Key key, @Nullable Cell found, ReplicaPlan plan, int asked) {}
+    default void onReplicasRead(Key key, @Nullable Cell found, ReplicaPlan plan, int contacted) {}
 
     /** Called when a put of {@code key} starts. */
     default void onPut(Key key) {}

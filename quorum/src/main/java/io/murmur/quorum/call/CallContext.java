@@ -19,8 +19,8 @@ import io.murmur.quorum.replica.Replica;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services that all reads, writes and atomic operations of one shard share, and the number of calls in flight. It
- * knows none of the operations. Use it only on the shard's thread.
+ * Holds the services that all reads, writes and atomic operations of one shard share, and counts the requests in
+ * flight. Use it only on the shard's thread.
  */
 public final class CallContext {
 
@@ -40,7 +40,7 @@ public final class CallContext {
     private AccessListener accessListener = AccessListener.NONE;
     private int pendingCalls;
 
-    /** @param replica the shard's own replica, which is called without the network */
+    /** @param replica the local replica, which is called without the network */
     public CallContext(
             QuorumEnvironment environment,
             QuorumSettings settings,
@@ -131,16 +131,16 @@ public final class CallContext {
     }
 
     /**
-     * Returns why a new call for {@code key} must be rejected, or null if it may start.
+     * Returns why a new request for {@code key} must be rejected, or null if it may start.
      *
      * @param cache the key's cache, or null if it does not exist
      */
-    public @Nullable Failure refusal(Key key, @Nullable CacheSettings cache) {
-        return limits.refusal(key, cache, pendingCalls);
+    public @Nullable Failure rejection(Key key, @Nullable CacheSettings cache) {
+        return limits.rejection(key, cache, pendingCalls);
     }
 
     /** Returns whether a request must be traced from its start, which keeps it out of batches. */
-    public boolean needsTrack(ClientRequest request) {
+    public boolean needsTrace(ClientRequest request) {
         return slowCalls.isSlow(0)
                 || (request instanceof ClientRequest.Get get && get.traced())
                 || (request instanceof ClientRequest.Put put && put.traced())
@@ -148,50 +148,50 @@ public final class CallContext {
     }
 
     /**
-     * Starts the trace of a call, which is in flight until the trace ends.
+     * Starts the trace of a request. The request counts as in flight until the trace ends.
      *
-     * @param sinceNanos when the call started, on the monotonic clock
-     * @param askedNanos the caller's deadline
-     * @param timeoutNanos the longest time that the call may take, whatever the caller's deadline
+     * @param sinceNanos the start time, on the monotonic clock
+     * @param callerDeadlineNanos the caller's deadline
+     * @param timeoutNanos the server-side timeout, which caps the caller's deadline
      */
-    public TraceRecorder track(
+    public TraceRecorder startTrace(
             Trace.Kind kind,
             long sinceNanos,
-            long askedNanos,
+            long callerDeadlineNanos,
             Key key,
             Level level,
-            ReplicaPlan placement,
+            ReplicaPlan plan,
             long timeoutNanos,
             Caller caller) {
-        long deadline = sinceNanos + Math.min(askedNanos - sinceNanos, timeoutNanos);
-        return new TraceRecorder(this, kind, key, level, placement, sinceNanos, deadline, caller);
+        long deadline = sinceNanos + Math.min(callerDeadlineNanos - sinceNanos, timeoutNanos);
+        return new TraceRecorder(this, kind, key, level, plan, sinceNanos, deadline, caller);
     }
 
-    /** Counts a read that is about to be answered, and notifies the access listener. */
+    /** Counts a completed read, and notifies the access listener. */
     public void countRead(Key key, boolean isFound) {
         counters.countRead();
         accessListener.onRead(key, isFound);
     }
 
-    /** Returns the number of calls in flight. */
+    /** Returns the number of requests in flight. */
     public int pendingCalls() {
         return pendingCalls;
     }
 
-    /** Counts a call as in flight. */
-    public void begun() {
+    /** Counts a request as in flight. */
+    public void requestStarted() {
         pendingCalls++;
     }
 
-    /** Stops counting a call without a trace, because it is about to be answered or to get a trace. */
-    public void ended() {
+    /** Stops counting an untraced request, because it is about to complete or to get a trace. */
+    public void requestEnded() {
         pendingCalls--;
     }
 
-    /** Stops counting a traced call that is about to be answered. */
-    void ended(TraceRecorder call) {
-        ended();
-        if (slowCalls.isSlow(call.tookNanos())) {
+    /** Stops counting a traced request that is about to complete. */
+    void requestEnded(TraceRecorder call) {
+        requestEnded();
+        if (slowCalls.isSlow(call.elapsedNanos())) {
             counters.countSlowCall();
         }
     }

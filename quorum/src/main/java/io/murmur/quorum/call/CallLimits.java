@@ -16,7 +16,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Limits that a client's call is checked against before any work is done for it. */
+/** Admission control: checks a request against the size, TTL and concurrency limits before any work starts. */
 public final class CallLimits {
 
     private static final long MAX_TTL_MILLIS = CacheSettings.MAX_TIME_TO_LIVE.toMillis();
@@ -24,106 +24,112 @@ public final class CallLimits {
     private final QuorumSettings settings;
     private final QuorumCounters counters;
 
-    /** Caches that are past their budget, and may not evict enough. */
-    private final Set<String> full = new HashSet<>();
+    /** Caches that exceed their size limit and cannot evict enough. */
+    private final Set<String> fullCaches = new HashSet<>();
 
     CallLimits(QuorumSettings settings, QuorumCounters counters) {
         this.settings = settings;
         this.counters = counters;
     }
 
-    /** Has values for a cache refused, or taken again. */
+    /** Starts or stops rejecting writes that would make {@code cache} grow. */
     public void setFull(String cache, boolean isFull) {
         if (isFull) {
-            full.add(cache);
+            fullCaches.add(cache);
         } else {
-            full.remove(cache);
+            fullCaches.remove(cache);
         }
     }
 
-    public @Nullable Failure refusal(AtomicOperation operation) {
-        // Whether there is room for it is known once it is applied.
+    public @Nullable Failure rejection(AtomicOperation operation) {
+        // Whether the cache has capacity is checked when the operation is applied.
         return switch (operation) {
-            case AtomicOperation.PutIfAbsent it -> refusal(it.value(), it.timeToLiveMillis());
-            case AtomicOperation.Replace it -> refusal(it.value(), it.timeToLiveMillis());
-            case AtomicOperation.CompareAndSet it -> refusal(it.value(), it.timeToLiveMillis());
-            case AtomicOperation.GetAndPut it -> refusal(it.value(), it.timeToLiveMillis());
-            case AtomicOperation.Increment it -> refusal(it.timeToLiveMillis());
+            case AtomicOperation.PutIfAbsent it -> rejection(it.value(), it.timeToLiveMillis());
+            case AtomicOperation.Replace it -> rejection(it.value(), it.timeToLiveMillis());
+            case AtomicOperation.CompareAndSet it -> rejection(it.value(), it.timeToLiveMillis());
+            case AtomicOperation.GetAndPut it -> rejection(it.value(), it.timeToLiveMillis());
+            case AtomicOperation.Increment it -> rejection(it.timeToLiveMillis());
             case AtomicOperation.CompareAndRemove ignored -> null;
             case AtomicOperation.GetAndRemove ignored -> null;
         };
     }
 
     /** Returns why an atomic operation may not replace {@code current} with {@code value}, or null if it may. */
-    public @Nullable Failure refusalToReplace(Key key, byte[] value, Cell.@Nullable Live current) {
-        // What takes no more room than before, as another time to live, is taken by a full cache as well.
+    public @Nullable Failure replacementRejection(Key key, byte[] value, Cell.@Nullable Live current) {
+        // A full cache still accepts a change that does not grow the value, such as a new TTL.
         boolean isNoLarger = current != null && value.length <= current.value().length;
         if (isNoLarger) {
             return null;
         }
-        // Followers have to save their place, or they could not make room.
-        return full.contains(key.cache()) && !ReservedKey.is(key) ? new Failure.CacheFull(key.cache()) : refusal(value);
+        // Change-feed consumers must be able to commit their position, or they could not free capacity.
+        return fullCaches.contains(key.cache()) && !ReservedKey.isReserved(key)
+                ? new Failure.CacheFull(key.cache())
+                : rejection(value);
     }
 
-    private @Nullable Failure refusal(byte[] value) {
+    private @Nullable Failure rejection(byte[] value) {
         return value.length <= settings.limits().maxValueBytes()
                 ? null
-                : new Failure.BadRequest("a value of " + value.length + " bytes; at most "
+                : new Failure.BadRequest("value too large: " + value.length + " bytes; at most "
                         + settings.limits().maxValueBytes() + " are allowed (limits.max-value-bytes)");
     }
 
-    /** Whether a value has expired here, and may be alive by a clock that is as far behind as clocks may be. */
-    public boolean hasExpiredJustNow(Cell cell, long wallMillis) {
-        long apart = 2 * settings.maxClockDrift().toMillis();
+    /** Returns whether a value expired so recently that a node with a lagging clock may still consider it live. */
+    public boolean expiredWithinClockSkew(Cell cell, long wallMillis) {
+        long maxSkewMillis = 2 * settings.maxClockDrift().toMillis();
         return cell instanceof Cell.Live live
                 && wallMillis >= live.expiresAtMillis()
-                && wallMillis - live.expiresAtMillis() <= apart;
+                && wallMillis - live.expiresAtMillis() <= maxSkewMillis;
     }
 
     /**
-     * When a value expires that is stored now.
+     * Returns the expiry time, in epoch milliseconds, of a value stored at {@code wallMillis}, or {@code Cell.NEVER}.
      *
-     * @param ofCache the cache's own time to live, null when it has none
+     * @param defaultTtl the cache's default TTL, or null if it has none
      */
-    public static long expiry(long timeToLiveMillis, @Nullable Duration ofCache, long wallMillis) {
-        long millis = timeToLiveMillis == ClientRequest.TTL_OF_CACHE && ofCache != null
-                ? Math.min(ofCache.toMillis(), MAX_TTL_MILLIS)
+    public static long expiry(long timeToLiveMillis, @Nullable Duration defaultTtl, long wallMillis) {
+        long millis = timeToLiveMillis == ClientRequest.TTL_CACHE_DEFAULT && defaultTtl != null
+                ? Math.min(defaultTtl.toMillis(), MAX_TTL_MILLIS)
                 : timeToLiveMillis;
         return millis <= 0 ? Cell.NEVER : wallMillis + millis;
     }
 
-    /** Of what a client writes itself. */
-    public @Nullable Failure refusal(String cache, byte[] value, long timeToLiveMillis) {
-        return full.contains(cache) ? new Failure.CacheFull(cache) : refusal(value, timeToLiveMillis);
+    /** Returns why a client's put must be rejected, or null if it is allowed. */
+    public @Nullable Failure rejection(String cache, byte[] value, long timeToLiveMillis) {
+        return fullCaches.contains(cache) ? new Failure.CacheFull(cache) : rejection(value, timeToLiveMillis);
     }
 
-    private @Nullable Failure refusal(byte[] value, long timeToLiveMillis) {
+    private @Nullable Failure rejection(byte[] value, long timeToLiveMillis) {
         if (TaggedValue.isReserved(value) && !TaggedValue.isCollection(value)) {
-            return new Failure.BadRequest("a value that begins as those do that are no strings; put a byte before it");
+            return new Failure.BadRequest("value starts with a prefix reserved for non-string types; prepend a byte");
         }
-        Failure refusal = refusal(value);
-        return refusal == null ? refusal(timeToLiveMillis) : refusal;
+        Failure rejection = rejection(value);
+        return rejection == null ? rejection(timeToLiveMillis) : rejection;
     }
 
-    private static @Nullable Failure refusal(long timeToLiveMillis) {
+    private static @Nullable Failure rejection(long timeToLiveMillis) {
         return timeToLiveMillis >= ClientRequest.TTL_NONE && timeToLiveMillis <= MAX_TTL_MILLIS
                 ? null
-                : new Failure.BadRequest("a time to live of " + timeToLiveMillis + " ms; 1 to " + MAX_TTL_MILLIS
-                        + " are allowed, 0 for the cache's own, -1 for none");
+                : new Failure.BadRequest("invalid time to live: " + timeToLiveMillis + " ms; use 1 to " + MAX_TTL_MILLIS
+                        + ", 0 for the cache's default, or -1 for no expiry");
     }
 
-    /** @param calls how many are under way */
-    public @Nullable Failure refusal(Key key, @Nullable CacheSettings cache, int calls) {
+    /**
+     * Returns why a request for {@code key} must be rejected, or null if it may start.
+     *
+     * @param pendingRequests the number of requests in flight
+     */
+    public @Nullable Failure rejection(Key key, @Nullable CacheSettings cache, int pendingRequests) {
         if (cache == null) {
             return QuorumFailures.unknownCache(key.cache());
         }
         if (key.bytes().length > settings.limits().maxKeyBytes()) {
-            return new Failure.BadRequest("a key of " + key.bytes().length + " bytes; at most "
+            return new Failure.BadRequest("key too large: " + key.bytes().length + " bytes; at most "
                     + settings.limits().maxKeyBytes() + " are allowed (limits.max-key-bytes)");
         }
-        if (calls >= settings.maxPending()) {
+        if (pendingRequests >= settings.maxPending()) {
             counters.countOverload();
-            return new Failure.Overloaded(calls + " calls are pending at the coordinator");
+            return new Failure.Overloaded(pendingRequests + " requests are pending at the coordinator");
         }
         return null;
     }

@@ -9,28 +9,30 @@ import io.murmur.protocol.Origin;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Times of calls: how long their callers wait, how long each step may take of that, and when a call is sent once more. */
+/** Computes request deadlines, the timeouts of individual steps, and the resend schedule. */
 public final class CallTimes {
 
-    /** So old, by its version, no write is when it comes for the first time; mostly. */
-    private static final long OLD_MILLIS = 30;
+    /** A write whose version is at least this old on arrival is treated as a possible retry. */
+    private static final long POSSIBLE_RETRY_AGE_MILLIS = 30;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** Of the time that a call has left, so much counts when others can be asked: see {@link #shareOf}. */
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(1).toNanos();
+    /** Cap on the remaining time that {@link #fractionOfRemaining} divides. */
+    private static final long MAX_DIVIDED_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** After so long without an outcome a call is sent once more. */
-    private static final long SEND_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
+    /** Delay before a request without an outcome is first resent. */
+    private static final long RESEND_DELAY_NANOS = Duration.ofSeconds(1).toNanos();
 
     /**
-     * So long an operation without a name may be begun, and begun anew: clients of Redis that have given up send their command again, with nothing that
-     * tells it from a new one, and none of them waits for less than 2 s by default.
+     * Time within which an operation without a client-assigned id may be started or restarted. Redis clients retry
+     * after a timeout, at least 2 s by default, and a retry is indistinguishable from a new command.
      */
-    public static final long UNNAMED_NANOS = Duration.ofMillis(1500).toNanos();
+    public static final long MAX_START_DELAY_NANOS = Duration.ofMillis(1500).toNanos();
 
-    /** So long a client waits at least before it sends a write again; and so long it is stamped anew here. */
-    public static final long MIN_WAIT_NANOS = 40_000_000;
+    /**
+     * Minimum time before a client retries a write. The coordinator restamps a retryable write only within this time.
+     */
+    public static final long MIN_CLIENT_RETRY_NANOS = 40_000_000;
 
     private final Clock clock;
     private final Timers timers;
@@ -43,68 +45,72 @@ public final class CallTimes {
     }
 
     /**
-     * How long to wait for what may still come, when something else can be tried: a share of the time that a call has left. Of that only the next second
-     * counts: who can wait for long does not want to.
+     * Returns how long to wait for a reply before trying an alternative: the remaining time divided by {@code divisor}.
+     * The remaining time is capped at one second, so that a generous deadline does not slow down failover.
      */
-    public static long shareOf(long leftNanos, int share) {
-        return Math.max(0, Math.min(leftNanos, PATIENCE_NANOS)) / share;
+    public static long fractionOfRemaining(long remainingNanos, int divisor) {
+        return Math.max(0, Math.min(remainingNanos, MAX_DIVIDED_NANOS)) / divisor;
     }
 
     /**
-     * Has versions and ballots from now on be greater than the one that a client has chosen.
+     * Advances the hybrid clock past a client-assigned version, so that later versions and ballots are higher.
      *
-     * @return why that cannot be; null when it is done
+     * @return a failure if the version is too far in the future, otherwise null
      */
-    public @Nullable Failure observe(@Nullable Origin given) {
-        long tooFarAhead = given == null ? 0 : hybridClock.millisTooFarAhead(given.version());
+    public @Nullable Failure observe(@Nullable Origin clientOrigin) {
+        long tooFarAhead = clientOrigin == null ? 0 : hybridClock.millisTooFarAhead(clientOrigin.version());
         if (tooFarAhead > 0) {
             return new Failure.ClockDrift(tooFarAhead, Failure.Effect.NONE);
         }
-        if (given != null) {
-            hybridClock.observe(given.version());
+        if (clientOrigin != null) {
+            hybridClock.observe(clientOrigin.version());
         }
         return null;
     }
 
-    /** One that has been on its way for long, as to a node that was frozen, may have been sent again by another way meanwhile. */
-    public @Nullable Origin aged(@Nullable Origin given) {
-        return given == null
-                        || given.again()
-                        || clock.wallMillis() - given.version().wallMillis() < OLD_MILLIS
-                ? given
-                : new Origin(given.version(), given.sinceNanos(), true);
+    /**
+     * Marks a delayed request as a possible retry: while this node was stalled, say, its client may have resent it
+     * elsewhere.
+     */
+    public @Nullable Origin markRetryIfDelayed(@Nullable Origin clientOrigin) {
+        return clientOrigin == null
+                        || clientOrigin.isRetry()
+                        || clock.wallMillis() - clientOrigin.version().wallMillis() < POSSIBLE_RETRY_AGE_MILLIS
+                ? clientOrigin
+                : new Origin(clientOrigin.version(), clientOrigin.sinceNanos(), true);
     }
 
     /**
-     * Returns when nobody waits any longer for a client's write. Deadlines travel as the time that was left; how long the request then lay in the
-     * socket of this node, as while that was frozen, shows by the write's version alone. Less than clocks may differ is taken for that.
+     * Returns a write's deadline, corrected for time in transit. Deadlines are sent as remaining time, so only the
+     * write's version shows how long the request sat in the socket, for example during a stall. Delays within the
+     * allowed clock skew are ignored.
      */
-    public long deadline(long toldNanos, @Nullable Origin given) {
-        if (given == null) {
-            return toldNanos;
+    public long deadline(long reportedDeadlineNanos, @Nullable Origin clientOrigin) {
+        if (clientOrigin == null) {
+            return reportedDeadlineNanos;
         }
-        long ageMillis = clock.wallMillis() - given.version().wallMillis();
-        long toldAgeMillis = (clock.monotonicNanos() - given.sinceNanos()) / NANOS_PER_MILLI;
-        long underWayMillis = ageMillis - toldAgeMillis;
-        return underWayMillis > hybridClock.mostApartMillis()
-                ? toldNanos - underWayMillis * NANOS_PER_MILLI
-                : toldNanos;
+        long ageMillis = clock.wallMillis() - clientOrigin.version().wallMillis();
+        long reportedAgeMillis = (clock.monotonicNanos() - clientOrigin.sinceNanos()) / NANOS_PER_MILLI;
+        long transitMillis = ageMillis - reportedAgeMillis;
+        return transitMillis > hybridClock.maxSkewMillis()
+                ? reportedDeadlineNanos - transitMillis * NANOS_PER_MILLI
+                : reportedDeadlineNanos;
     }
 
     /**
-     * Has a call sent again when it has no outcome after a second, and then ever more seldom, while its caller waits: what was sent before the
-     * network failed may be lost.
+     * Schedules the next resend of a request, or its expiry if that comes first. Resends recover lost messages; they
+     * start after one second and back off exponentially.
      *
-     * @param sendAgain run when that is due; it is to call this again
-     * @param expire run instead when the call's time is over
+     * @param resend resends the request; it must call this method again
+     * @param expire runs at the deadline
      */
-    public Timer awaitOutcome(TraceRecorder track, Runnable sendAgain, Runnable expire) {
+    public Timer scheduleResendOrExpiry(TraceRecorder trace, Runnable resend, Runnable expire) {
         long now = clock.monotonicNanos();
-        long leftNanos = Math.max(0, track.deadlineNanos() - now);
-        long tookNanos = now - track.startedNanos();
-        long patienceNanos = Math.max(SEND_AGAIN_NANOS - tookNanos, tookNanos);
-        return leftNanos <= patienceNanos
-                ? timers.after(Duration.ofNanos(leftNanos), expire)
-                : timers.after(Duration.ofNanos(patienceNanos), sendAgain);
+        long remainingNanos = Math.max(0, trace.deadlineNanos() - now);
+        long elapsedNanos = now - trace.startedNanos();
+        long resendDelayNanos = Math.max(RESEND_DELAY_NANOS - elapsedNanos, elapsedNanos);
+        return remainingNanos <= resendDelayNanos
+                ? timers.after(Duration.ofNanos(remainingNanos), expire)
+                : timers.after(Duration.ofNanos(resendDelayNanos), resend);
     }
 }

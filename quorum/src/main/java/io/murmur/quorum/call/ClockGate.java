@@ -63,7 +63,7 @@ public final class ClockGate {
     }
 
     /** Returns why a read must be rejected, or null if it may start. */
-    public @Nullable Failure readRefusal() {
+    public @Nullable Failure readRejection() {
         return switch (status.state()) {
             case TRUSTED, OUTVOTED -> null;
             case DISPUTED -> drift();
@@ -72,17 +72,17 @@ public final class ClockGate {
     }
 
     /** Returns why a write must be rejected, or null if it may start. Call it before issuing or observing a version. */
-    public @Nullable Failure writeRefusal(Level level, ReplicaPlan plan) {
+    public @Nullable Failure writeRejection(Level level, ReplicaPlan plan) {
         return switch (status.state()) {
             case TRUSTED -> null;
             case OUTVOTED, DISPUTED -> drift();
             case STARTING, UNCHECKED -> {
                 // A write that needs a peer would fail anyway, but its version would raise the high-water mark.
                 int self = plan.self() < 0 ? 0 : 1 << plan.self();
-                yield level.equals(Level.ANY) || plan.requirement(level).isMetBy(self, plan)
-                        ? readRefusal()
+                yield level.equals(Level.ANY) || plan.rule(level).isMetBy(self, plan)
+                        ? readRejection()
                         : new Failure.Unavailable(
-                                Integer.bitCount(self), plan.requirement(level).required(self, plan));
+                                Integer.bitCount(self), plan.rule(level).required(self, plan));
             }
         };
     }

@@ -3,7 +3,7 @@ package io.murmur.quorum.call;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
-import io.murmur.protocol.Trace.Ask;
+import io.murmur.protocol.Trace.Action;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.FallbackNodes;
@@ -12,14 +12,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owners that had not answered yet when their write did (Dynamo section 4.6): whoever acknowledges before the write's deadline has
- * missed nothing; for the others a hint is kept then. So a slow owner costs no hint, and a lost message is not left to anti-entropy.
+ * Waits for the replicas that had not replied when a write completed, and stores hints for those that miss the write's
+ * deadline (Dynamo section 4.6). A slow replica thus costs no hint, and a lost message is not left to anti-entropy.
  *
- * <p>At a majority nearly every write leaves one such owner behind, and nearly every such owner answers a moment later. So a write costs
- * one small object here and no timer: they are in one list, in the order in which they were answered, and one timer waits for the
- * first one's deadline. One with an earlier deadline behind one with a later waits as long as that.
+ * <p>Nearly every quorum write has one late replica, which usually replies a moment later. A write therefore costs one
+ * small object and no timer: writes form a linked list in completion order, and a single timer waits for the deadline
+ * of the head. A write can wait past its deadline behind one with a later deadline.
  *
- * <p>Bounded by number and by the bytes of the values: past that, the one that has waited longest gets its hints early.
+ * <p>The list is bounded by count and by value bytes. Beyond a limit, the oldest write gets its hints early.
  */
 public final class LateAcknowledgements {
 
@@ -27,133 +27,133 @@ public final class LateAcknowledgements {
 
     private final QuorumEnvironment environment;
     private final ReplicaRequests requests;
-    private final int mostWrites;
+    private final int maxWrites;
 
-    private @Nullable Late first;
-    private @Nullable Late last;
+    private @Nullable LateWrite first;
+    private @Nullable LateWrite last;
     private int size;
     private long bytes;
-    private boolean isTimed;
+    private boolean isTimerScheduled;
 
-    LateAcknowledgements(QuorumEnvironment environment, ReplicaRequests requests, int mostWrites) {
+    LateAcknowledgements(QuorumEnvironment environment, ReplicaRequests requests, int maxWrites) {
         this.environment = environment;
         this.requests = requests;
-        this.mostWrites = mostWrites;
+        this.maxWrites = maxWrites;
     }
 
     /**
-     * Takes the place of an answered write as the receiver of its last round's replies.
+     * Takes over the remaining replies to the last round of a completed write.
      *
-     * @param id of the round
-     * @param cell the one that the round carried
-     * @param silent the owners that have neither answered nor been stood in for; not none
-     * @param standIns who may yet say that they keep it for them
+     * @param id the request id of the round
+     * @param cell the cell that the round sent
+     * @param unacknowledged the replicas for which no acknowledgement has arrived, as a non-empty bit mask
+     * @param fallbackNodes the fallback nodes that may still acknowledge for these replicas, or null
      */
     public void await(
             long id,
-            TraceRecorder track,
-            ReplicaPlan placement,
+            TraceRecorder trace,
+            ReplicaPlan plan,
             Cell cell,
-            int silent,
-            @Nullable FallbackNodes standIns) {
-        append(new Late(id, track, placement, cell, silent, standIns));
-        while (first != null && first != last && (size > mostWrites || bytes > MAX_BYTES)) {
-            giveUp(first);
+            int unacknowledged,
+            @Nullable FallbackNodes fallbackNodes) {
+        append(new LateWrite(id, trace, plan, cell, unacknowledged, fallbackNodes));
+        while (first != null && first != last && (size > maxWrites || bytes > MAX_BYTES)) {
+            removeAndHint(first);
         }
-        waitForFirst();
+        scheduleTimer();
     }
 
-    /** Writes whose owners are waited for. */
+    /** Returns the number of writes with outstanding acknowledgements. */
     int size() {
         return size;
     }
 
-    /** Waits for nobody any longer: what is silent gets its hints now. */
-    public void giveUpAll() {
+    /** Stops waiting, and stores hints for all replicas that have not replied. */
+    public void hintAll() {
         while (first != null) {
-            giveUp(first);
+            removeAndHint(first);
         }
     }
 
-    private void waitForFirst() {
-        if (first == null || isTimed) {
+    private void scheduleTimer() {
+        if (first == null || isTimerScheduled) {
             return;
         }
-        isTimed = true;
-        long leftNanos = first.track.deadlineNanos() - environment.clock().monotonicNanos();
-        environment.timers().after(Duration.ofNanos(Math.max(0, leftNanos)), this::expire);
+        isTimerScheduled = true;
+        long remainingNanos = first.trace.deadlineNanos() - environment.clock().monotonicNanos();
+        environment.timers().after(Duration.ofNanos(Math.max(0, remainingNanos)), this::expire);
     }
 
     private void expire() {
-        isTimed = false;
+        isTimerScheduled = false;
         long now = environment.clock().monotonicNanos();
-        while (first != null && first.track.deadlineNanos() - now <= 0) {
-            first.track.timedOut(Ask.WRITE, Ask.HINT, Ask.ACCEPT);
-            giveUp(first);
+        while (first != null && first.trace.deadlineNanos() - now <= 0) {
+            first.trace.timedOut(Action.WRITE, Action.HINT, Action.ACCEPT);
+            removeAndHint(first);
         }
-        waitForFirst();
+        scheduleTimer();
     }
 
-    private void giveUp(Late late) {
+    private void removeAndHint(LateWrite late) {
         remove(late);
-        requests.hint(late.track, late.placement, late.silent, late.cell);
+        requests.storeHint(late.trace, late.plan, late.unacknowledged, late.cell);
     }
 
-    private void append(Late late) {
-        environment.calls().await(late.id, late);
-        late.before = last;
+    private void append(LateWrite late) {
+        environment.calls().register(late.id, late);
+        late.previous = last;
         if (last == null) {
             first = late;
         } else {
-            last.behind = late;
+            last.next = late;
         }
         last = late;
         size++;
         bytes += late.bytes();
     }
 
-    private void remove(Late late) {
+    private void remove(LateWrite late) {
         environment.calls().close(late.id);
-        Late before = late.before;
-        Late behind = late.behind;
-        if (before == null) {
-            first = behind;
+        LateWrite previous = late.previous;
+        LateWrite next = late.next;
+        if (previous == null) {
+            first = next;
         } else {
-            before.behind = behind;
+            previous.next = next;
         }
-        if (behind == null) {
-            last = before;
+        if (next == null) {
+            last = previous;
         } else {
-            behind.before = before;
+            next.previous = previous;
         }
         size--;
         bytes -= late.bytes();
     }
 
-    /** One write's. */
-    private final class Late implements Pending {
+    /** The outstanding acknowledgements of one write. */
+    private final class LateWrite implements PendingOperation {
         private final long id;
-        private final TraceRecorder track;
-        private final ReplicaPlan placement;
+        private final TraceRecorder trace;
+        private final ReplicaPlan plan;
         private final Cell cell;
-        private final @Nullable FallbackNodes standIns;
-        private int silent;
-        private @Nullable Late before;
-        private @Nullable Late behind;
+        private final @Nullable FallbackNodes fallbackNodes;
+        private int unacknowledged;
+        private @Nullable LateWrite previous;
+        private @Nullable LateWrite next;
 
-        private Late(
+        private LateWrite(
                 long id,
-                TraceRecorder track,
-                ReplicaPlan placement,
+                TraceRecorder trace,
+                ReplicaPlan plan,
                 Cell cell,
-                int silent,
-                @Nullable FallbackNodes standIns) {
+                int unacknowledged,
+                @Nullable FallbackNodes fallbackNodes) {
             this.id = id;
-            this.track = track;
-            this.placement = placement;
+            this.trace = trace;
+            this.plan = plan;
             this.cell = cell;
-            this.silent = silent;
-            this.standIns = standIns;
+            this.unacknowledged = unacknowledged;
+            this.fallbackNodes = fallbackNodes;
         }
 
         private long bytes() {
@@ -161,60 +161,60 @@ public final class LateAcknowledgements {
         }
 
         @Override
-        public TraceRecorder track() {
-            return track;
+        public TraceRecorder trace() {
+            return trace;
         }
 
         @Override
-        public ReplicaPlan placement() {
-            return placement;
+        public ReplicaPlan plan() {
+            return plan;
         }
 
         @Override
-        public void receive(long replyId, int place, PeerReply reply) {
-            int bit = 1 << place;
-            if (replyId != id || (silent & bit) == 0) {
+        public void receive(long replyId, int index, PeerReply reply) {
+            int bit = 1 << index;
+            if (replyId != id || (unacknowledged & bit) == 0) {
                 return;
             }
-            settle(bit);
+            markReplied(bit);
             switch (reply) {
                 case PeerReply.Refused refused -> {
-                    if (QuorumFailures.mayBeTakenLater(refused.failure())) {
-                        requests.hint(track, placement, bit, cell);
+                    if (QuorumFailures.shouldHint(refused.failure())) {
+                        requests.storeHint(trace, plan, bit, cell);
                     }
                 }
-                // Or it holds a greater one, and misses nothing either.
+                // The replica holds this cell or a newer one, so it needs no hint.
                 case PeerReply.WriteReply ignored -> {}
                 case PeerReply.ReadReply ignored -> {}
                 case PeerReply.DigestReply ignored -> {}
                 case PeerReply.HintStored ignored -> {}
                 case PeerReply.Accepted ignored -> {}
                 case PeerReply.BallotRejected ignored -> {}
-                case PeerReply.Recalled ignored -> {}
+                case PeerReply.DuplicateWrite ignored -> {}
                 case PeerReply.Promised ignored -> {}
             }
         }
 
         @Override
-        public void receiveFromStandIn(long replyId, NodeId standIn, PeerReply reply) {
-            int place = standIns == null ? -1 : standIns.placeOf(standIn);
-            if (replyId != id || place < 0 || (silent & (1 << place)) == 0) {
+        public void receiveFromFallback(long replyId, NodeId fallbackNode, PeerReply reply) {
+            int index = fallbackNodes == null ? -1 : fallbackNodes.indexOf(fallbackNode);
+            if (replyId != id || index < 0 || (unacknowledged & (1 << index)) == 0) {
                 return;
             }
-            settle(1 << place);
+            markReplied(1 << index);
             if (!(reply instanceof PeerReply.HintStored)) {
-                requests.hint(track, placement, 1 << place, cell);
+                requests.storeHint(trace, plan, 1 << index, cell);
             }
         }
 
-        private void settle(int bit) {
-            silent &= ~bit;
-            if (silent == 0) {
+        private void markReplied(int bit) {
+            unacknowledged &= ~bit;
+            if (unacknowledged == 0) {
                 remove(this);
             }
         }
 
-        /** The hints are for the owners that were asked: whoever keeps them sees where they belong when they are handed over. */
+        /** Does nothing: hints target the replicas that were contacted, and hint delivery checks ownership. */
         @Override
         public void ringChanged() {}
     }

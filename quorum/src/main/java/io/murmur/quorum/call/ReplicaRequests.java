@@ -10,80 +10,83 @@ import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.Replica;
 import java.util.function.Consumer;
 
-/** Requests of calls to owners and to those who stand in for them, and hints for owners that are away; each is noted in the call's track. */
+/**
+ * Sends requests to replicas and fallback nodes, and stores hints for unreachable replicas. Records each step in the
+ * operation's trace.
+ */
 public final class ReplicaRequests {
 
     private final QuorumEnvironment environment;
     private final Replica replica;
     private final QuorumCounters counters;
 
-    /** @param replica this node's own copy, which is asked without the network */
+    /** @param replica the local replica, which is called without the network */
     ReplicaRequests(QuorumEnvironment environment, Replica replica, QuorumCounters counters) {
         this.environment = environment;
         this.replica = replica;
         this.counters = counters;
     }
 
-    /** Asks an owner; the own copy is asked directly, and may have answered when this returns. */
-    public void ask(TraceRecorder call, ReplicaPlan placement, int place, PeerRequest request, Reason why) {
-        NodeId owner = placement.node(place);
-        call.asked(owner, request, why);
-        if (place == placement.self()) {
-            replica.handle(owner, request, reply -> environment.calls().receive(environment.self(), reply));
+    /** Sends a request to a replica. The local replica is called directly, and may reply before this method returns. */
+    public void send(TraceRecorder trace, ReplicaPlan plan, int index, PeerRequest request, Reason reason) {
+        NodeId target = plan.node(index);
+        trace.recordRequest(target, request, reason);
+        if (index == plan.self()) {
+            replica.handle(target, request, reply -> environment.calls().receive(environment.self(), reply));
         } else {
-            environment.network().send(owner, request);
+            environment.network().send(target, request);
         }
     }
 
-    /** Asks a node that is no owner to keep a cell for one. */
-    public void askStandIn(TraceRecorder call, NodeId standIn, PeerRequest.Hint request) {
-        call.asked(standIn, request, Reason.ABSENCE);
-        environment.network().send(standIn, request);
+    /** Asks a fallback node to store a hint for a replica. */
+    public void sendToFallback(TraceRecorder trace, NodeId fallbackNode, PeerRequest.Hint request) {
+        trace.recordRequest(fallbackNode, request, Reason.ABSENCE);
+        environment.network().send(fallbackNode, request);
     }
 
-    /** Keeps hints of a cell for owners that are away. */
-    public void hint(TraceRecorder call, ReplicaPlan placement, int absent, Cell cell) {
-        for (int place = 0; place < placement.size(); place++) {
-            if ((absent & (1 << place)) != 0) {
-                hint(call, placement.node(place), cell, ignored -> {});
+    /** Stores a local hint for each replica in the bit mask {@code absent}. */
+    public void storeHint(TraceRecorder trace, ReplicaPlan plan, int absent, Cell cell) {
+        for (int index = 0; index < plan.size(); index++) {
+            if ((absent & (1 << index)) != 0) {
+                storeHint(trace, plan.node(index), cell, ignored -> {});
             }
         }
     }
 
     /**
-     * Keeps a hint of a cell for an owner that is away.
+     * Stores a local hint for an unreachable replica.
      *
-     * @param then whether it is durable
+     * @param callback receives whether the hint is durable
      */
-    public void hint(TraceRecorder call, NodeId owner, Cell cell, Consumer<Boolean> then) {
-        call.askedForHint(environment.self(), owner);
-        environment.hints().keep(owner, call.key(), cell, kept -> {
-            if (kept) {
+    public void storeHint(TraceRecorder trace, NodeId target, Cell cell, Consumer<Boolean> callback) {
+        trace.recordHintRequest(environment.self(), target);
+        environment.hints().store(target, trace.key(), cell, isStored -> {
+            if (isStored) {
                 counters.countStoredHint();
             } else {
-                counters.countRefusedHint();
+                counters.countRejectedHint();
             }
-            call.answeredForHint(owner, kept);
-            then.accept(kept);
+            trace.recordHintResult(target, isStored);
+            callback.accept(isStored);
         });
     }
 
-    /** Merges a cell into the stale owners' copies. */
-    public void repair(TraceRecorder call, ReplicaPlan placement, int stale, long id, Cell cell, Reason why) {
+    /** Sends {@code cell} as a read repair to the replicas in the bit mask {@code stale}. */
+    public void repair(TraceRecorder trace, ReplicaPlan plan, int stale, long id, Cell cell, Reason reason) {
         repair(
-                call,
-                placement,
+                trace,
+                plan,
                 stale,
-                new PeerRequest.Write(id, placement.epoch(), call.deadlineNanos(), call.key(), cell),
-                why);
+                new PeerRequest.Write(id, plan.epoch(), trace.deadlineNanos(), trace.key(), cell),
+                reason);
     }
 
-    /** Has the stale owners do this. */
-    public void repair(TraceRecorder call, ReplicaPlan placement, int stale, PeerRequest.Write write, Reason why) {
-        for (int place = 0; place < placement.size(); place++) {
-            if ((stale & (1 << place)) != 0) {
+    /** Sends {@code write} as a read repair to the replicas in the bit mask {@code stale}. */
+    public void repair(TraceRecorder trace, ReplicaPlan plan, int stale, PeerRequest.Write write, Reason reason) {
+        for (int index = 0; index < plan.size(); index++) {
+            if ((stale & (1 << index)) != 0) {
                 counters.countRepair();
-                ask(call, placement, place, write, why);
+                send(trace, plan, index, write, reason);
             }
         }
     }

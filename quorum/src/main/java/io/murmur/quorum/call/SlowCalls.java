@@ -4,43 +4,42 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The last calls of a shard that took long; the oldest makes room. */
+/** The slow request log of one shard: a ring buffer of the most recent slow traces. */
 public final class SlowCalls {
 
-    static final int MOST = 100;
+    static final int CAPACITY = 100;
 
-    private final @Nullable TraceRecorder[] kept = new TraceRecorder[MOST];
+    private final @Nullable TraceRecorder[] traces = new TraceRecorder[CAPACITY];
     private int next;
 
     private final long thresholdNanos;
 
-    /** @param thresholdNanos calls that took so long are slow */
+    /** @param thresholdNanos the minimum duration of a slow request */
     SlowCalls(long thresholdNanos) {
         this.thresholdNanos = thresholdNanos;
     }
 
-    public boolean isSlow(long tookNanos) {
-        return tookNanos >= thresholdNanos;
+    public boolean isSlow(long elapsedNanos) {
+        return elapsedNanos >= thresholdNanos;
     }
 
-    public void addIfSlow(@Nullable TraceRecorder call) {
-        if (call != null && isSlow(call.tookNanos())) {
-            add(call);
+    public void addIfSlow(@Nullable TraceRecorder trace) {
+        if (trace != null && isSlow(trace.elapsedNanos())) {
+            add(trace);
         }
     }
 
-    void add(TraceRecorder call) {
-        kept[next] = call;
-        next = (next + 1) % MOST;
+    void add(TraceRecorder trace) {
+        traces[next] = trace;
+        next = (next + 1) % CAPACITY;
     }
 
-    /** The latest first. */
     public List<TraceRecorder> latestFirst() {
         List<TraceRecorder> all = new ArrayList<>();
-        for (int back = 1; back <= MOST; back++) {
-            TraceRecorder call = kept[Math.floorMod(next - back, MOST)];
-            if (call != null) {
-                all.add(call);
+        for (int back = 1; back <= CAPACITY; back++) {
+            TraceRecorder trace = traces[Math.floorMod(next - back, CAPACITY)];
+            if (trace != null) {
+                all.add(trace);
             }
         }
         return all;

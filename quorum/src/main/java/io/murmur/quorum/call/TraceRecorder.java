@@ -13,11 +13,11 @@ import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
-import io.murmur.protocol.Trace.Answer;
-import io.murmur.protocol.Trace.Ask;
+import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Outcome;
 import io.murmur.protocol.Trace.Reason;
 import io.murmur.protocol.Trace.Step;
+import io.murmur.protocol.Trace.StepResponse;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.ArrayList;
@@ -29,35 +29,38 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One key's call from its beginning to its answer: what it is, who waits for it, and who was asked what when and answered what when.
+ * Tracks a single-key operation from start to completion: its parameters, its callback, and the time of every request
+ * to a replica and of every reply.
  *
- * <p>Which call will be slow is known when it has been, so every call notes its steps: three numbers and the node, in two small arrays,
- * without a thought for who may read them. Records and texts are made of them when somebody asks for the {@link #trace()}.
+ * <p>An operation is known to be slow only afterwards, so steps are always recorded, cheaply: three ints and a node id
+ * in two small arrays. Readable records are built only by {@link #snapshot()}.
  *
- * <p>Outlives the call while answers come late, and in {@link SlowCalls}. So it holds neither what was read or written nor, once it has
- * answered, who waited.
+ * <p>A recorder outlives its operation, for late replies and in {@link SlowCalls}. It therefore holds no values, and
+ * drops the callback on completion.
  */
 public final class TraceRecorder {
 
-    /** Who waits for a key's result, to be told once. */
+    /** Receives the result for one key, exactly once. */
     public interface Caller {
-        /** @param track null when the call was refused before it began */
-        void answer(Result result, @Nullable TraceRecorder track);
+        /**
+         * @param trace the trace, or null if the request was rejected before it started or took an untraced fast path
+         */
+        void complete(Result result, @Nullable TraceRecorder trace);
 
         /**
-         * Answers a call that is rejected before it starts.
+         * Fails a request that is rejected before it starts.
          *
-         * @param refusal the reason, or null if the key's cache does not exist
+         * @param rejection the reason, or null if the key's cache does not exist
          */
-        default void reject(Key key, @Nullable Failure refusal) {
-            answer(new Failed(refusal == null ? QuorumFailures.unknownCache(key.cache()) : refusal), null);
+        default void reject(Key key, @Nullable Failure rejection) {
+            complete(new Failed(rejection == null ? QuorumFailures.unknownCache(key.cache()) : rejection), null);
         }
     }
 
-    /** Of each step: asked at, answered at, and the rest in bits. */
-    private static final int NUMBERS = 3;
+    /** Ints per step: the send time, the reply time, and the bit-packed remaining fields. */
+    private static final int INTS_PER_STEP = 3;
 
-    private static final long UNDERWAY = -1;
+    private static final long IN_FLIGHT = -1;
 
     private static final int BITS = 4;
     private static final int MASK = (1 << BITS) - 1;
@@ -65,12 +68,12 @@ public final class TraceRecorder {
     private static final int ANSWER_SHIFT = 2 * BITS;
     private static final int ATTEMPT_SHIFT = 3 * BITS;
 
-    /** Of a refusal's words, in characters. */
-    static final int MAX_DETAIL = 256;
+    /** Maximum number of characters retained of a rejection message. */
+    static final int MAX_DETAIL_CHARS = 256;
 
-    private static final Ask[] ASKS = Ask.values();
+    private static final Action[] ASKS = Action.values();
     private static final Reason[] REASONS = Reason.values();
-    private static final Answer.Plain[] ANSWERS = Answer.Plain.values();
+    private static final StepResponse.Plain[] ANSWERS = StepResponse.Plain.values();
 
     private final Key key;
     private final Level level;
@@ -83,32 +86,32 @@ public final class TraceRecorder {
     private int attempt = 1;
     private Reason reason = Reason.LEVEL;
 
-    /** When the attempt was begun: its requests leave together, so the clock is not asked for each. */
-    private int begunMicros;
+    /** Start of the current attempt. Its requests are sent together, so they share one clock reading. */
+    private int attemptStartMicros;
 
     private NodeId[] nodes;
-    private int[] numbers;
+    private int[] stepData;
     private int size;
     private int omitted;
 
-    /** By step; most calls have none. */
+    /** Hint targets by step index; usually empty. */
     private Map<Integer, NodeId> targets = Map.of();
 
-    private Map<Integer, Failure> refusals = Map.of();
+    private Map<Integer, Failure> rejections = Map.of();
 
-    /** How long the call took, once it has been answered. */
-    private long tookNanos = UNDERWAY;
+    /** Duration of the operation, once it has completed. */
+    private long elapsedNanos = IN_FLIGHT;
 
-    private int owners;
+    private int replicaCount;
     private @Nullable Failure failure;
 
-    /** A call that begins now, and counts as pending until it {@link #end}s. */
+    /** Starts a trace. The operation counts as in flight until {@link #end} is called. */
     public TraceRecorder(
             CallContext context,
             Trace.Kind kind,
             Key key,
             Level level,
-            ReplicaPlan placement,
+            ReplicaPlan plan,
             long startedNanos,
             long deadlineNanos,
             Caller caller) {
@@ -116,13 +119,13 @@ public final class TraceRecorder {
         this.kind = kind;
         this.key = key;
         this.level = level;
-        this.partition = placement.partition();
+        this.partition = plan.partition();
         this.startedNanos = startedNanos;
         this.deadlineNanos = deadlineNanos;
         this.caller = caller;
-        this.nodes = new NodeId[placement.size()];
-        this.numbers = new int[placement.size() * NUMBERS];
-        context.begun();
+        this.nodes = new NodeId[plan.size()];
+        this.stepData = new int[plan.size() * INTS_PER_STEP];
+        context.requestStarted();
     }
 
     public Key key() {
@@ -141,103 +144,108 @@ public final class TraceRecorder {
         return deadlineNanos;
     }
 
-    boolean isUnderway() {
-        return tookNanos == UNDERWAY;
+    boolean isInFlight() {
+        return elapsedNanos == IN_FLIGHT;
     }
 
-    /** From its beginning to its answer; less than nothing before that. */
-    public long tookNanos() {
-        return tookNanos;
+    /** Returns the duration of the operation, or a negative number while it is in flight. */
+    public long elapsedNanos() {
+        return elapsedNanos;
     }
 
-    /** Why the requests of this attempt are made that the level needs. */
+    /** Returns the reason recorded for the initial requests of the current attempt. */
     public Reason reason() {
         return reason;
     }
 
-    /** The call is begun anew, maybe by another ring. */
-    public void beginAgain(Reason why, ReplicaPlan placement) {
+    /** Starts another attempt, possibly with the plan of a newer ring. */
+    public void startNextAttempt(Reason cause, ReplicaPlan plan) {
         attempt++;
-        reason = why;
-        begunMicros = micros();
-        partition = placement.partition();
+        reason = cause;
+        attemptStartMicros = micros();
+        partition = plan.partition();
     }
 
-    /** A node is asked; another one than this, or this one's own copy. */
-    void asked(NodeId node, PeerRequest request, Reason why) {
+    /** Records a request to a remote node or to the local replica. */
+    void recordRequest(NodeId node, PeerRequest request, Reason cause) {
         switch (request) {
-            case PeerRequest.Read ignored -> asked(node, Ask.CELL, why);
-            case PeerRequest.ReadDigest ignored -> asked(node, Ask.DIGEST, why);
-            case PeerRequest.Write ignored -> asked(node, writeIsFor(), why);
-            case PeerRequest.Hint hint -> askedForHint(node, hint.target());
-            case PeerRequest.Prepare ignored -> asked(node, Ask.PREPARE, why);
-            case PeerRequest.Accept ignored -> asked(node, Ask.ACCEPT, why);
+            case PeerRequest.Read ignored -> recordRequest(node, Action.CELL, cause);
+            case PeerRequest.ReadDigest ignored -> recordRequest(node, Action.DIGEST, cause);
+            case PeerRequest.Write ignored -> recordRequest(node, writeStepType(), cause);
+            case PeerRequest.Hint hint -> recordHintRequest(node, hint.target());
+            case PeerRequest.Prepare ignored -> recordRequest(node, Action.PREPARE, cause);
+            case PeerRequest.Accept ignored -> recordRequest(node, Action.ACCEPT, cause);
         }
     }
 
-    private void asked(NodeId node, Ask ask, Reason why) {
-        note(node, ask, why, why == reason ? begunMicros : micros(), Answer.Plain.NONE);
+    private void recordRequest(NodeId node, Action ask, Reason cause) {
+        addStep(node, ask, cause, cause == reason ? attemptStartMicros : micros(), StepResponse.Plain.NONE);
     }
 
-    /** When the call began, another owner was asked for a digest, and the own cell was found. */
+    /** Records the steps of a batched read retroactively: a digest request to {@code other}, and the local read. */
     public void readInBatch(NodeId other) {
-        asked(other, Ask.DIGEST, reason);
-        note(context.environment().self(), Ask.CELL, reason, begunMicros, Answer.Plain.CELL);
-        numbers[(size - 1) * NUMBERS + 1] = begunMicros;
+        recordRequest(other, Action.DIGEST, reason);
+        addStep(context.environment().self(), Action.CELL, reason, attemptStartMicros, StepResponse.Plain.CELL);
+        stepData[(size - 1) * INTS_PER_STEP + 1] = attemptStartMicros;
     }
 
     /**
-     * When the call began, an owner was sent the cell.
+     * Records retroactively that a batch sent the write to a replica.
      *
-     * @param answeredNanos when it has said that it holds it, if it has
+     * @param repliedNanos the time of the acknowledgement; used only if {@code isHeld}
      */
-    public void writtenInBatch(NodeId owner, boolean isHeld, long answeredNanos) {
-        note(owner, Ask.WRITE, reason, begunMicros, isHeld ? Answer.Plain.HELD : Answer.Plain.NONE);
+    public void writtenInBatch(NodeId replica, boolean isHeld, long repliedNanos) {
+        addStep(
+                replica,
+                Action.WRITE,
+                reason,
+                attemptStartMicros,
+                isHeld ? StepResponse.Plain.HELD : StepResponse.Plain.NONE);
         if (isHeld) {
-            numbers[(size - 1) * NUMBERS + 1] = microsAt(answeredNanos);
+            stepData[(size - 1) * INTS_PER_STEP + 1] = microsAt(repliedNanos);
         }
     }
 
-    /** The call was answered, and soon, before it got this track. */
+    /** Marks the operation as having completed quickly in its batch, before this trace was created. */
     public void endedInBatch() {
         caller = null;
-        tookNanos = 0;
-        context.ended();
+        elapsedNanos = 0;
+        context.requestEnded();
     }
 
-    /** A write of a write's cell, or of what a read has found. */
-    private Ask writeIsFor() {
-        return kind == Trace.Kind.GET ? Ask.REPAIR : Ask.WRITE;
+    /** Returns the step type of a write request: a repair if the operation is a read, otherwise a write. */
+    private Action writeStepType() {
+        return kind == Trace.Kind.GET ? Action.REPAIR : Action.WRITE;
     }
 
-    /** A node, maybe this one, is asked to keep the cell for an owner. */
-    void askedForHint(NodeId node, NodeId owner) {
-        asked(node, Ask.HINT, Reason.ABSENCE);
+    /** Records that a node, possibly this one, was asked to store a hint for {@code replica}. */
+    void recordHintRequest(NodeId node, NodeId replica) {
+        recordRequest(node, Action.HINT, Reason.ABSENCE);
         if (omitted == 0) {
             targets = targets.isEmpty() ? new HashMap<>() : targets;
-            targets.put(size - 1, owner);
+            targets.put(size - 1, replica);
         }
     }
 
-    /** Owners are not asked, since they are believed to be away. */
-    public void foundAway(ReplicaPlan placement, int places) {
-        for (int place = 0; place < placement.size(); place++) {
-            if ((places & (1 << place)) != 0) {
-                note(placement.node(place), firstAsk(), reason, begunMicros, Answer.Plain.AWAY);
+    /** Records the replicas that were skipped because they are considered down. */
+    public void recordUnreachable(ReplicaPlan plan, int indexes) {
+        for (int index = 0; index < plan.size(); index++) {
+            if ((indexes & (1 << index)) != 0) {
+                addStep(plan.node(index), firstStepType(), reason, attemptStartMicros, StepResponse.Plain.AWAY);
             }
         }
     }
 
-    /** What owners are asked first. */
-    private Ask firstAsk() {
+    /** Returns the type of the first request that this kind of operation sends. */
+    private Action firstStepType() {
         return switch (kind) {
-            case GET -> Ask.CELL;
-            case PUT, DELETE -> Ask.WRITE;
-            case CHANGE -> Ask.PREPARE;
+            case GET -> Action.CELL;
+            case PUT, DELETE -> Action.WRITE;
+            case CHANGE -> Action.PREPARE;
         };
     }
 
-    private void note(NodeId node, Ask ask, Reason why, int atMicros, Answer.Plain answer) {
+    private void addStep(NodeId node, Action ask, Reason cause, int atMicros, StepResponse.Plain answer) {
         if (size == Trace.MAX_STEPS) {
             omitted++;
             return;
@@ -245,50 +253,56 @@ public final class TraceRecorder {
         if (size == nodes.length) {
             int capacity = Math.min(2 * size + 1, Trace.MAX_STEPS);
             nodes = Arrays.copyOf(nodes, capacity);
-            numbers = Arrays.copyOf(numbers, capacity * NUMBERS);
+            stepData = Arrays.copyOf(stepData, capacity * INTS_PER_STEP);
         }
-        int at = size * NUMBERS;
+        int at = size * INTS_PER_STEP;
         nodes[size++] = node;
-        numbers[at] = atMicros;
-        numbers[at + 1] = Step.NEVER;
-        numbers[at + 2] =
-                ask.code() | why.code() << REASON_SHIFT | answer.code() << ANSWER_SHIFT | attempt << ATTEMPT_SHIFT;
+        stepData[at] = atMicros;
+        stepData[at + 1] = Step.NEVER;
+        stepData[at + 2] =
+                ask.code() | cause.code() << REASON_SHIFT | answer.code() << ANSWER_SHIFT | attempt << ATTEMPT_SHIFT;
     }
 
-    /** A node has answered. One that answers twice is heard once. */
-    void answered(NodeId node, PeerReply reply) {
+    /** Records a reply. Ignores duplicates. */
+    void recordReply(NodeId node, PeerReply reply) {
         switch (reply) {
-            case PeerReply.ReadReply is ->
-                settle(open(node, Ask.CELL), is.cell() == null ? Answer.Plain.NOTHING : Answer.Plain.CELL);
-            case PeerReply.DigestReply is ->
-                settle(open(node, Ask.DIGEST), is.digest() == null ? Answer.Plain.NOTHING : Answer.Plain.DIGEST);
+            case PeerReply.ReadReply read ->
+                completeStep(
+                        findOpenStep(node, Action.CELL),
+                        read.cell() == null ? StepResponse.Plain.NOTHING : StepResponse.Plain.CELL);
+            case PeerReply.DigestReply read ->
+                completeStep(
+                        findOpenStep(node, Action.DIGEST),
+                        read.digest() == null ? StepResponse.Plain.NOTHING : StepResponse.Plain.DIGEST);
             case PeerReply.WriteReply written ->
-                settle(
-                        open(node, writeIsFor()),
-                        written.superseding() == null ? Answer.Plain.HELD : Answer.Plain.GREATER);
-            case PeerReply.HintStored ignored -> settle(open(node, Ask.HINT), Answer.Plain.HELD);
-            case PeerReply.Promised ignored -> settle(open(node, Ask.PREPARE), Answer.Plain.PROMISED);
-            case PeerReply.Accepted ignored -> settle(open(node, Ask.ACCEPT), Answer.Plain.HELD);
-            case PeerReply.BallotRejected ignored -> settle(open(node, null), Answer.Plain.OUTBID);
-            case PeerReply.Recalled ignored -> settle(open(node, writeIsFor()), Answer.Plain.GREATER);
+                completeStep(
+                        findOpenStep(node, writeStepType()),
+                        written.superseding() == null ? StepResponse.Plain.HELD : StepResponse.Plain.GREATER);
+            case PeerReply.HintStored ignored -> completeStep(findOpenStep(node, Action.HINT), StepResponse.Plain.HELD);
+            case PeerReply.Promised ignored ->
+                completeStep(findOpenStep(node, Action.PREPARE), StepResponse.Plain.PROMISED);
+            case PeerReply.Accepted ignored -> completeStep(findOpenStep(node, Action.ACCEPT), StepResponse.Plain.HELD);
+            case PeerReply.BallotRejected ignored -> completeStep(findOpenStep(node, null), StepResponse.Plain.OUTBID);
+            case PeerReply.DuplicateWrite ignored ->
+                completeStep(findOpenStep(node, writeStepType()), StepResponse.Plain.GREATER);
             case PeerReply.Refused refused -> {
-                int step = open(node, null);
+                int step = findOpenStep(node, null);
                 if (step >= 0) {
-                    settle(step, Answer.Refused.CODE);
-                    refusals = refusals.isEmpty() ? new HashMap<>() : refusals;
-                    refusals.put(step, bounded(refused.failure()));
+                    completeStep(step, StepResponse.Refused.CODE);
+                    rejections = rejections.isEmpty() ? new HashMap<>() : rejections;
+                    rejections.put(step, truncated(refused.failure()));
                 }
             }
         }
     }
 
-    /** What is kept of a refusal, since others word it. */
-    private static Failure bounded(Failure failure) {
+    /** Truncates the message of a failure, which may come from another node and be of any length. */
+    private static Failure truncated(Failure failure) {
         return switch (failure) {
-            case Failure.StorageFailed f -> new Failure.StorageFailed(cut(f.detail()), f.effect());
-            case Failure.Overloaded f -> new Failure.Overloaded(cut(f.where()));
-            case Failure.BadRequest f -> new Failure.BadRequest(cut(f.detail()));
-            case Failure.Forbidden f -> new Failure.Forbidden(cut(f.detail()));
+            case Failure.StorageFailed f -> new Failure.StorageFailed(truncate(f.detail()), f.effect());
+            case Failure.Overloaded f -> new Failure.Overloaded(truncate(f.where()));
+            case Failure.BadRequest f -> new Failure.BadRequest(truncate(f.detail()));
+            case Failure.Forbidden f -> new Failure.Forbidden(truncate(f.detail()));
             case Failure.CacheFull f -> f;
             case Failure.Unavailable f -> f;
             case Failure.Timeout f -> f;
@@ -297,32 +311,32 @@ public final class TraceRecorder {
         };
     }
 
-    private static String cut(String detail) {
-        return detail.length() <= MAX_DETAIL ? detail : detail.substring(0, MAX_DETAIL);
+    private static String truncate(String detail) {
+        return detail.length() <= MAX_DETAIL_CHARS ? detail : detail.substring(0, MAX_DETAIL_CHARS);
     }
 
-    /** This node has said whether it keeps the hint that it was asked for. */
-    void answeredForHint(NodeId owner, boolean isKept) {
-        int step = open(context.environment().self(), Ask.HINT);
-        while (step >= 0 && !owner.equals(targets.get(step))) {
-            step = open(context.environment().self(), Ask.HINT, step);
+    /** Records whether this node stored the hint for {@code replica}. */
+    void recordHintResult(NodeId replica, boolean isStored) {
+        int step = findOpenStep(context.environment().self(), Action.HINT);
+        while (step >= 0 && !replica.equals(targets.get(step))) {
+            step = findOpenStep(context.environment().self(), Action.HINT, step);
         }
-        settle(step, isKept ? Answer.Plain.HELD : Answer.Plain.NOT_KEPT);
+        completeStep(step, isStored ? StepResponse.Plain.HELD : StepResponse.Plain.NOT_KEPT);
     }
 
-    private int open(NodeId node, @Nullable Ask ask) {
-        return open(node, ask, size);
+    private int findOpenStep(NodeId node, @Nullable Action ask) {
+        return findOpenStep(node, ask, size);
     }
 
     /**
-     * The latest step of this attempt that a node has yet to answer, or -1.
+     * Returns the index of the latest step of this attempt that awaits a reply from {@code node}, or -1.
      *
-     * @param ask what it was asked; null for anything
-     * @param before earlier than this step
+     * @param ask the request type, or null for any
+     * @param before the exclusive upper bound of the index
      */
-    private int open(NodeId node, @Nullable Ask ask, int before) {
+    private int findOpenStep(NodeId node, @Nullable Action ask, int before) {
         for (int step = before - 1; step >= 0; step--) {
-            int bits = numbers[step * NUMBERS + 2];
+            int bits = stepData[step * INTS_PER_STEP + 2];
             if (bits >>> ATTEMPT_SHIFT != attempt) {
                 return -1;
             }
@@ -333,41 +347,43 @@ public final class TraceRecorder {
         return -1;
     }
 
-    /** One whose time is up may still be heard of: a hint of this node's own. */
+    /**
+     * Returns whether a step can still get a reply. Includes timed-out steps, because a local hint can complete late.
+     */
     private static boolean isOpen(int bits) {
         int answer = (bits >>> ANSWER_SHIFT) & MASK;
-        return answer == Answer.Plain.NONE.code() || answer == Answer.Plain.TIMEOUT.code();
+        return answer == StepResponse.Plain.NONE.code() || answer == StepResponse.Plain.TIMEOUT.code();
     }
 
     /**
-     * The deadline has come while answers were still waited for. Of what nobody waits for any longer, as a former attempt's or a repair in
-     * the background, it is not known whether it was answered.
+     * Marks the current attempt's outstanding requests as timed out. Leaves earlier attempts and background repairs
+     * unmarked, because their replies are not tracked.
      *
-     * @param awaited what this attempt was still to be told by whoever has not answered
+     * @param awaited the request types that the attempt was waiting for
      */
-    public void timedOut(Ask... awaited) {
-        List<Ask> asks = List.of(awaited);
+    public void timedOut(Action... awaited) {
+        List<Action> asks = List.of(awaited);
         for (int step = size - 1; step >= 0; step--) {
-            int bits = numbers[step * NUMBERS + 2];
+            int bits = stepData[step * INTS_PER_STEP + 2];
             if (bits >>> ATTEMPT_SHIFT != attempt) {
                 return;
             }
             if (isOpen(bits) && asks.contains(constant(ASKS, bits))) {
-                numbers[step * NUMBERS + 2] |= Answer.Plain.TIMEOUT.code() << ANSWER_SHIFT;
+                stepData[step * INTS_PER_STEP + 2] |= StepResponse.Plain.TIMEOUT.code() << ANSWER_SHIFT;
             }
         }
     }
 
-    private void settle(int step, Answer.Plain answer) {
+    private void completeStep(int step, StepResponse.Plain answer) {
         if (step >= 0) {
-            settle(step, answer.code());
+            completeStep(step, answer.code());
         }
     }
 
-    private void settle(int step, int answer) {
-        int at = step * NUMBERS;
-        numbers[at + 1] = micros();
-        numbers[at + 2] = (numbers[at + 2] & ~(MASK << ANSWER_SHIFT)) | answer << ANSWER_SHIFT;
+    private void completeStep(int step, int answer) {
+        int at = step * INTS_PER_STEP;
+        stepData[at + 1] = micros();
+        stepData[at + 2] = (stepData[at + 2] & ~(MASK << ANSWER_SHIFT)) | answer << ANSWER_SHIFT;
     }
 
     private int micros() {
@@ -378,45 +394,48 @@ public final class TraceRecorder {
         return Math.clamp((nanos - startedNanos) / 1000, 0, Integer.MAX_VALUE);
     }
 
-    /** Of an atomic operation, whose result does not say it: how many owners hold what it has left, or found. */
-    public void heldBy(int holders) {
-        owners = holders;
+    /**
+     * Records how many replicas hold the cell that an atomic operation wrote or read, which its result does not
+     * include.
+     */
+    public void setReplicaCount(int holders) {
+        replicaCount = holders;
     }
 
-    /** The call is over: its caller is told. */
+    /** Completes the operation, and passes the result to its callback. */
     public void end(Result result) {
-        Caller told = caller;
-        if (told == null) {
-            throw new IllegalStateException("a call is answered once");
+        Caller callback = caller;
+        if (callback == null) {
+            throw new IllegalStateException("the request has already completed");
         }
         caller = null;
-        tookNanos = Math.max(0, context.now() - startedNanos);
+        elapsedNanos = Math.max(0, context.now() - startedNanos);
         switch (result) {
-            case Value value -> owners = value.answered();
-            case Written written -> owners = written.acknowledged();
+            case Value value -> replicaCount = value.responses();
+            case Written written -> replicaCount = written.acknowledged();
             case Changed ignored -> {}
             case ClientReply.Keys ignored -> {}
             case ClientReply.ChangedKeys ignored -> {}
-            case Failed failed -> failure = bounded(failed.failure());
+            case Failed failed -> failure = truncated(failed.failure());
         }
-        context.ended(this);
-        told.answer(result, this);
+        context.requestEnded(this);
+        callback.complete(result, this);
     }
 
-    /** What is known by now. */
-    public Trace trace() {
+    /** Returns a snapshot of the steps so far. */
+    public Trace snapshot() {
         long now = context.now();
         List<Step> steps = new ArrayList<>(size);
         for (int step = 0; step < size; step++) {
-            int bits = numbers[step * NUMBERS + 2];
+            int bits = stepData[step * INTS_PER_STEP + 2];
             steps.add(new Step(
                     nodes[step],
                     constant(ASKS, bits),
                     targets.get(step),
                     constant(REASONS, bits >>> REASON_SHIFT),
                     bits >>> ATTEMPT_SHIFT,
-                    numbers[step * NUMBERS],
-                    numbers[step * NUMBERS + 1],
+                    stepData[step * INTS_PER_STEP],
+                    stepData[step * INTS_PER_STEP + 1],
                     answer((bits >>> ANSWER_SHIFT) & MASK, step)));
         }
         long sinceStartMillis = (now - startedNanos) / 1_000_000;
@@ -427,25 +446,25 @@ public final class TraceRecorder {
                 context.environment().self(),
                 level,
                 context.wallMillis() - sinceStartMillis,
-                microsAt(isUnderway() ? now : startedNanos + tookNanos),
+                microsAt(isInFlight() ? now : startedNanos + elapsedNanos),
                 outcome(),
                 List.copyOf(steps),
                 omitted);
     }
 
     private Outcome outcome() {
-        if (isUnderway()) {
-            return new Outcome.Underway();
+        if (isInFlight()) {
+            return new Outcome.InFlight();
         }
-        return failure == null ? new Outcome.Done(owners) : new Outcome.Failed(failure);
+        return failure == null ? new Outcome.Done(replicaCount) : new Outcome.Failed(failure);
     }
 
-    private Answer answer(int code, int step) {
-        Failure refusal = refusals.get(step);
-        return refusal == null ? constant(ANSWERS, code) : new Answer.Refused(refusal);
+    private StepResponse answer(int code, int step) {
+        Failure rejection = rejections.get(step);
+        return rejection == null ? constant(ANSWERS, code) : new StepResponse.Refused(rejection);
     }
 
-    /** The one whose code is in the lowest bits. */
+    /** Returns the constant whose code is in the lowest four bits. */
     private static <E extends Trace.Coded> E constant(E[] all, int bits) {
         return Objects.requireNonNull(Trace.ofCode(all, bits & MASK));
     }

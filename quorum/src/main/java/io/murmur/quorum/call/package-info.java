@@ -1,5 +1,5 @@
 /**
- * What all coordinated operations share, reached through {@link io.murmur.quorum.call.CallContext}: admission limits,
+ * Services that all coordinated operations share through {@link io.murmur.quorum.call.CallContext}: admission limits,
  * deadlines, requests to replicas, tracing, and hints for replicas that do not acknowledge. An operation that waits for
  * replies implements {@link io.murmur.quorum.call.Pending}.
  */

@@ -1,6 +1,8 @@
 package io.murmur.quorum.common;
 
-/** Counts the events of one shard; {@link QuorumStatistics} describes each counter. Use it only on the shard's thread. */
+/**
+ * Counts the events of one shard; {@link QuorumStatistics} describes each counter. Use it only on the shard's thread.
+ */
 public final class QuorumCounters {
 
     private long reads;
@@ -13,13 +15,13 @@ public final class QuorumCounters {
     private long hedges;
     private long restamps;
     private long reroutes;
-    private long replicaRefusals;
+    private long replicaRejections;
     private long expiredRequests;
     private long parkedRequests;
     private long overloaded;
-    private long hintsKept;
-    private long hintsRefused;
-    private long standInsCounted;
+    private long hintsStored;
+    private long hintsRejected;
+    private long hintedAcks;
     private long backgroundRepairs;
     private long slowCalls;
     private long changes;
@@ -28,7 +30,7 @@ public final class QuorumCounters {
     private long changeConflicts;
     private long changesCombined;
     private long changesInOneTrip;
-    private long outbidHere;
+    private long ballotsRejected;
 
     public void countRead() {
         reads++;
@@ -70,8 +72,8 @@ public final class QuorumCounters {
         reroutes++;
     }
 
-    public void countReplicaRefusal() {
-        replicaRefusals++;
+    public void countReplicaRejection() {
+        replicaRejections++;
     }
 
     public void countExpiredRequest() {
@@ -87,15 +89,15 @@ public final class QuorumCounters {
     }
 
     public void countStoredHint() {
-        hintsKept++;
+        hintsStored++;
     }
 
-    public void countRefusedHint() {
-        hintsRefused++;
+    public void countRejectedHint() {
+        hintsRejected++;
     }
 
-    public void countStandIns(int count) {
-        standInsCounted += count;
+    public void countHintedAcks(int count) {
+        hintedAcks += count;
     }
 
     public void countBackgroundRepairs(int count) {
@@ -131,7 +133,7 @@ public final class QuorumCounters {
     }
 
     public void countRejectedBallot() {
-        outbidHere++;
+        ballotsRejected++;
     }
 
     public QuorumStatistics snapshot(int pending) {
@@ -146,13 +148,13 @@ public final class QuorumCounters {
                 hedges,
                 restamps,
                 reroutes,
-                replicaRefusals,
+                replicaRejections,
                 expiredRequests,
                 parkedRequests,
                 overloaded,
-                hintsKept,
-                hintsRefused,
-                standInsCounted,
+                hintsStored,
+                hintsRejected,
+                hintedAcks,
                 backgroundRepairs,
                 slowCalls,
                 changes,
@@ -161,7 +163,7 @@ public final class QuorumCounters {
                 changeConflicts,
                 changesCombined,
                 changesInOneTrip,
-                outbidHere,
+                ballotsRejected,
                 pending);
     }
 }

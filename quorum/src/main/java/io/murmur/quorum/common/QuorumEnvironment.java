@@ -12,10 +12,11 @@ import io.murmur.model.NodeId;
 import java.util.random.RandomGenerator;
 
 /**
- * The world as one shard sees it.
+ * The external dependencies of one shard, supplied by the node or the simulator.
  *
- * @param ring never goes back; {@code QuorumShard.ringChanged} is to be called when it has gone on
- * @param hints keeps what owners miss that are away
+ * @param ring supplies the current ring, whose epoch never decreases; call {@code QuorumShard.ringChanged} after each
+ *     change
+ * @param hints stores the writes that unreachable replicas miss
  */
 public record QuorumEnvironment(
         NodeId self,

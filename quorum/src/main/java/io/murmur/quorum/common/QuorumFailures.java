@@ -9,12 +9,12 @@ public final class QuorumFailures {
 
     private QuorumFailures() {}
 
-    /** The refusal that tells more: of a ring that has moved on, since another round may then do; else the latest. */
-    public static Failure telling(@Nullable Failure former, Failure latest) {
-        return former instanceof Failure.StaleRing ? former : latest;
+    /** Returns the rejection to report: a stale ring, because another round may then succeed, otherwise the latest. */
+    public static Failure mostRelevant(@Nullable Failure previous, Failure latest) {
+        return previous instanceof Failure.StaleRing ? previous : latest;
     }
 
-    /** The failure of a call that has had no effect, whatever an owner's failure would mean by itself. */
+    /** Converts a replica's failure into the failure of an operation that is known to have had no effect. */
     public static Failure withoutEffect(Failure failure) {
         return switch (failure) {
             case Failure.StorageFailed f -> new Failure.StorageFailed(f.detail(), Effect.NONE);
@@ -30,10 +30,10 @@ public final class QuorumFailures {
     }
 
     /**
-     * The failure of a call that may have had an effect: an owner's own word, if it is not that of a harmless refusal.
+     * Converts a replica's failure into the failure of an operation that may have taken effect.
      *
-     * @param failure an owner's, or null when there is none
-     * @param timeout what is known of the whole call
+     * @param failure the replica's failure, or null if none was reported
+     * @param timeout the result if {@code failure} gives no more specific cause
      */
     public static Failure withUnknownEffect(@Nullable Failure failure, Failure timeout) {
         return switch (failure) {
@@ -41,7 +41,7 @@ public final class QuorumFailures {
             case Failure.ClockDrift f -> new Failure.ClockDrift(f.millisTooFarAhead(), Effect.UNKNOWN);
             case Failure.StaleRing f -> new Failure.StaleRing(f.epoch(), Effect.UNKNOWN);
             case Failure.StorageFailed f -> new Failure.StorageFailed(f.detail(), Effect.UNKNOWN);
-            // Some owners may have taken it, so it is not the harmless refusal that these names promise.
+            // These types guarantee that nothing changed, but other replicas may have stored the write.
             case Failure.Overloaded f -> new Failure.StorageFailed(f.message(), Effect.UNKNOWN);
             case Failure.BadRequest f -> new Failure.StorageFailed(f.message(), Effect.UNKNOWN);
             case Failure.Forbidden f -> new Failure.StorageFailed(f.message(), Effect.UNKNOWN);
@@ -52,11 +52,11 @@ public final class QuorumFailures {
     }
 
     /**
-     * Whether an owner that refused a cell in this way is to be brought it later, by a hint. A version too far ahead of its clock is not to
-     * reach it by a side door, and a node that does not know the cache will not learn of it by being told again.
+     * Returns whether a replica that rejected a cell with this failure should get a hint. A hint must not bypass the
+     * clock drift check, and cannot help a node that does not know the cache.
      */
-    public static boolean mayBeTakenLater(Failure refusal) {
-        return switch (refusal) {
+    public static boolean shouldHint(Failure rejection) {
+        return switch (rejection) {
             case Failure.Overloaded ignored -> true;
             case Failure.StorageFailed ignored -> true;
             case Failure.StaleRing ignored -> true;
@@ -72,6 +72,6 @@ public final class QuorumFailures {
     /** Returns the failure for a request that names a cache that does not exist. */
     public static Failure unknownCache(String name) {
         return new Failure.BadRequest(
-                "there is no cache '" + name + "'; make it with './murmur cache create " + name + "'");
+                "there is no cache '" + name + "'; create it with './murmur cache create " + name + "'");
     }
 }

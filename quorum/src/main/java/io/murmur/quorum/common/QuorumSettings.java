@@ -9,19 +9,19 @@ import java.util.Map;
 /**
  * Settings of a shard's coordinators and replica.
  *
- * @param caches that there are; a call that names another is refused
- * @param limits of keys and values
- * @param readTimeout the longest a read may take, whatever the caller allows
- * @param writeTimeout the longest a write may take, whatever the caller allows
- * @param maxClockDrift a version further ahead of a replica's clock is refused
- * @param maxPending calls that may be on their way at once; one more is refused as overloaded
- * @param maxReplyBytes values in the reply to one GetAll; the keys past it fail by name
- * @param hedgeShare extra requests for hedging, as a share of all reads, 0 to 1
- * @param backgroundRepairShare reads at ONE after whose answer the other owners are compared and mended, as a share of them, 0 to 1
- * @param forgottenAfter how old the dead are, at least, when owners forget them
- * @param slowThreshold of calls that take so long or longer the last are kept; with 0 of all
- * @param shard the index of this shard, 0 to 255: request ids carry it in their low 8 bits, so that replies find their way back
- * @param shards of this node: the partition p is the business of the shard p modulo this
+ * @param caches the existing caches; requests for other caches are rejected
+ * @param limits the size limits of keys and values
+ * @param readTimeout the maximum duration of a read, even if the caller's deadline is later
+ * @param writeTimeout the maximum duration of a write, even if the caller's deadline is later
+ * @param maxClockDrift how far a version may be ahead of a replica's clock before it is rejected
+ * @param maxPending the maximum number of requests in flight; further requests are rejected as overloaded
+ * @param maxReplyBytes the maximum total value size in one GetAll reply; keys beyond it fail with a specific error
+ * @param hedgeShare the maximum number of hedged requests, as a fraction of all reads, 0 to 1
+ * @param backgroundRepairShare the fraction of reads at ONE that trigger a background read repair, 0 to 1
+ * @param minPurgeAge the minimum age at which replicas purge tombstones and expired cells
+ * @param slowThreshold the minimum duration of a request in the slow request log; 0 logs all requests
+ * @param shard the index of this shard, 0 to 255; request ids carry it in their low 8 bits to route replies
+ * @param shards the number of shards of this node; partition p belongs to shard {@code p % shards}
  */
 public record QuorumSettings(
         Caches caches,
@@ -33,17 +33,17 @@ public record QuorumSettings(
         long maxReplyBytes,
         double hedgeShare,
         double backgroundRepairShare,
-        Duration forgottenAfter,
+        Duration minPurgeAge,
         Duration slowThreshold,
         int shard,
         int shards) {
 
-    /** As {@link #of(Caches, int)}, for caches that stay as they are. */
+    /** Returns the default settings for a fixed set of caches; see {@link #of(Caches, int)}. */
     public static QuorumSettings of(Map<String, CacheSettings> caches, int shard) {
         return of(Caches.of(caches), shard);
     }
 
-    /** The architecture's defaults for these caches, on a node of one shard. */
+    /** Returns the default settings for these caches on a node with one shard. */
     public static QuorumSettings of(Caches caches, int shard) {
         return new QuorumSettings(
                 caches,
@@ -61,26 +61,26 @@ public record QuorumSettings(
                 1);
     }
 
-    /** The same, with calls that may take so long. */
-    public QuorumSettings withTimeouts(Duration longest) {
+    /** Returns a copy with the given timeout for both reads and writes. */
+    public QuorumSettings withTimeouts(Duration timeout) {
         return new QuorumSettings(
                 caches,
                 limits,
-                longest,
-                longest,
+                timeout,
+                timeout,
                 maxClockDrift,
                 maxPending,
                 maxReplyBytes,
                 hedgeShare,
                 backgroundRepairShare,
-                forgottenAfter,
+                minPurgeAge,
                 slowThreshold,
                 shard,
                 shards);
     }
 
-    /** The same with another time. */
-    public QuorumSettings withForgottenAfter(Duration age) {
+    /** Returns a copy with the given minimum purge age. */
+    public QuorumSettings withMinPurgeAge(Duration age) {
         return new QuorumSettings(
                 caches,
                 limits,
@@ -97,7 +97,7 @@ public record QuorumSettings(
                 shards);
     }
 
-    /** Returns the same for a shard of a node that has so many. */
+    /** Returns a copy with the given number of shards. */
     public QuorumSettings withShards(int count) {
         return new QuorumSettings(
                 caches,
@@ -109,14 +109,14 @@ public record QuorumSettings(
                 maxReplyBytes,
                 hedgeShare,
                 backgroundRepairShare,
-                forgottenAfter,
+                minPurgeAge,
                 slowThreshold,
                 shard,
                 count);
     }
 
-    /** Returns whether calls of this partition's keys are coordinated by this shard. */
-    public boolean isOwn(int partition) {
+    /** Returns whether this shard coordinates the requests for a partition. */
+    public boolean handlesPartition(int partition) {
         return partition % shards == shard % shards;
     }
 }

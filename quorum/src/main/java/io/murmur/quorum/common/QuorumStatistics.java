@@ -1,33 +1,33 @@
 package io.murmur.quorum.common;
 
 /**
- * A shard's counts since it started; all but the last only grow.
+ * A snapshot of a shard's counters. All except {@code pending} are cumulative since startup.
  *
- * @param reads gets answered, each key of a GetAll on its own
- * @param writes puts and deletes answered, likewise
- * @param digestMismatches reads whose owners disagreed
- * @param repairs writes sent to stale owners
- * @param repairsShared reads that written a repair which another read of their key had begun
- * @param hedges extra owners asked because others were slow
- * @param restamps writes that met a greater version and were stamped anew
- * @param reroutes calls that were routed again because the ring had changed
- * @param replicaRefusals requests of coordinators refused by this shard's replica
+ * @param reads successful gets, counted per key
+ * @param writes successful puts and deletes, counted per key
+ * @param digestMismatches reads whose replicas disagreed
+ * @param repairs read repair writes sent to stale replicas
+ * @param repairsShared reads that joined a repair started by another read of the same key
+ * @param hedges hedged requests, sent because a replica was slow
+ * @param restamps writes that met a higher version and were resent with a new version
+ * @param reroutes operations rerouted after a ring change
+ * @param replicaRejections coordinator requests that this shard's replica rejected
  * @param expiredRequests requests dropped because their deadline had passed
- * @param parkedRequests requests of coordinators that had to wait for a newer ring, or for a backup's snapshots
- * @param overloaded calls refused because too many were pending
- * @param hintsKept hints for owners that missed a write, durable on this node
- * @param hintsRefused hints that were not kept: what they held is left to anti-entropy
- * @param standInsCounted hints that counted towards a level in an owner's place: in sloppy quorums and at ANY
- * @param backgroundRepairs writes sent to stale owners after a read at ONE had been answered, found by a sample
- * @param slowCalls calls that took {@link QuorumSettings#slowThreshold} or longer, each key on its own
- * @param changes atomic operations done
- * @param changesFailed atomic operations that failed
- * @param changesUnknown of calls at SERIAL and atomic operations, those of which it is unknown whether they took effect
- * @param changeConflicts proposals of atomic operations that met a greater ballot or cell
- * @param changesCombined atomic operations that waited for others on their key, to be applied with those that wait
- * @param changesInOneTrip proposals accepted by a ballot that had been promised with the one before
- * @param outbidHere ballots and cells of atomic operations that this shard's replica refused
- * @param pending calls on their way
+ * @param parkedRequests coordinator requests that had to wait for a newer ring or for a backup's snapshots
+ * @param overloaded requests rejected because too many were pending
+ * @param hintsStored hints stored durably on this node
+ * @param hintsRejected hints that could not be stored; anti-entropy repairs those writes
+ * @param hintedAcks hints that counted as acknowledgements, in sloppy quorums and at ANY
+ * @param backgroundRepairs repair writes sent after a sampled read at ONE had completed
+ * @param slowCalls requests that took at least {@link QuorumSettings#slowThreshold}, counted per key
+ * @param changes successful atomic operations
+ * @param changesFailed failed atomic operations
+ * @param changesUnknown atomic operations and SERIAL requests that failed with an unknown outcome
+ * @param changeConflicts Paxos proposals that met a higher ballot or a newer cell
+ * @param changesCombined atomic operations queued behind others on the same key, to be applied as a batch
+ * @param changesInOneTrip proposals that skipped the prepare phase because their ballot was already promised
+ * @param ballotsRejected Paxos prepare and accept requests whose ballot this shard's replica rejected
+ * @param pending requests in flight
  */
 public record QuorumStatistics(
         long reads,
@@ -40,13 +40,13 @@ public record QuorumStatistics(
         long hedges,
         long restamps,
         long reroutes,
-        long replicaRefusals,
+        long replicaRejections,
         long expiredRequests,
         long parkedRequests,
         long overloaded,
-        long hintsKept,
-        long hintsRefused,
-        long standInsCounted,
+        long hintsStored,
+        long hintsRejected,
+        long hintedAcks,
         long backgroundRepairs,
         long slowCalls,
         long changes,
@@ -55,5 +55,5 @@ public record QuorumStatistics(
         long changeConflicts,
         long changesCombined,
         long changesInOneTrip,
-        long outbidHere,
+        long ballotsRejected,
         long pending) {}

@@ -18,40 +18,42 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operations that wait, applied to what a key holds, each to what the one before has left; and those that turn out to have been done before.
+ * Applies a key's queued atomic operations in order to produce one proposal, skipping retries that have already taken
+ * effect.
  *
- * <p>A client that hears nothing sends an operation again by way of another node, under the name that it had first. Owners keep with each cell
- * which operations it is the result of ({@link Link#operations}), and what they answered. They are asked in the first phase whether what they
- * hold is a result of those that wait; one that is gets the answer of then, and is not applied. One that has been sent again leaves its answer with
- * them even when it has changed nothing, or the former attempt could still take effect. The outcome is unknown if a plain write has
- * replaced a cell that may contain the operation ({@link PeerReply.History}).
+ * <p>A client that gets no reply retries through another node with the same operation id. With each cell, replicas
+ * record the operations that produced it ({@link Link#operations}) and their results. The prepare phase asks whether
+ * the current cell includes any queued operation. Such an operation gets its original result and is not applied again.
+ * A retry records its result even if it changes nothing, because the previous attempt could otherwise still take
+ * effect. The outcome is unknown if a plain write has replaced a cell that may contain the operation
+ * ({@link PeerReply.History}).
  */
 final class CasBatch {
 
-    /** Operations that are applied together. */
-    static final int MOST = 256;
+    /** Maximum number of operations applied in one batch. */
+    static final int MAX_OPERATIONS = 256;
 
     private final CallContext context;
-    private final CasQueue waiting;
+    private final CasQueue queue;
     private final @Nullable Cell current;
     private final Version ballot;
     private final long wallMillis;
-    /** Those that have been done before, once the result is accepted. */
-    private final List<Applied<?>> established = new ArrayList<>();
+    /** Operations that an earlier attempt applied. They complete when this proposal is accepted. */
+    private final List<Applied<?>> alreadyApplied = new ArrayList<>();
 
     private final List<Applied<?>> applied = new ArrayList<>();
     private Cell state;
     private boolean isChanged;
 
-    private @Nullable GroupLock lock;
+    private @Nullable TransactionLock lock;
 
     /**
-     * @param current what the key holds
-     * @param ballot the version of what it is to hold
+     * @param current the key's current cell, or null
+     * @param ballot the version of the new cell
      */
-    CasBatch(CallContext context, CasQueue waiting, @Nullable Cell current, Version ballot) {
+    CasBatch(CallContext context, CasQueue queue, @Nullable Cell current, Version ballot) {
         this.context = context;
-        this.waiting = waiting;
+        this.queue = queue;
         this.current = current;
         this.ballot = ballot;
         this.wallMillis = context.wallMillis();
@@ -59,82 +61,84 @@ final class CasBatch {
     }
 
     /**
-     * Finds the operations that what the key holds is a result of: those that were in doubt here, and those of which owners say so that hold it.
+     * Finds the operations that the current cell already includes, using this proposer's in-doubt proposals and the
+     * replicas' promises.
      *
-     * @param unknown the failure of those of which nobody knows any more
+     * @param unknown the failure for operations whose outcome can no longer be determined
      */
-    void recall(CasDoubts doubts, PromisedCopies promised, Failure unknown) {
+    void findAlreadyApplied(InDoubtProposals doubts, PrepareResponses promised, Failure unknown) {
         switch (doubts.resolve(current, promised)) {
-            case CasDoubts.Fate.NotDone ignored -> {}
-            case CasDoubts.Fate.Done done -> established.addAll(done.applied());
-            // A plain write has come over it, or too much has happened since.
-            case CasDoubts.Fate.Forgotten forgotten -> forgotten.calls().forEach(call -> waiting.fail(call, unknown));
+            case InDoubtProposals.Resolution.NotDone ignored -> {}
+            case InDoubtProposals.Resolution.Done done -> alreadyApplied.addAll(done.applied());
+            // A plain write replaced the cell, or its lineage has been discarded.
+            case InDoubtProposals.Resolution.Unknown forgotten ->
+                forgotten.calls().forEach(call -> queue.fail(call, unknown));
         }
-        for (CasCall<?> call : waiting.all()) {
+        for (CasCall<?> call : queue.all()) {
             Origin origin = call.origin();
-            if (origin == null || current == null || call.isAnswered() || isEstablished(call)) {
+            if (origin == null || current == null || call.isCompleted() || isAlreadyApplied(call)) {
                 continue;
             }
-            PeerReply.Done done = promised.doneIn(current, origin.version());
-            if (done != null && done.isWhole()) {
-                established.add(call.recalled(done));
-            } else if (done != null || (origin.again() && !promised.isKnownNotIn(current, origin.version()))) {
-                waiting.fail(call, unknown);
+            PeerReply.AppliedOperation done = promised.recordedResult(current, origin.version());
+            if (done != null && done.hasFullResult()) {
+                alreadyApplied.add(call.restoreResult(done));
+            } else if (done != null || (origin.isRetry() && !promised.isProvenNotApplied(current, origin.version()))) {
+                queue.fail(call, unknown);
             }
         }
     }
 
-    private boolean isEstablished(CasCall<?> call) {
-        return established.stream().anyMatch(done -> done.call() == call);
+    private boolean isAlreadyApplied(CasCall<?> call) {
+        return alreadyApplied.stream().anyMatch(done -> done.call() == call);
     }
 
-    /** Applies all that wait, or as many as go together. */
+    /** Applies the queued operations, up to the batch limit. */
     void applyAll() {
         long nowNanos = context.now();
-        Set<Version> names = new HashSet<>();
-        established.forEach(done -> isFirst(done.call(), names));
-        for (CasCall<?> call : waiting.all()) {
-            // It may have been done before, whatever its client knows. It is for the next round.
-            boolean isUnclear = call.origin() != null && !waiting.isAskedAbout(call);
-            if (call.isAnswered() || isEstablished(call) || isUnclear) {
+        Set<Version> operationIds = new HashSet<>();
+        alreadyApplied.forEach(done -> isFirst(done.call(), operationIds));
+        for (CasCall<?> call : queue.all()) {
+            // Even a first attempt may be a duplicate. Defer it until a prepare request has asked the replicas.
+            boolean needsDuplicateCheck = call.origin() != null && !queue.isCheckedForDuplicates(call);
+            if (call.isCompleted() || isAlreadyApplied(call) || needsDuplicateCheck) {
                 continue;
             }
-            if (!isFirst(call, names)) {
-                // The same has come twice: the next round finds it done.
-                call.mayHaveBeenDone();
+            if (!isFirst(call, operationIds)) {
+                // Duplicate within this batch. The next round will find it already applied.
+                call.markPossibleRetry();
                 continue;
             }
-            if (applied.size() == MOST) {
+            if (applied.size() == MAX_OPERATIONS) {
                 break;
             }
-            GroupLock met = GroupLock.of(state);
-            if (met == null || call.passes(met)) {
+            TransactionLock heldLock = TransactionLock.of(state);
+            if (heldLock == null || call.canBypass(heldLock)) {
                 apply(call, nowNanos);
             } else {
-                lock = met;
+                lock = heldLock;
             }
         }
     }
 
-    /** Whether it is the first of its name, or has none. */
-    private static boolean isFirst(CasCall<?> call, Set<Version> names) {
+    /** Adds the operation's id to {@code operationIds}, and returns whether the id is new or the operation has none. */
+    private static boolean isFirst(CasCall<?> call, Set<Version> operationIds) {
         Origin origin = call.origin();
-        return origin == null || names.add(origin.version());
+        return origin == null || operationIds.add(origin.version());
     }
 
     private void apply(CasCall<?> call, long nowNanos) {
         Cell.Live held = Cell.visible(state, wallMillis);
-        Applied<?> one = call.apply(Cell.valueOrTombstone(state, wallMillis), wallMillis, nowNanos);
-        Failure refusal = !call.isStep() && one.step() instanceof ChangeFunction.Step.Put<?> put
-                ? context.limits().refusalToReplace(call.track().key(), put.value(), held)
+        Applied<?> operation = call.apply(Cell.valueOrTombstone(state, wallMillis), wallMillis, nowNanos);
+        Failure rejection = !call.isTransactionStep() && operation.step() instanceof ChangeFunction.Step.Put<?> put
+                ? context.limits().replacementRejection(call.trace().key(), put.value(), held)
                 : null;
-        if (refusal != null) {
-            waiting.fail(call, refusal);
+        if (rejection != null) {
+            queue.fail(call, rejection);
             return;
         }
-        applied.add(one);
+        applied.add(operation);
         Version lastChange = call.isRewrite() ? state.lastChange() : ballot;
-        switch (one.step()) {
+        switch (operation.step()) {
             case ChangeFunction.Step.Keep<?> ignored -> {}
             case ChangeFunction.Step.Put<?> put -> {
                 state = new Cell.Live(ballot, put.expiresAtMillis(), put.value(), lastChange);
@@ -149,37 +153,37 @@ final class CasBatch {
     }
 
     boolean isEmpty() {
-        return applied.isEmpty() && established.isEmpty();
+        return applied.isEmpty() && alreadyApplied.isEmpty();
     }
 
-    /** Returns the lock that operations wait for, which have not been applied; null when there is none. */
+    /** Returns the transaction lock that blocked some operations, or null if none was blocked. */
     @Nullable
-    GroupLock lock() {
+    TransactionLock lock() {
         return lock;
     }
 
-    /** Returns whether no other coordinator may be at any of its operations. */
-    boolean isOfNobodyElse() {
-        return established.isEmpty()
-                && applied.stream().noneMatch(one -> one.call().isRivalled());
+    /** Returns whether no other coordinator can be running any of these operations. */
+    boolean hasNoPossibleDuplicates() {
+        return alreadyApplied.isEmpty()
+                && applied.stream().noneMatch(operation -> operation.call().isPossibleRetry());
     }
 
-    boolean isToBeFollowed() {
-        return applied.stream().anyMatch(one -> one.call().isToBeFollowed());
+    boolean expectsFollowUp() {
+        return applied.stream().anyMatch(operation -> operation.call().expectsFollowUp());
     }
 
     boolean isChanged() {
         return isChanged;
     }
 
-    /** Returns all operations, those that had been done before first. */
+    /** Returns all operations, starting with those that an earlier attempt applied. */
     List<Applied<?>> operations() {
-        List<Applied<?>> all = new ArrayList<>(established);
+        List<Applied<?>> all = new ArrayList<>(alreadyApplied);
         all.addAll(applied);
         return all;
     }
 
-    /** Returns what the key holds; null when nothing is there. */
+    /** Returns the key's cell before this batch, or null if it had none. */
     @Nullable
     Cell current() {
         return current;
@@ -190,9 +194,9 @@ final class CasBatch {
         return state;
     }
 
-    /** Returns what the key holds, under the new ballot. */
-    Cell asBefore() {
-        // A ghost stays one: a tombstone would be told as a deletion.
+    /** Returns the unchanged value with the ballot as its version. */
+    Cell unchangedCell() {
+        // Preserve a ghost entry: a tombstone would be reported as a deletion.
         Cell.Live visible = Cell.isGhost(current) ? (Cell.Live) current : Cell.visible(current, wallMillis);
         return visible == null
                 ? new Cell.Tombstone(ballot, state.lastChange())
@@ -200,19 +204,19 @@ final class CasBatch {
     }
 
     /**
-     * Returns what the result is made of; and what that was made of, unless it is settled: then those who accept this one may not know, and be asked by
-     * somebody who is in doubt.
+     * Returns the link from the result to its parent cell. If the parent is not settled, also includes its ancestors,
+     * which the acceptors may not know but may need to resolve an in-doubt proposal.
      *
-     * @param isSettled whether no other operation can miss what the key holds
+     * @param isSettled whether every later operation is certain to see the current cell
      */
-    List<Link> lineage(Cell result, boolean isSettled, PromisedCopies promised) {
-        List<PeerReply.Done> done = operations().stream()
-                .map(Applied::toBeKept)
+    List<Link> lineage(Cell result, boolean isSettled, PrepareResponses promised) {
+        List<PeerReply.AppliedOperation> done = operations().stream()
+                .map(Applied::deduplicationRecord)
                 .filter(Objects::nonNull)
                 .toList();
         List<Link> lineage = new ArrayList<>();
         Link link = new Link(result.version(), current == null ? null : current.version(), done);
-        while (link != null && lineage.size() <= CasAcceptor.FEW_LINKS) {
+        while (link != null && lineage.size() <= CasAcceptor.MAX_ANCESTOR_LINKS) {
             lineage.add(link);
             link = isSettled || link.basis() == null ? null : promised.linkOf(link.basis());
         }

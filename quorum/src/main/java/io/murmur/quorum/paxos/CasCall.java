@@ -16,49 +16,49 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One atomic operation from when it comes to its answer. It may be applied to several cells before one of the results is accepted.
+ * One atomic operation from arrival to completion. Its function may run in several rounds before a result is accepted.
  *
- * @param <R> what its change answers
+ * @param <R> the result type of the function
  */
 public final class CasCall<R> {
 
-    /** Who waits for it; one of the two is called, once. */
-    public interface Told<R> {
+    /** Receives the outcome. Exactly one method is called, once. */
+    public interface Callback<R> {
         /**
-         * @param version of the cell that was left, or found; null when there was none
-         * @param holders owners that hold it
-         * @param required owners that were needed
+         * @param version the version of the cell that was written or read, or null if the key had none
+         * @param holders the number of replicas that hold the cell
+         * @param required the number of replicas required
          */
-        void done(R answer, @Nullable Version version, int holders, int required);
+        void onSuccess(R result, @Nullable Version version, int holders, int required);
 
-        void failed(Failure failure);
+        void onFailure(Failure failure);
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(CasCall.class);
 
-    private final TraceRecorder track;
+    private final TraceRecorder trace;
     private final ChangeFunction<R> change;
-    private final Told<R> told;
-    private final List<Runnable> behind = new ArrayList<>(0);
-    /** Of a client that may send it again; null when nobody will. */
+    private final Callback<R> callback;
+    private final List<Runnable> completionListeners = new ArrayList<>(0);
+    /** Identifies the operation across retries; null if the client supplied no id. */
     private @Nullable Origin origin;
 
-    private boolean isAnswered;
+    private boolean isCompleted;
     private @Nullable Timer deadline;
 
-    CasCall(TraceRecorder track, ChangeFunction<R> change, Told<R> told, @Nullable Origin origin) {
-        this.track = track;
+    CasCall(TraceRecorder trace, ChangeFunction<R> change, Callback<R> callback, @Nullable Origin origin) {
+        this.trace = trace;
         this.change = change;
-        this.told = told;
+        this.callback = callback;
         this.origin = origin;
     }
 
-    TraceRecorder track() {
-        return track;
+    TraceRecorder trace() {
+        return trace;
     }
 
-    /** Whether it is a step of a change of several keys: that is done however late, and whatever the limits say. */
-    boolean isStep() {
+    /** Returns whether this is a transaction step, which is exempt from the size limits and the start delay limit. */
+    boolean isTransactionStep() {
         return change instanceof TransactionStep<?>;
     }
 
@@ -67,19 +67,19 @@ public final class CasCall<R> {
         return change.isRewrite();
     }
 
-    /** Whether others wait until it has been done. */
+    /** Returns whether other operations are blocked until this one completes. */
     boolean isUrgent() {
         return TransactionStep.isUrgent(change);
     }
 
-    /** Whether the key will be changed once more by this shard, soon. */
-    boolean isToBeFollowed() {
-        return change instanceof TransactionStep<?> step && step.isToBeFollowed();
+    /** Returns whether this shard will soon change the key again. */
+    boolean expectsFollowUp() {
+        return change instanceof TransactionStep<?> step && step.expectsFollowUp();
     }
 
-    /** Whether it need not wait for the change of several keys that has taken this one. */
-    boolean passes(GroupLock lock) {
-        return change instanceof TransactionStep<?> step && step.passes(lock);
+    /** Returns whether this operation may run while a transaction holds {@code lock}. */
+    boolean canBypass(TransactionLock lock) {
+        return change instanceof TransactionStep<?> step && step.canBypass(lock);
     }
 
     @Nullable
@@ -87,102 +87,105 @@ public final class CasCall<R> {
         return origin;
     }
 
-    /** From now on owners are to say whether it has been done. */
-    void mayHaveBeenDone() {
-        if (origin != null && !origin.again()) {
+    /** Marks the operation as a possible retry, so that replicas check whether it has already been applied. */
+    void markPossibleRetry() {
+        if (origin != null && !origin.isRetry()) {
             origin = new Origin(origin.version(), origin.sinceNanos(), true);
         }
     }
 
     /**
-     * Whether the same may be under way elsewhere: then its answer is to be known there even when nothing has changed, or it could yet take effect
-     * once the answer has been given.
+     * Returns whether another attempt may be in flight elsewhere. If so, even a no-op result must be replicated, or the
+     * other attempt could take effect after the reply.
      */
-    boolean isRivalled() {
-        return origin != null && origin.again();
+    boolean isPossibleRetry() {
+        return origin != null && origin.isRetry();
     }
 
-    /** It has been done by way of another coordinator, or when it came before. */
-    Applied<R> recalled(PeerReply.Done done) {
-        return new Applied<>(this, new ChangeFunction.Step.Remove<>(change.recalled(done.value())), false);
+    /** Restores the result of an earlier attempt, made through this or another coordinator. */
+    Applied<R> restoreResult(PeerReply.AppliedOperation done) {
+        return new Applied<>(this, new ChangeFunction.Step.Remove<>(change.decodeResult(done.value())), false);
     }
 
     /**
-     * What came of applying it once.
+     * The tentative result of applying the operation in one round.
      *
-     * @param isTooLate whether it has changed nothing because its client may have sent it again: it fails, once nothing of a former try can take effect
+     * @param isTooLate whether the change was suppressed because the client may have retried; the operation fails once
+     *     no earlier proposal can take effect
      */
     record Applied<R>(CasCall<R> call, ChangeFunction.Step<R> step, boolean isTooLate) {
 
-        /** What owners are to know of it, once the result is accepted; null when there is nothing to know. */
-        PeerReply.@Nullable Done toBeKept() {
+        /** Returns the record that replicas store to deduplicate retries, or null if none is needed. */
+        PeerReply.@Nullable AppliedOperation deduplicationRecord() {
             Origin origin = call.origin;
-            if (origin == null || (step instanceof ChangeFunction.Step.Keep<?> && !origin.again())) {
+            if (origin == null || (step instanceof ChangeFunction.Step.Keep<?> && !origin.isRetry())) {
                 return null;
             }
-            byte[] value = call.change.kept(step.answer());
-            boolean isWhole = value == null || value.length <= PeerReply.MAX_ANSWER_BYTES;
-            return new PeerReply.Done(origin.version(), isWhole, isWhole ? value : null);
+            byte[] value = call.change.encodeResult(step.answer());
+            boolean isWhole = value == null || value.length <= PeerReply.MAX_RESULT_BYTES;
+            return new PeerReply.AppliedOperation(origin.version(), isWhole, isWhole ? value : null);
         }
 
-        void done(@Nullable Version version, int holders, int required) {
+        void complete(@Nullable Version version, int holders, int required) {
             if (isTooLate) {
                 call.fail(new Failure.Timeout(0, required, Failure.Effect.NONE));
-            } else if (call.end()) {
-                guarded(() -> call.told.done(step.answer(), version, holders, required));
-                call.behind.forEach(Runnable::run);
+            } else if (call.markCompleted()) {
+                runSafely(() -> call.callback.onSuccess(step.answer(), version, holders, required));
+                call.completionListeners.forEach(Runnable::run);
             }
         }
     }
 
-    /** Applies it, unless it is too late for that. */
+    /** Runs the function. Suppresses its change if the operation has no id and its client may already have retried. */
     Applied<R> apply(Cell current, long wallMillis, long nowNanos) {
         ChangeFunction.Step<R> step = change.applyToCell(current, wallMillis);
-        boolean isTooLate = origin == null && !isStep() && nowNanos - track.startedNanos() > CallTimes.UNNAMED_NANOS;
+        boolean isTooLate = origin == null
+                && !isTransactionStep()
+                && nowNanos - trace.startedNanos() > CallTimes.MAX_START_DELAY_NANOS;
         return new Applied<>(this, isTooLate ? new ChangeFunction.Step.Keep<>(step.answer()) : step, isTooLate);
     }
 
     void fail(Failure failure) {
-        if (end()) {
-            guarded(() -> told.failed(failure));
-            behind.forEach(Runnable::run);
+        if (markCompleted()) {
+            runSafely(() -> callback.onFailure(failure));
+            completionListeners.forEach(Runnable::run);
         }
     }
 
-    /** Others wait for the same round, and the next one follows it, whatever becomes of one answer. */
-    private static void guarded(Runnable telling) {
+    /** Runs a callback and logs any exception, which must not affect other operations or the next round. */
+    private static void runSafely(Runnable task) {
         try {
-            telling.run();
+            task.run();
         } catch (RuntimeException e) {
-            LOG.error("whoever was told the outcome of an atomic operation has failed", e);
+            LOG.error("the callback of an atomic operation threw an exception", e);
         }
     }
 
-    private boolean end() {
-        if (isAnswered) {
+    private boolean markCompleted() {
+        if (isCompleted) {
             return false;
         }
-        isAnswered = true;
+        isCompleted = true;
         if (deadline != null) {
             deadline.cancel();
         }
         return true;
     }
 
-    /** Runs this once it has been answered. */
-    public void whenAnswered(Runnable then) {
-        if (isAnswered) {
-            then.run();
+    /** Runs {@code listener} after this operation completes, or immediately if it already has. */
+    public void whenCompleted(Runnable listener) {
+        if (isCompleted) {
+            listener.run();
         } else {
-            behind.add(then);
+            completionListeners.add(listener);
         }
     }
 
-    boolean isAnswered() {
-        return isAnswered;
+    boolean isCompleted() {
+        return isCompleted;
     }
 
-    void endsAt(Timer timer) {
+    void setDeadlineTimer(Timer timer) {
         deadline = timer;
     }
 }

@@ -38,17 +38,18 @@ public final class CasCoordinator {
 
     /**
      * @param sendBatches sends the batched reads and writes, which an atomic operation must not overtake
-     * @param settleLock tries to finish the transaction that has locked a key; called repeatedly while the lock stays
+     * @param resolveLock tries to finish the transaction that has locked a key; called repeatedly while the lock stays
      */
-    public CasCoordinator(CallContext context, Runnable sendBatches, BiConsumer<Key, GroupLock> settleLock) {
+    public CasCoordinator(CallContext context, Runnable sendBatches, BiConsumer<Key, TransactionLock> resolveLock) {
         this.context = context;
         this.sendBatches = sendBatches;
-        this.shared = new CasProposer.Shared(new PreparedBallot.Kept(), new CasTurns(), settleLock, proposers::remove);
+        this.shared = new CasProposer.Shared(
+                new PreparedBallot.Registry(), new CasFairness(), resolveLock, proposers::remove);
         this.writeTimeoutNanos = context.settings().writeTimeout().toNanos();
     }
 
     /**
-     * Applies a function to a key atomically, and calls {@code then} exactly once.
+     * Applies a function to a key atomically, and calls {@code callback} exactly once.
      *
      * @param origin the identity of the operation if its client may retry it, otherwise null
      */
@@ -58,107 +59,95 @@ public final class CasCoordinator {
             long deadlineNanos,
             ChangeFunction<R> change,
             @Nullable Origin origin,
-            Consumer<CasOutcome<R>> then) {
+            Consumer<CasOutcome<R>> callback) {
         CacheSettings cache = context.settings().caches().get(key.cache());
-        // Others wait for what has begun to be ended, however many they are.
-        Failure refusal =
-                context.limits().refusal(key, cache, TransactionStep.isUrgent(change) ? 0 : context.pendingCalls());
-        if (refusal != null || cache == null) {
-            then.accept(new CasOutcome.Failed<>(refusal == null ? QuorumFailures.unknownCache(key.cache()) : refusal));
+        // Urgent transaction steps bypass the overload limit, because other operations wait for them.
+        Failure rejection =
+                context.limits().rejection(key, cache, TransactionStep.isUrgent(change) ? 0 : context.pendingCalls());
+        if (rejection != null || cache == null) {
+            callback.accept(
+                    new CasOutcome.Failed<>(rejection == null ? QuorumFailures.unknownCache(key.cache()) : rejection));
             return;
         }
-        ReplicaPlan placement = context.plans().placement(key, cache.replicas());
-        OperationCaller<R> operation = new OperationCaller<>(context.slowCalls(), then);
-        TraceRecorder track = context.track(
-                Trace.Kind.CHANGE,
-                sinceNanos,
-                deadlineNanos,
-                key,
-                Level.SERIAL,
-                placement,
-                writeTimeoutNanos,
-                operation);
+        ReplicaPlan plan = context.plans().plan(key, cache.replicas());
+        OperationCaller<R> operation = new OperationCaller<>(context.slowCalls(), callback);
+        TraceRecorder trace = context.startTrace(
+                Trace.Kind.CHANGE, sinceNanos, deadlineNanos, key, Level.SERIAL, plan, writeTimeoutNanos, operation);
         change(
-                track,
-                placement,
+                trace,
+                plan,
                 change,
-                operation.of(track, context.counters()),
-                context.times().aged(origin));
+                operation.newCallback(trace, context.counters()),
+                context.times().markRetryIfDelayed(origin));
     }
 
     /** Runs a client's atomic operation. */
-    public void change(ClientRequest.Change asked, Caller caller) {
-        Key key = asked.key();
+    public void change(ClientRequest.Change request, Caller caller) {
+        Key key = request.key();
         CacheSettings cache = context.settings().caches().get(key.cache());
-        Failure refusal = context.refusal(key, cache);
-        if (refusal == null) {
-            refusal = context.limits().refusal(asked.operation());
+        Failure rejection = context.rejection(key, cache);
+        if (rejection == null) {
+            rejection = context.limits().rejection(request.operation());
         }
-        if (refusal != null || cache == null) {
-            caller.reject(key, refusal);
+        if (rejection != null || cache == null) {
+            caller.reject(key, rejection);
             return;
         }
-        ReplicaPlan placement = context.plans().placement(key, cache.replicas());
-        long deadlineNanos = context.times().deadline(asked.deadlineNanos(), asked.origin());
-        TraceRecorder track = context.track(
-                Trace.Kind.CHANGE,
-                context.now(),
-                deadlineNanos,
-                key,
-                Level.SERIAL,
-                placement,
-                writeTimeoutNanos,
-                caller);
+        ReplicaPlan plan = context.plans().plan(key, cache.replicas());
+        long deadlineNanos = context.times().deadline(request.deadlineNanos(), request.origin());
+        TraceRecorder trace = context.startTrace(
+                Trace.Kind.CHANGE, context.now(), deadlineNanos, key, Level.SERIAL, plan, writeTimeoutNanos, caller);
         change(
-                track,
-                placement,
-                new ClientOperation(asked.operation(), cache.timeToLive()),
-                new CasCall.Told<ClientOperation.Answer>() {
+                trace,
+                plan,
+                new ClientOperation(request.operation(), cache.timeToLive()),
+                new CasCall.Callback<ClientOperation.Outcome>() {
                     @Override
-                    public void done(
-                            ClientOperation.Answer answer, @Nullable Version version, int holders, int required) {
+                    public void onSuccess(
+                            ClientOperation.Outcome answer, @Nullable Version version, int holders, int required) {
                         context.counters().countChange();
-                        track.heldBy(holders);
-                        track.end(answer.result(version));
+                        trace.setReplicaCount(holders);
+                        trace.end(answer.result(version));
                     }
 
                     @Override
-                    public void failed(Failure failure) {
+                    public void onFailure(Failure failure) {
                         context.counters().countFailedChange();
-                        track.end(new Failed(failure));
+                        trace.end(new Failed(failure));
                     }
                 },
-                context.times().aged(asked.origin()));
+                context.times().markRetryIfDelayed(request.origin()));
     }
 
-    /** Queues an atomic operation of a call that has already started behind the other operations on its key. */
+    /** Queues an atomic operation that already has a trace behind the other operations on its key. */
     public <R> void change(
-            TraceRecorder track,
-            ReplicaPlan placement,
+            TraceRecorder trace,
+            ReplicaPlan plan,
             ChangeFunction<R> change,
-            CasCall.Told<R> told,
+            CasCall.Callback<R> callback,
             @Nullable Origin origin) {
-        CasCall<R> call = new CasCall<>(track, change, told, origin);
-        Failure refusal = context.clockGate().writeRefusal(Level.SERIAL, placement);
-        if (refusal == null) {
-            refusal = context.times().observe(origin);
+        CasCall<R> call = new CasCall<>(trace, change, callback, origin);
+        Failure rejection = context.clockGate().writeRejection(Level.SERIAL, plan);
+        if (rejection == null) {
+            rejection = context.times().observe(origin);
         }
-        if (refusal != null) {
-            call.fail(refusal);
+        if (rejection != null) {
+            call.fail(rejection);
             return;
         }
         sendBatches.run();
-        CasProposer underway = proposers.get(track.key());
-        if (underway == null) {
-            CasProposer first = new CasProposer(context, shared, track.key(), placement, call);
-            proposers.put(track.key(), first);
-            first.begin();
-        } else if (underway.isFull() && !call.isUrgent()) {
+        CasProposer existing = proposers.get(trace.key());
+        if (existing == null) {
+            CasProposer first = new CasProposer(context, shared, trace.key(), plan, call);
+            proposers.put(trace.key(), first);
+            first.start();
+        } else if (existing.isFull() && !call.isUrgent()) {
             context.counters().countOverload();
-            call.fail(new Failure.Overloaded(CasQueue.MOST + " operations on one key wait at the coordinator"));
+            call.fail(new Failure.Overloaded(
+                    CasQueue.MAX_OPERATIONS + " atomic operations are already queued for this key"));
         } else {
             context.counters().countCombinedChange();
-            underway.add(call);
+            existing.add(call);
         }
     }
 
@@ -175,47 +164,47 @@ public final class CasCoordinator {
 
     /** Forgets the ballot that was prepared in advance for {@code key}, or for all keys that a clear mark covers. */
     public void dropPreparedBallot(Key key) {
-        shared.leases().drop(key);
+        shared.preparedBallots().drop(key);
     }
 
     /** Reports that a read has found a transaction's lock, so that an abandoned transaction gets finished. */
-    public void lockFound(Key key, GroupLock lock) {
-        shared.settleLock().accept(key, lock);
+    public void lockFound(Key key, TransactionLock lock) {
+        shared.resolveLock().accept(key, lock);
     }
 
     /** Holds the outcome of an operation without a client request until its trace has ended, and then reports it. */
     private static final class OperationCaller<R> implements TraceRecorder.Caller {
 
         private final SlowCalls slowCalls;
-        private final Consumer<CasOutcome<R>> then;
+        private final Consumer<CasOutcome<R>> callback;
         private @Nullable CasOutcome<R> outcome;
 
-        OperationCaller(SlowCalls slowCalls, Consumer<CasOutcome<R>> then) {
+        OperationCaller(SlowCalls slowCalls, Consumer<CasOutcome<R>> callback) {
             this.slowCalls = slowCalls;
-            this.then = then;
+            this.callback = callback;
         }
 
         @Override
-        public void answer(Result result, @Nullable TraceRecorder track) {
-            slowCalls.addIfSlow(track);
-            then.accept(Objects.requireNonNull(outcome));
+        public void complete(Result result, @Nullable TraceRecorder trace) {
+            slowCalls.addIfSlow(trace);
+            callback.accept(Objects.requireNonNull(outcome));
         }
 
-        /** Returns what is to be told the outcome, and ends the call's trace with it. */
-        CasCall.Told<R> of(TraceRecorder track, QuorumCounters counters) {
-            return new CasCall.Told<>() {
+        /** Returns a callback that stores the outcome and ends the trace. */
+        CasCall.Callback<R> newCallback(TraceRecorder trace, QuorumCounters counters) {
+            return new CasCall.Callback<>() {
                 @Override
-                public void done(R answer, @Nullable Version version, int holders, int required) {
+                public void onSuccess(R answer, @Nullable Version version, int holders, int required) {
                     counters.countChange();
                     outcome = new CasOutcome.Done<>(answer, version, holders);
-                    track.end(new ClientReply.Value(null, version, holders));
+                    trace.end(new ClientReply.Value(null, version, holders));
                 }
 
                 @Override
-                public void failed(Failure failure) {
+                public void onFailure(Failure failure) {
                     counters.countFailedChange();
                     outcome = new CasOutcome.Failed<>(failure);
-                    track.end(new ClientReply.Failed(failure));
+                    trace.end(new ClientReply.Failed(failure));
                 }
             };
         }

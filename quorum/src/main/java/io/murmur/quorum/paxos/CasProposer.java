@@ -10,10 +10,10 @@ import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Origin;
-import io.murmur.protocol.Trace.Ask;
+import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.CallContext;
-import io.murmur.quorum.call.Pending;
+import io.murmur.quorum.call.PendingOperation;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCall.Applied;
@@ -27,44 +27,45 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The atomic operations of one key that this shard coordinates: CASPaxos (D. Rystsov, "CASPaxos: Replicated State Machines without logs",
- * 2018) over the owners' cells. The ballot of a proposal is the version of the cell that it writes, so that what has been accepted
- * is a cell like any other, and its write is all that owners need to become equal.
- *
+ * The CASPaxos proposer for one key (D. Rystsov, "CASPaxos: Replicated State Machines without logs", 2018). A
+ * proposal's ballot is the version of the cell that it writes, so an accepted value is an ordinary cell, and ordinary
+ * writes make the replicas converge.
  * <ol>
- *   <li><i>Prepare</i>: a majority of the owners promise a ballot, and say what they hold.
- *   <li>The greatest of these cells is what the key holds. All operations that wait are applied to it, each to what the one before has left.
- *   <li><i>Accept</i>: a majority stores the result, with the ballot as its version, unless a greater one has been promised meanwhile.
+ *   <li><i>Prepare</i>: a majority of the replicas promise a ballot and return their cells.
+ *   <li>The queued operations are applied, in order, to the newest of these cells.
+ *   <li><i>Accept</i>: a majority stores the result with the ballot as its version, unless a higher ballot has been
+ *       promised meanwhile.
  * </ol>
  *
- * <p>Nothing is written when nothing changes, and the cell, or that there is none, is <i>settled</i> at a majority ({@link CasAcceptor}): no
- * operation with a greater ballot can miss it. Otherwise the same value is accepted with the new ballot.
+ * <p>If nothing changes and the cell, or its absence, is <i>settled</i> on a majority ({@link CasAcceptor}), nothing is
+ * written: every operation with a higher ballot will see it. An unchanged value that is not settled is accepted again
+ * under the new ballot.
  *
- * <p>When the same shard goes on changing a key, owners promise its next ballot as they accept a cell ({@link PreparedBallot}). Then the second phase is
- * all there is: a majority has promised, and held just that cell as it did.
- *
+ * <p>When a shard changes a key repeatedly, replicas promise its next ballot as they accept a cell
+ * ({@link PreparedBallot}). The next proposal skips the prepare phase, because a majority held exactly that cell when
+ * it promised.
  * <h2>Plain writes</h2>
  *
- * <p>They go on as ever: a write needs nobody's leave. But one that comes below a promise counts for nobody, and is stamped anew above it. So
- * let x be settled at a majority, and an operation of a greater ballot prepared at another; they have an owner in common. Had it promised
- * before x came, x would not be settled there; so x came before, and the operation has seen it. Hence plain writes at majorities and
- * atomic operations are in one order, that of their versions, and none is lost to the other.
+ * <p>Plain writes do not run Paxos, but a write that arrives below a promised ballot is not acknowledged, and is
+ * restamped above it. Suppose that x is settled on one majority and a higher ballot is prepared on another. The
+ * majorities share a replica. Had that replica promised before x arrived, x would not be settled on it; so x arrived
+ * first, and the proposer saw it. Quorum writes and atomic operations are thus ordered by version, and neither loses
+ * the other's updates.
  *
- * <p>Two things are in classes of their own: cells that not enough owners may have accepted ({@link CasDoubts}), and operations that a
- * client sends twice ({@link CasBatch}).
+ * <p>{@link InDoubtProposals} resolves proposals with an unknown outcome, and {@link CasBatch} deduplicates client
+ * retries.
+ * <h2>Ring changes</h2>
  *
- * <h2>While the ring changes</h2>
- *
- * <p>A promise is one to coordinators that see the partition alike. So by another ring all begins with a new ballot, what was accepted of the
- * former one being in doubt.
+ * <p>A promise is valid only for one epoch of the partition. When the epoch changes, the proposer restarts with a new
+ * ballot, and any proposal in flight is in doubt.
  */
-final class CasProposer implements Pending {
+final class CasProposer implements PendingOperation {
 
-    /** So often is looked whether owners are back who know what has become of an operation. */
-    private static final Duration DOUBT_INTERVAL = Duration.ofMillis(100);
+    /** Interval for checking whether enough replicas are reachable again to resolve an in-doubt proposal. */
+    private static final Duration IN_DOUBT_POLL_INTERVAL = Duration.ofMillis(100);
 
     /** No request has this id. */
-    private static final long NONE = -1;
+    private static final long NO_REQUEST_ID = -1;
 
     private enum Phase {
         PREPARING,
@@ -76,14 +77,14 @@ final class CasProposer implements Pending {
     /**
      * The state that all proposers of one shard share.
      *
-     * @param leases the ballots that were prepared in advance
-     * @param settleLock called when an operation has to wait for a transaction's lock
-     * @param onEnd called when a proposer has answered all its operations
+     * @param preparedBallots the ballots that were prepared in advance
+     * @param resolveLock called when an operation has to wait for a transaction's lock
+     * @param onEnd called when a proposer has completed all its operations
      */
     record Shared(
-            PreparedBallot.Kept leases,
-            CasTurns turns,
-            BiConsumer<Key, GroupLock> settleLock,
+            PreparedBallot.Registry preparedBallots,
+            CasFairness fairness,
+            BiConsumer<Key, TransactionLock> resolveLock,
             BiConsumer<Key, CasProposer> onEnd) {}
 
     /**
@@ -102,132 +103,140 @@ final class CasProposer implements Pending {
     private final CallContext context;
     private final Shared shared;
     private final Key key;
-    private final CasQueue waiting;
-    private final CasDoubts doubts = new CasDoubts();
+    private final CasQueue queue;
+    private final InDoubtProposals doubts = new InDoubtProposals();
     private final CasTimer timer;
-    private final TakenKey taken;
-    private TraceRecorder track;
+    private final TransactionLockWaiter lockWaiter;
+    private TraceRecorder trace;
     private Phase phase = Phase.PAUSED;
     private CasRound round;
-    private long id = NONE;
+    private long id = NO_REQUEST_ID;
     private Version ballot;
     private long deadlineNanos;
     private @Nullable Proposal proposal;
-    /** Whether this shard has changed the key just before. */
+    /** Whether this shard has recently run another atomic operation on the key. */
     private boolean isFollowUp;
 
-    private boolean isPatienceShort;
+    private boolean isTimeoutShortened;
 
-    /** @param first the operation that it begins with */
-    CasProposer(CallContext context, Shared shared, Key key, ReplicaPlan placement, CasCall<?> first) {
+    /** @param first the first operation to queue */
+    CasProposer(CallContext context, Shared shared, Key key, ReplicaPlan plan, CasCall<?> first) {
         this.context = context;
         this.shared = shared;
         this.key = key;
-        this.waiting = new CasQueue(context);
-        this.timer = new CasTimer(context, shared.turns(), key);
-        this.taken = new TakenKey(context.environment().storage(), shared.settleLock(), key);
-        this.round = new CasRound(context, placement, false, 0);
-        this.track = first.track();
+        this.queue = new CasQueue(context);
+        this.timer = new CasTimer(context, shared.fairness(), key);
+        this.lockWaiter = new TransactionLockWaiter(context.environment().storage(), shared.resolveLock(), key);
+        this.round = new CasRound(context, plan, false, 0);
+        this.trace = first.trace();
         this.ballot = context.hybridClock().stamp();
         add(first);
     }
 
     @Override
-    public TraceRecorder track() {
-        return track;
+    public TraceRecorder trace() {
+        return trace;
     }
 
     @Override
-    public ReplicaPlan placement() {
-        return round.placement();
+    public ReplicaPlan plan() {
+        return round.plan();
     }
 
     boolean isFull() {
-        return waiting.isFull();
+        return queue.isFull();
     }
 
-    /** The operation that came last; null when none waits. */
+    /** Returns the most recently queued operation, or null if the queue is empty. */
     @Nullable
     CasCall<?> last() {
-        return waiting.last();
+        return queue.last();
     }
 
-    /** A further operation: of the next round, if one is under way. */
+    /** Queues an operation and starts its deadline timer. */
     void add(CasCall<?> call) {
-        waiting.add(call, phase == Phase.PREPARING);
-        long leftNanos = call.track().deadlineNanos() - context.now();
-        call.endsAt(context.timers().after(Duration.ofNanos(Math.max(0, leftNanos)), () -> expire(call)));
-        if (taken.isFreeTo(call)) {
-            begin();
+        queue.add(call, phase == Phase.PREPARING);
+        long remainingNanos = call.trace().deadlineNanos() - context.now();
+        call.setDeadlineTimer(
+                context.timers().after(Duration.ofNanos(Math.max(0, remainingNanos)), () -> expire(call)));
+        if (lockWaiter.canBypass(call)) {
+            start();
         }
     }
 
-    // ---- the first phase
+    // ---- prepare phase
 
-    /** Begins with a new ballot, by the ring of now. */
-    void begin() {
+    /** Starts a round with a new ballot, using the current ring. */
+    void start() {
         timer.stop();
-        taken.forget();
-        if (isEndedByTime()) {
+        lockWaiter.reset();
+        if (expireOverdue()) {
             return;
         }
-        CasCall<?> lead = waiting.lead();
-        deadlineNanos = waiting.latestDeadlineNanos();
-        if (lead == null) {
+        CasCall<?> oldest = queue.oldestPending();
+        deadlineNanos = queue.latestDeadlineNanos();
+        if (oldest == null) {
             end();
             return;
         }
-        track = lead.track();
-        if (isTheTurnOfOthers()) {
+        trace = oldest.trace();
+        if (yieldIfContended()) {
             return;
         }
-        waiting.noteRivals();
-        ReplicaPlan placement = round.placement();
-        if (context.plans().isOutdated(placement)) {
+        queue.markDelayedAsRetries();
+        ReplicaPlan plan = round.plan();
+        if (context.plans().isOutdated(plan)) {
             context.counters().countReroute();
-            placement = context.plans().placement(key, placement.replicas());
+            plan = context.plans().plan(key, plan.replicas());
         }
-        waiting.roundBegins();
-        PreparedBallot lease = shared.leases().take(key, placement.epoch());
-        isFollowUp = lease != null;
-        if (lease == null && doubts.isEmpty() && taken.isSeenHere(placement, waiting)) {
-            pause(CasTimer.LOCK_NANOS, this::begin);
+        queue.onRoundStart();
+        PreparedBallot prepared = shared.preparedBallots().take(key, plan.epoch());
+        isFollowUp = prepared != null;
+        if (prepared == null && doubts.isEmpty() && lockWaiter.isLockedLocally(plan, queue)) {
+            pause(CasTimer.LOCK_POLL_NANOS, this::start);
             return;
         }
-        if (lease != null && doubts.isEmpty() && waiting.areNewTo(lease) && goesOn(lease, placement)) {
+        if (prepared != null
+                && doubts.isEmpty()
+                && queue.canUsePreparedBallot(prepared)
+                && tryPreparedBallot(prepared, plan)) {
             return;
         }
         ballot = context.hybridClock().stamp();
-        if (nextRound(Phase.PREPARING, placement)) {
-            List<Origin> named = waiting.named(doubts.calls());
-            send(new PeerRequest.Prepare(id, placement.epoch(), deadlineNanos, key, ballot, doubts.since(), named));
+        if (nextRound(Phase.PREPARING, plan)) {
+            List<Origin> origins = queue.originsToCheck(doubts.calls());
+            send(new PeerRequest.Prepare(
+                    id, plan.epoch(), deadlineNanos, key, ballot, doubts.lowestVersion(), origins));
         }
     }
 
-    /** Then all begins when theirs is over; but for what is in doubt, and what has little time left. */
-    private boolean isTheTurnOfOthers() {
-        long nanos = timer.othersNanos(deadlineNanos);
-        if (nanos == 0 || !doubts.isEmpty() || waiting.isAnyUrgent()) {
+    /**
+     * Postpones the round if this shard is yielding a contended key to other coordinators, and returns whether it did.
+     * Does not yield with an in-doubt proposal, an urgent operation or a close deadline.
+     */
+    private boolean yieldIfContended() {
+        long nanos = timer.yieldNanos(deadlineNanos);
+        if (nanos == 0 || !doubts.isEmpty() || queue.isAnyUrgent()) {
             return false;
         }
-        pause(nanos, this::begin);
+        pause(nanos, this::start);
         return true;
     }
 
     /**
-     * The first phase has been done together with the second one before: a majority has accepted the cell and promised the next ballot with it.
+     * Tries to skip the prepare phase by using a ballot that a majority has already promised.
      *
-     * @return false when the first phase is needed
+     * @return false if a prepare phase is needed
      */
-    private boolean goesOn(PreparedBallot lease, ReplicaPlan placement) {
-        Version next = lease.next();
+    private boolean tryPreparedBallot(PreparedBallot prepared, ReplicaPlan plan) {
+        Version next = prepared.next();
         long now = context.wallMillis();
-        if (next == null || now - next.wallMillis() > PreparedBallot.LONGEST_MILLIS) {
+        if (next == null || now - next.wallMillis() > PreparedBallot.MAX_AGE_MILLIS) {
             return false;
         }
         ballot = next;
-        waiting.allAreNew();
-        CasBatch batch = new CasBatch(context, waiting, lease.cell(), ballot);
+        queue.skipDuplicateCheck();
+        CasBatch batch = new CasBatch(context, queue, prepared.cell(), ballot);
         batch.applyAll();
         if (phase == Phase.ENDED) {
             return true;
@@ -235,62 +244,62 @@ final class CasProposer implements Pending {
         if (!batch.isChanged()) {
             return false;
         }
-        accept(batch.cell(), batch, batch.lineage(batch.cell(), true, round.promised()), placement, true);
+        accept(batch.cell(), batch, batch.lineage(batch.cell(), true, round.promised()), plan, true);
         return true;
     }
 
-    /** @return whether there are enough owners for it */
-    private boolean nextRound(Phase phaseOfRound, ReplicaPlan placement) {
+    /** Sets up the next phase, and returns whether enough replicas are alive to run it. */
+    private boolean nextRound(Phase phaseOfRound, ReplicaPlan plan) {
         context.calls().close(id);
         phase = phaseOfRound;
         id = context.calls().open(this);
-        isPatienceShort = false;
+        isTimeoutShortened = false;
         round = new CasRound(
-                context,
-                placement,
-                phaseOfRound == Phase.ACCEPTING,
-                context.plans().alive(placement));
-        if (round.tally().isHopeless() && mayOwnersBeBack()) {
+                context, plan, phaseOfRound == Phase.ACCEPTING, context.plans().alive(plan));
+        if (round.responses().cannotSucceed() && waitForReplicas()) {
             return false;
         }
-        track.foundAway(placement, round.away());
-        if (round.tally().isHopeless()) {
+        trace.recordUnreachable(plan, round.unreachable());
+        if (round.responses().cannotSucceed()) {
             fail(round.unavailable());
             return false;
         }
-        timer.after(timer.silenceNanos(deadlineNanos), this::loseHope);
+        timer.after(timer.roundTimeoutNanos(deadlineNanos), this::onRoundTimeout);
         return true;
     }
 
-    /** Then all begins anew in a moment. Nothing of this round was sent, so nothing more is in doubt. */
-    private boolean mayOwnersBeBack() {
-        Timer again = round.whenOwnersMayBeBack(deadlineNanos, this::begin);
-        if (again == null && !doubts.calls().isEmpty()) {
-            // They alone can tell whether it has been done, however long they stay away.
-            again = context.timers().after(DOUBT_INTERVAL, this::begin);
+    /**
+     * Schedules a restart if unreachable replicas are worth waiting for, and returns whether it did. This phase has
+     * sent nothing, so its proposal is not in doubt.
+     */
+    private boolean waitForReplicas() {
+        Timer retry = round.scheduleLivenessRetry(deadlineNanos, this::start);
+        if (retry == null && !doubts.calls().isEmpty()) {
+            // Only those replicas can resolve the in-doubt proposal, so keep waiting until the deadline.
+            retry = context.timers().after(IN_DOUBT_POLL_INTERVAL, this::start);
         }
-        if (again == null) {
+        if (retry == null) {
             return false;
         }
         phase = Phase.PAUSED;
         context.calls().close(id);
-        timer.set(again);
+        timer.set(retry);
         proposal = null;
         return true;
     }
 
     private void send(PeerRequest request) {
-        CasRound now = round;
-        now.askOthers(track, request);
-        // The own copy last: it may answer at once, and that may end the round or begin the next.
-        if (round == now) {
-            now.askSelf(track, request);
+        CasRound current = round;
+        current.sendToPeers(trace, request);
+        // The local replica comes last: it may reply synchronously, which may end this round or start the next.
+        if (round == current) {
+            current.sendToSelf(trace, request);
         }
     }
 
     @Override
-    public void receive(long replyId, int place, PeerReply reply) {
-        if (replyId == id && phase != Phase.ENDED && round.take(place, reply)) {
+    public void receive(long replyId, int index, PeerReply reply) {
+        if (replyId == id && phase != Phase.ENDED && round.recordReply(index, reply)) {
             advance();
         }
     }
@@ -298,231 +307,238 @@ final class CasProposer implements Pending {
     private void advance() {
         switch (phase) {
             case PREPARING, ACCEPTING -> {
-                if (round.tally().isMet()) {
+                if (round.responses().isMet()) {
                     if (phase == Phase.PREPARING) {
-                        decide();
+                        onPromised();
                     } else {
                         accepted();
                     }
-                } else if (round.tally().isHopeless() && !round.mayAllRefuse()) {
-                    giveUpRound();
-                } else if (round.greater() != null && !isPatienceShort) {
-                    isPatienceShort = true;
-                    timer.after(timer.patienceNanos(deadlineNanos), this::loseHope);
+                } else if (round.responses().cannotSucceed() && !round.mayAllReject()) {
+                    abandonRound();
+                } else if (round.preemptingVersion() != null && !isTimeoutShortened) {
+                    isTimeoutShortened = true;
+                    timer.after(timer.preemptedTimeoutNanos(deadlineNanos), this::onRoundTimeout);
                 }
             }
             case PAUSED, ENDED -> {}
         }
     }
 
-    private void giveUpRound() {
-        if (context.plans().isOutdated(round.placement())) {
-            beginAnew(Reason.RING_CHANGE);
-        } else if (round.greater() != null) {
-            outbidBy(round.greater());
-        } else if (!round.isRingYetToCome()) {
-            noteDoubt();
+    private void abandonRound() {
+        if (context.plans().isOutdated(round.plan())) {
+            restart(Reason.RING_CHANGE);
+        } else if (round.preemptingVersion() != null) {
+            onPreempted(round.preemptingVersion());
+        } else if (!round.isAwaitingNewerRing()) {
+            recordInDoubt();
             fail(round.failure());
         }
     }
 
-    /** Somebody else has come first; whoever tries again at once may only keep the other from it. */
-    private void outbidBy(Version version) {
+    /**
+     * Handles a higher ballot. Backs off before retrying, because an immediate retry could livelock with the other
+     * proposer.
+     */
+    private void onPreempted(Version version) {
         long tooFarAhead = context.hybridClock().millisTooFarAhead(version);
-        noteDoubt();
+        recordInDoubt();
         if (tooFarAhead > 0) {
             fail(new Failure.ClockDrift(tooFarAhead, Effect.NONE));
             return;
         }
         context.hybridClock().observe(version);
         context.counters().countChangeConflict();
-        pause(timer.pauseNanos(round.beganNanos(), deadlineNanos), () -> {
-            track.beginAgain(Reason.CONFLICT, round.placement());
-            begin();
+        pause(timer.nextBackoffNanos(round.startedNanos(), deadlineNanos), () -> {
+            trace.startNextAttempt(Reason.CONFLICT, round.plan());
+            start();
         });
     }
 
-    private void pause(long nanos, Runnable then) {
+    private void pause(long nanos, Runnable callback) {
         phase = Phase.PAUSED;
         context.calls().close(id);
-        timer.after(nanos, then);
+        timer.after(nanos, callback);
     }
 
-    /** Owners take too long to wait for them. */
-    private void loseHope() {
-        if (round.greater() == null) {
-            track.timedOut(Ask.PREPARE, Ask.ACCEPT);
-            beginAnew(Reason.REPLACEMENT);
+    /** Abandons a phase whose replies take too long, and retries. */
+    private void onRoundTimeout() {
+        if (round.preemptingVersion() == null) {
+            trace.timedOut(Action.PREPARE, Action.ACCEPT);
+            restart(Reason.REPLACEMENT);
         } else {
-            outbidBy(round.greater());
+            onPreempted(round.preemptingVersion());
         }
     }
 
-    private void beginAnew(Reason why) {
-        noteDoubt();
-        track.beginAgain(why, round.placement());
-        begin();
+    private void restart(Reason reason) {
+        recordInDoubt();
+        trace.startNextAttempt(reason, round.plan());
+        start();
     }
 
-    /** What was being accepted has not been by enough owners. Unless all have refused, for good, it may yet count. */
-    private void noteDoubt() {
-        if (phase == Phase.ACCEPTING && proposal != null && round.mayBeTaken()) {
+    /** Records an abandoned proposal as in doubt, unless every replica has rejected it permanently. */
+    private void recordInDoubt() {
+        if (phase == Phase.ACCEPTING && proposal != null && round.mayBeAccepted()) {
             doubts.add(proposal.cell().version(), proposal.operations());
         }
         proposal = null;
     }
 
-    /** A majority has promised. */
-    private void decide() {
-        if (isEndedByTime()) {
+    /** Applies the queued operations once a majority has promised, and starts the accept phase if needed. */
+    private void onPromised() {
+        if (expireOverdue()) {
             return;
         }
-        Cell current = round.promised().greatest();
+        Cell current = round.promised().newest();
         if (current != null && !ballot.isAfter(current.version())) {
-            outbidBy(current.version());
+            onPreempted(current.version());
             return;
         }
-        if (waiting.noteRivals() || waiting.noteKnown(round.promised(), current)) {
-            begin();
+        if (queue.markDelayedAsRetries() || queue.markKnownAsRetries(round.promised(), current)) {
+            start();
             return;
         }
-        CasBatch batch = new CasBatch(context, waiting, current, ballot);
-        batch.recall(doubts, round.promised(), round.timeout(Effect.UNKNOWN));
+        CasBatch batch = new CasBatch(context, queue, current, ballot);
+        batch.findAlreadyApplied(doubts, round.promised(), round.timeout(Effect.UNKNOWN));
         batch.applyAll();
         if (phase != Phase.PREPARING) {
-            // Whoever was told of a failure may have been the last.
+            // Failing the last operation may have ended this proposer.
             return;
         }
         if (batch.isEmpty() && batch.lock() != null) {
-            // Steps of the change that has taken the key are done at once, and all others when it has been given back.
-            pause(CasTimer.LOCK_NANOS, this::begin);
-            taken.by(batch.lock());
+            // Steps of the transaction that holds the lock run immediately. Other operations wait for its release.
+            pause(CasTimer.LOCK_POLL_NANOS, this::start);
+            lockWaiter.onLockFound(batch.lock());
         } else if (batch.isEmpty()) {
-            begin();
-        } else if (!batch.isChanged() && doubts.isEmpty() && batch.isOfNobodyElse() && round.standsAsItIs(current)) {
-            stands(batch, current);
+            start();
+        } else if (!batch.isChanged()
+                && doubts.isEmpty()
+                && batch.hasNoPossibleDuplicates()
+                && round.canSkipAccept(current)) {
+            completeReadOnly(batch, current);
         } else {
-            Cell cell = batch.isChanged() ? batch.cell() : batch.asBefore();
+            Cell cell = batch.isChanged() ? batch.cell() : batch.unchangedCell();
             accept(
                     cell,
                     batch,
                     batch.lineage(cell, current == null || round.isSettled(current), round.promised()),
-                    round.placement(),
+                    round.plan(),
                     false);
         }
     }
 
     /**
-     * Nothing has changed, and nothing need be written. Whoever came while owners answered may have seen elsewhere what has been accepted since they
-     * did, and no accept of its own would tell: it is for the next round.
+     * Completes a read-only batch without an accept phase. Operations that arrived after the prepare request wait for
+     * the next round: their clients may have seen a newer value elsewhere, and only an accept phase would detect that.
      */
-    private void stands(CasBatch batch, @Nullable Cell current) {
+    private void completeReadOnly(CasBatch batch, @Nullable Cell current) {
         List<Applied<?>> inTime = batch.operations().stream()
-                .filter(applied -> waiting.cameInTime(applied.call()))
+                .filter(applied -> queue.arrivedBeforePrepare(applied.call()))
                 .toList();
-        shared.leases().keepUnused(key, current, ballot, round.placement().epoch());
-        done(inTime, current == null ? null : current.version(), Integer.bitCount(round.holdersOf(current)));
+        shared.preparedBallots().putUnused(key, current, ballot, round.plan().epoch());
+        complete(inTime, current == null ? null : current.version(), Integer.bitCount(round.holdersOf(current)));
     }
 
-    // ---- the second phase
+    // ---- accept phase
 
-    private void accept(Cell cell, CasBatch batch, List<Link> lineage, ReplicaPlan placement, boolean isInOneTrip) {
-        Version next = (isFollowUp || batch.isToBeFollowed()) && cell.weightBytes() <= PreparedBallot.MAX_BYTES
+    private void accept(Cell cell, CasBatch batch, List<Link> lineage, ReplicaPlan plan, boolean isInOneTrip) {
+        Version next = (isFollowUp || batch.expectsFollowUp()) && cell.weightBytes() <= PreparedBallot.MAX_BYTES
                 ? context.hybridClock().stamp()
                 : null;
         proposal = new Proposal(cell, batch.operations(), isInOneTrip, next);
-        if (nextRound(Phase.ACCEPTING, placement)) {
-            send(new PeerRequest.Accept(id, placement.epoch(), deadlineNanos, key, cell, lineage, next));
+        if (nextRound(Phase.ACCEPTING, plan)) {
+            send(new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, lineage, next));
         }
     }
 
     private void accepted() {
         Proposal accepted = Objects.requireNonNull(proposal);
-        if (round.leaveHints(id, track, accepted.cell())) {
-            id = NONE;
+        if (round.storeHints(id, trace, accepted.cell())) {
+            id = NO_REQUEST_ID;
         }
         doubts.clear();
         if (accepted.isInOneTrip()) {
             context.counters().countChangeInOneTrip();
         }
-        boolean hadConflict = timer.changed();
+        boolean hadConflict = timer.recordSuccess();
         if (!hadConflict) {
-            shared.leases()
-                    .keep(
+            shared.preparedBallots()
+                    .put(
                             key,
                             new PreparedBallot(
                                     accepted.cell(),
                                     accepted.next(),
-                                    round.placement().epoch(),
+                                    round.plan().epoch(),
                                     true));
         }
-        done(
+        complete(
                 accepted.operations(),
                 accepted.cell().version(),
-                Integer.bitCount(round.tally().acknowledged()));
+                Integer.bitCount(round.responses().acknowledged()));
     }
 
-    private void done(List<Applied<?>> all, @Nullable Version version, int holders) {
+    private void complete(List<Applied<?>> all, @Nullable Version version, int holders) {
         context.calls().close(id);
         timer.stop();
         phase = Phase.PAUSED;
         proposal = null;
-        timer.roundsBeginAnew();
-        int required = round.tally().required();
-        all.forEach(applied -> applied.done(version, holders, required));
+        timer.resetConflicts();
+        int required = round.responses().required();
+        all.forEach(applied -> applied.complete(version, holders, required));
         if (phase != Phase.ENDED) {
-            begin();
+            start();
         }
     }
 
-    // ---- ends
+    // ---- timeouts and failures
 
     private void expire(CasCall<?> call) {
-        if (call.isAnswered()) {
+        if (call.isCompleted()) {
             return;
         }
-        Set<CasCall<?>> doubtful = doubts.calls();
+        Set<CasCall<?>> inDoubt = doubts.calls();
         if (phase == Phase.ACCEPTING && proposal != null) {
-            CasDoubts.addChanging(proposal.operations(), doubtful);
+            InDoubtProposals.addModifying(proposal.operations(), inDoubt);
         }
-        if (call.track() == track) {
-            track.timedOut(Ask.PREPARE, Ask.ACCEPT);
+        if (call.trace() == trace) {
+            trace.timedOut(Action.PREPARE, Action.ACCEPT);
         }
-        waiting.fail(call, round.timeout(doubtful.contains(call) ? Effect.UNKNOWN : Effect.NONE));
-        if (phase != Phase.ENDED && waiting.areAllAnswered()) {
+        queue.fail(call, round.timeout(inDoubt.contains(call) ? Effect.UNKNOWN : Effect.NONE));
+        if (phase != Phase.ENDED && queue.areAllCompleted()) {
             end();
         }
     }
 
     /**
-     * Ends the operations whose deadline has passed, and returns whether none is left. Their timers do so as well, but after this node has stood still
-     * answers, and the timer of a further round, may come before those; and whoever has gone on elsewhere must not be done then.
+     * Fails the operations whose deadline has passed, and returns whether none is left. After a stall, replies or a
+     * retry timer can run before the deadline timers, and an operation that its client has abandoned must not be
+     * applied.
      */
-    private boolean isEndedByTime() {
+    private boolean expireOverdue() {
         long now = context.now();
-        for (CasCall<?> call : waiting.all()) {
-            if (now - call.track().deadlineNanos() >= 0) {
+        for (CasCall<?> call : queue.all()) {
+            if (now - call.trace().deadlineNanos() >= 0) {
                 expire(call);
             }
         }
         return phase == Phase.ENDED;
     }
 
-    /** None of those that wait can be done. */
+    /** Fails all queued operations. */
     private void fail(Failure failure) {
-        Set<CasCall<?>> doubtful = doubts.calls();
-        List<CasCall<?>> all = waiting.all();
+        Set<CasCall<?>> inDoubt = doubts.calls();
+        List<CasCall<?>> all = queue.all();
         Failure unknown = QuorumFailures.withUnknownEffect(failure, round.timeout(Effect.UNKNOWN));
         Failure none = QuorumFailures.withoutEffect(failure);
         end();
-        all.forEach(call -> waiting.fail(call, doubtful.contains(call) ? unknown : none));
+        all.forEach(call -> queue.fail(call, inDoubt.contains(call) ? unknown : none));
     }
 
     private void end() {
         phase = Phase.ENDED;
         context.calls().close(id);
         shared.onEnd().accept(key, this);
-        waiting.clear();
+        queue.clear();
         timer.stop();
     }
 
@@ -530,8 +546,8 @@ final class CasProposer implements Pending {
     public void ringChanged() {
         switch (phase) {
             case PREPARING, ACCEPTING -> {
-                if (context.plans().isOutdated(round.placement())) {
-                    beginAnew(Reason.RING_CHANGE);
+                if (context.plans().isOutdated(round.plan())) {
+                    restart(Reason.RING_CHANGE);
                 } else {
                     advance();
                 }

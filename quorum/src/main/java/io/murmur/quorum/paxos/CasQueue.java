@@ -17,28 +17,28 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Atomic operations of one key that wait to be done, in the order in which they came. */
+/** Queues the atomic operations of one key in arrival order. */
 final class CasQueue {
 
-    /** Operations of one key that may wait for each other. */
-    static final int MOST = 1024;
+    /** Maximum number of queued operations per key. */
+    static final int MAX_OPERATIONS = 1024;
 
     private final CallContext context;
     private final Deque<CasCall<?>> waiting = new ArrayDeque<>();
-    /** Those that have come since the promises of now were asked for. */
-    private final Set<CasCall<?>> late = new HashSet<>();
-    /** Those of which owners were asked whether they have been done before, when they were asked for the promises of now, or need not be. */
-    private final Set<CasCall<?>> askedAbout = new HashSet<>();
+    /** Operations that arrived after the current prepare request was sent. */
+    private final Set<CasCall<?>> lateArrivals = new HashSet<>();
+    /** Operations that the current prepare request checks for duplicates, or that need no check. */
+    private final Set<CasCall<?>> checkedForDuplicates = new HashSet<>();
 
     CasQueue(CallContext context) {
         this.context = context;
     }
 
     boolean isFull() {
-        return waiting.size() >= MOST;
+        return waiting.size() >= MAX_OPERATIONS;
     }
 
-    /** Returns the operation that came last; null when none waits. */
+    /** Returns the most recently queued operation, or null if the queue is empty. */
     @Nullable
     CasCall<?> last() {
         return waiting.peekLast();
@@ -48,31 +48,31 @@ final class CasQueue {
         return List.copyOf(waiting);
     }
 
-    /** Returns whether one of them need not wait for the change of several keys that has taken this one. */
-    boolean isAnyPassing(GroupLock lock) {
-        return waiting.stream().anyMatch(call -> call.passes(lock));
+    /** Returns whether any operation may run while a transaction holds {@code lock}. */
+    boolean canAnyBypass(TransactionLock lock) {
+        return waiting.stream().anyMatch(call -> call.canBypass(lock));
     }
 
-    /** Returns whether others wait until one of them has been done. */
+    /** Returns whether any queued operation is a transaction step that blocks other operations. */
     boolean isAnyUrgent() {
         return waiting.stream().anyMatch(CasCall::isUrgent);
     }
 
-    boolean areAllAnswered() {
-        return waiting.stream().allMatch(CasCall::isAnswered);
+    boolean areAllCompleted() {
+        return waiting.stream().allMatch(CasCall::isCompleted);
     }
 
-    /** @param isLate whether owners have been asked for their promises already */
-    void add(CasCall<?> call, boolean isLate) {
+    /** @param isAfterPrepare whether the current prepare request has already been sent */
+    void add(CasCall<?> call, boolean isAfterPrepare) {
         waiting.add(call);
-        if (isLate) {
-            late.add(call);
+        if (isAfterPrepare) {
+            lateArrivals.add(call);
         }
     }
 
-    /** Answers an operation that has failed. */
+    /** Fails an operation, and counts it if its outcome is unknown. */
     void fail(CasCall<?> call, Failure failure) {
-        if (!call.isAnswered() && failure.effect() == Effect.UNKNOWN) {
+        if (!call.isCompleted() && failure.effect() == Effect.UNKNOWN) {
             context.counters().countUnknownChange();
         }
         call.fail(failure);
@@ -82,52 +82,52 @@ final class CasQueue {
         waiting.clear();
     }
 
-    /** Owners are about to be asked for promises. */
-    void roundBegins() {
-        late.clear();
+    /** Resets the late arrivals before a prepare request is sent. */
+    void onRoundStart() {
+        lateArrivals.clear();
     }
 
-    /** Returns whether an operation was there when owners were asked for the promises of now. */
-    boolean cameInTime(CasCall<?> call) {
-        return !late.contains(call);
+    /** Returns whether an operation was queued before the current prepare request was sent. */
+    boolean arrivedBeforePrepare(CasCall<?> call) {
+        return !lateArrivals.contains(call);
     }
 
-    /** Returns whether owners were asked if an operation has been done before. */
-    boolean isAskedAbout(CasCall<?> call) {
-        return askedAbout.contains(call);
+    /** Returns whether the current round has checked an operation for an earlier attempt. */
+    boolean isCheckedForDuplicates(CasCall<?> call) {
+        return checkedForDuplicates.contains(call);
     }
 
-    /** Forgets those that have been answered, and returns the first of the others; null when there is none. */
+    /** Removes completed operations, and returns the oldest remaining one, or null. */
     @Nullable
-    CasCall<?> lead() {
-        waiting.removeIf(CasCall::isAnswered);
+    CasCall<?> oldestPending() {
+        waiting.removeIf(CasCall::isCompleted);
         return waiting.peekFirst();
     }
 
-    /** Returns when nobody waits any more; now when nobody does. */
+    /** Returns the latest deadline of the queued operations, or the current time if that is later. */
     long latestDeadlineNanos() {
         long latest = context.now();
         for (CasCall<?> call : waiting) {
-            if (call.track().deadlineNanos() - latest > 0) {
-                latest = call.track().deadlineNanos();
+            if (call.trace().deadlineNanos() - latest > 0) {
+                latest = call.trace().deadlineNanos();
             }
         }
         return latest;
     }
 
     /**
-     * Takes note of operations that have waited so long that their clients may have asked other nodes for them meanwhile.
+     * Marks operations as possible retries once they have waited long enough for their clients to retry elsewhere.
      *
-     * @return whether there are any that owners have not been asked about
+     * @return whether any operation was newly marked
      */
-    boolean noteRivals() {
+    boolean markDelayedAsRetries() {
         long now = context.now();
         boolean isAnyNew = false;
         for (CasCall<?> call : waiting) {
             if (call.origin() != null
-                    && !call.isRivalled()
-                    && now - call.track().startedNanos() > CallTimes.MIN_WAIT_NANOS) {
-                call.mayHaveBeenDone();
+                    && !call.isPossibleRetry()
+                    && now - call.trace().startedNanos() > CallTimes.MIN_CLIENT_RETRY_NANOS) {
+                call.markPossibleRetry();
                 isAnyNew = true;
             }
         }
@@ -135,62 +135,65 @@ final class CasQueue {
     }
 
     /**
-     * Takes note of operations that a client has sent for the first time, as it seems, and that owners know. The first attempt was late; so all owners are to
-     * look for them.
+     * Marks first attempts as possible retries if a replica already knows their id. Such an attempt arrived after its
+     * own retry, so all replicas must search for it.
      *
-     * @return whether there are any
+     * @return whether any operation was newly marked
      */
-    boolean noteKnown(PromisedCopies promised, @Nullable Cell current) {
+    boolean markKnownAsRetries(PrepareResponses promised, @Nullable Cell current) {
         boolean isAny = false;
         for (CasCall<?> call : waiting) {
             Origin origin = call.origin();
             if (origin != null
-                    && !origin.again()
+                    && !origin.isRetry()
                     && promised.isMentioned(origin.version())
-                    && (current == null || promised.doneIn(current, origin.version()) == null)) {
-                call.mayHaveBeenDone();
+                    && (current == null || promised.recordedResult(current, origin.version()) == null)) {
+                call.markPossibleRetry();
                 isAny = true;
             }
         }
         return isAny;
     }
 
-    /** Nobody has to be asked about those that wait: see {@link #areNewTo}. */
-    void allAreNew() {
-        askedAbout.clear();
-        askedAbout.addAll(waiting);
+    /** Exempts all queued operations from the duplicate check; see {@link #canUsePreparedBallot}. */
+    void skipDuplicateCheck() {
+        checkedForDuplicates.clear();
+        checkedForDuplicates.addAll(waiting);
     }
 
     /**
-     * Returns the names of operations that may have been done before, by way of others or here.
+     * Returns the origins that the next prepare request must check for duplicates, and marks their operations as
+     * checked.
      *
-     * @param inDoubt those of which nobody knows
+     * @param inDoubt operations with an unknown outcome, which are treated as retries
      */
-    List<Origin> named(Set<CasCall<?>> inDoubt) {
-        inDoubt.forEach(CasCall::mayHaveBeenDone);
-        askedAbout.clear();
-        List<Origin> named = new ArrayList<>();
+    List<Origin> originsToCheck(Set<CasCall<?>> inDoubt) {
+        inDoubt.forEach(CasCall::markPossibleRetry);
+        checkedForDuplicates.clear();
+        List<Origin> originsToCheck = new ArrayList<>();
         for (CasCall<?> call : waiting) {
             Origin origin = call.origin();
-            if (origin != null && named.size() < PeerRequest.MAX_OPERATIONS) {
-                named.add(origin);
-                askedAbout.add(call);
+            if (origin != null && originsToCheck.size() < PeerRequest.MAX_OPERATIONS) {
+                originsToCheck.add(origin);
+                checkedForDuplicates.add(call);
             }
         }
-        return named;
+        return originsToCheck;
     }
 
     /**
-     * Whether nobody has to be asked if the operations that wait have been done before, and the ballot promised ahead is
-     * {@link CasAcceptor#isFor for} them.
+     * Returns whether no queued operation needs a duplicate check, and the prepared ballot is
+     * {@linkplain CasAcceptor#canInclude recent enough} for all of them.
      */
-    boolean areNewTo(PreparedBallot lease) {
-        Version promised = lease.next();
+    boolean canUsePreparedBallot(PreparedBallot prepared) {
+        Version promised = prepared.next();
         for (CasCall<?> call : waiting) {
             Origin origin = call.origin();
             if (origin != null
                     && promised != null
-                    && (!lease.isPromisedAhead() || origin.again() || !CasAcceptor.isFor(origin.version(), promised))) {
+                    && (!prepared.isPromisedAhead()
+                            || origin.isRetry()
+                            || !CasAcceptor.canInclude(origin.version(), promised))) {
                 return false;
             }
         }

@@ -17,80 +17,80 @@ import io.murmur.quorum.plan.ResponseTracker;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One phase of atomic operations on a key: a request to all owners that are alive, and what they have answered. Sets of owners are bits by
- * their place in the placement.
+ * One Paxos phase, prepare or accept: sends a request to all live replicas and collects their replies. Sets of replicas
+ * are bit masks of indexes in the plan.
  */
 final class CasRound {
 
-    private final ReplicaPlan placement;
-    private final ResponseTracker tally;
-    private final long beganNanos;
-    /** What owners have said as they promised; nothing in the second phase. */
-    private final PromisedCopies promised;
+    private final ReplicaPlan plan;
+    private final ResponseTracker responses;
+    private final long startedNanos;
+    /** The promises received; empty in the accept phase. */
+    private final PrepareResponses promised;
 
     private final CallContext context;
-    private final QuorumRule requirement;
+    private final QuorumRule rule;
     private final boolean isAccepting;
     private final int alive;
-    private int answered;
-    /** Owners that have refused the request, and will refuse it whenever it comes. */
-    private int outbid;
-    /** Owners that refused it and are to be brought it later. */
-    private int refusing;
+    private int replied;
+    /** Replicas that rejected the ballot and will also reject any duplicate of the request. */
+    private int preempted;
+    /** Replicas that rejected the request with a transient failure and need a hint. */
+    private int rejecting;
 
-    private @Nullable Version greater;
-    private @Nullable Failure refusal;
-    private long refusedByEpoch;
+    private @Nullable Version preemptingVersion;
+    private @Nullable Failure rejection;
+    private long rejectionEpoch;
 
     /**
-     * @param isAccepting whether it is the second phase
-     * @param alive the owners that are asked
+     * @param isAccepting true for the accept phase, false for the prepare phase
+     * @param alive the replicas to contact
      */
-    CasRound(CallContext context, ReplicaPlan placement, boolean isAccepting, int alive) {
+    CasRound(CallContext context, ReplicaPlan plan, boolean isAccepting, int alive) {
         this.context = context;
-        this.placement = placement;
-        this.requirement = placement.requirement(Level.SERIAL);
-        this.tally = new ResponseTracker(placement, requirement, alive);
-        this.beganNanos = context.now();
-        this.promised = new PromisedCopies(placement.size());
+        this.plan = plan;
+        this.rule = plan.rule(Level.SERIAL);
+        this.responses = new ResponseTracker(plan, rule, alive);
+        this.startedNanos = context.now();
+        this.promised = new PrepareResponses(plan.size());
         this.isAccepting = isAccepting;
         this.alive = alive;
     }
 
-    ReplicaPlan placement() {
-        return placement;
+    ReplicaPlan plan() {
+        return plan;
     }
 
-    ResponseTracker tally() {
-        return tally;
+    ResponseTracker responses() {
+        return responses;
     }
 
-    long beganNanos() {
-        return beganNanos;
+    long startedNanos() {
+        return startedNanos;
     }
 
-    PromisedCopies promised() {
+    PrepareResponses promised() {
         return promised;
     }
 
-    void askOthers(TraceRecorder track, PeerRequest request) {
-        for (int place = 0; place < placement.size(); place++) {
-            if (place != placement.self() && (alive & (1 << place)) != 0) {
-                context.requests().ask(track, placement, place, request, track.reason());
+    void sendToPeers(TraceRecorder trace, PeerRequest request) {
+        for (int index = 0; index < plan.size(); index++) {
+            if (index != plan.self() && (alive & (1 << index)) != 0) {
+                context.requests().send(trace, plan, index, request, trace.reason());
             }
         }
     }
 
-    void askSelf(TraceRecorder track, PeerRequest request) {
-        if (placement.self() >= 0) {
-            context.requests().ask(track, placement, placement.self(), request, track.reason());
+    void sendToSelf(TraceRecorder trace, PeerRequest request) {
+        if (plan.self() >= 0) {
+            context.requests().send(trace, plan, plan.self(), request, trace.reason());
         }
     }
 
-    /** Takes an owner's answer, and returns whether it is the first to this phase's request. */
-    boolean take(int place, PeerReply reply) {
-        int bit = 1 << place;
-        if ((answered & bit) != 0) {
+    /** Records a reply. Returns false if it is a duplicate or does not belong to this phase. */
+    boolean recordReply(int index, PeerReply reply) {
+        int bit = 1 << index;
+        if ((replied & bit) != 0) {
             return false;
         }
         switch (reply) {
@@ -98,27 +98,27 @@ final class CasRound {
                 if (isAccepting) {
                     return false;
                 }
-                promised.add(place, promise);
-                tally.acknowledge(place);
+                promised.add(index, promise);
+                responses.acknowledge(index);
             }
             case PeerReply.Accepted ignored -> {
                 if (!isAccepting) {
                     return false;
                 }
-                tally.acknowledge(place);
+                responses.acknowledge(index);
             }
-            case PeerReply.BallotRejected by -> {
-                // Who goes by a floor has forgotten what it has promised, and may have forgotten what it has let
-                // through.
-                outbid |= by.version().isOfNobody() ? 0 : bit;
-                tally.lose(place);
-                if (greater == null || by.version().isAfter(greater)) {
-                    greater = by.version();
+            case PeerReply.BallotRejected rejected -> {
+                // A rejection based on the promise floor is not conclusive: the replica may have accepted the cell and
+                // forgotten it.
+                preempted |= rejected.version().isSynthetic() ? 0 : bit;
+                responses.markFailed(index);
+                if (preemptingVersion == null || rejected.version().isAfter(preemptingVersion)) {
+                    preemptingVersion = rejected.version();
                 }
             }
-            case PeerReply.Refused refused -> {
-                refused(bit, refused);
-                tally.lose(place);
+            case PeerReply.Refused rejected -> {
+                rejected(bit, rejected);
+                responses.markFailed(index);
             }
             case PeerReply.WriteReply ignored -> {
                 return false;
@@ -126,7 +126,7 @@ final class CasRound {
             case PeerReply.HintStored ignored -> {
                 return false;
             }
-            case PeerReply.Recalled ignored -> {
+            case PeerReply.DuplicateWrite ignored -> {
                 return false;
             }
             case PeerReply.ReadReply ignored -> {
@@ -136,102 +136,105 @@ final class CasRound {
                 return false;
             }
         }
-        answered |= bit;
+        replied |= bit;
         return true;
     }
 
-    private void refused(int bit, PeerReply.Refused reply) {
+    private void rejected(int bit, PeerReply.Refused reply) {
         if (reply.failure() instanceof Failure.StaleRing) {
-            // It may have let the request through by the former ring, when that came twice.
-            refusedByEpoch = Math.max(refusedByEpoch, reply.epoch());
-        } else if (QuorumFailures.mayBeTakenLater(reply.failure())) {
-            refusing |= bit;
+            // The replica may have accepted a duplicate of this request under the previous ring.
+            rejectionEpoch = Math.max(rejectionEpoch, reply.epoch());
+        } else if (QuorumFailures.shouldHint(reply.failure())) {
+            rejecting |= bit;
         }
-        refusal = QuorumFailures.telling(refusal, reply.failure());
+        rejection = QuorumFailures.mostRelevant(rejection, reply.failure());
     }
 
-    /** Returns the greatest version that owners have promised or hold instead; null when none is known. */
+    /** Returns the highest version that caused a replica to reject the ballot, or null if none did. */
     @Nullable
-    Version greater() {
-        return greater;
+    Version preemptingVersion() {
+        return preemptingVersion;
     }
 
-    /** Whether an owner has refused by a ring that has yet to come here. */
-    boolean isRingYetToCome() {
-        return context.plans().isYetToCome(refusedByEpoch);
-    }
-
-    /** Whether all may refuse what is to be accepted. Then nothing is in doubt; and who has yet to answer mostly does so soon. */
-    boolean mayAllRefuse() {
-        return isAccepting
-                && greater != null
-                && (alive & ~answered) != 0
-                && (answered & ~outbid) == 0
-                && !context.plans().isOutdated(placement);
-    }
-
-    /** Whether any owner may take what is to be accepted, be it later. */
-    boolean mayBeTaken() {
-        return (alive & ~outbid) != 0;
-    }
-
-    @Nullable
-    Timer whenOwnersMayBeBack(long deadlineNanos, Runnable again) {
-        return context.plans().whenOwnersMayBeBack(deadlineNanos, placement, alive, again);
-    }
-
-    int away() {
-        return placement.all() & ~alive;
+    /** Returns whether a replica rejected the request because of a ring that this node does not have yet. */
+    boolean isAwaitingNewerRing() {
+        return context.plans().isFutureEpoch(rejectionEpoch);
     }
 
     /**
-     * Leaves hints of what has been accepted for owners that are away or have refused, and, once the deadline has passed, for those that have yet to
-     * answer.
-     *
-     * @return whether their answers to the request of this id are awaited from now on
+     * Returns whether the proposal may still be rejected unanimously. That is worth a short wait, because it leaves
+     * nothing in doubt.
      */
-    boolean leaveHints(long id, TraceRecorder track, Cell cell) {
-        int silent = alive & ~answered & ~own();
+    boolean mayAllReject() {
+        return isAccepting
+                && preemptingVersion != null
+                && (alive & ~replied) != 0
+                && (replied & ~preempted) == 0
+                && !context.plans().isOutdated(plan);
+    }
+
+    /** Returns whether any replica may have accepted the proposal or may still do so. */
+    boolean mayBeAccepted() {
+        return (alive & ~preempted) != 0;
+    }
+
+    @Nullable
+    Timer scheduleLivenessRetry(long deadlineNanos, Runnable retry) {
+        return context.plans().scheduleLivenessRetry(deadlineNanos, plan, alive, retry);
+    }
+
+    int unreachable() {
+        return plan.all() & ~alive;
+    }
+
+    /**
+     * Stores hints of the accepted cell: now for replicas that are down or failed, and at the deadline for those that
+     * do not reply.
+     *
+     * @return whether late replies to request {@code id} are now awaited
+     */
+    boolean storeHints(long id, TraceRecorder trace, Cell cell) {
+        int silent = alive & ~replied & ~localMask();
         if (silent != 0) {
-            context.lateAcknowledgements().await(id, track, placement, cell, silent, null);
+            context.lateAcknowledgements().await(id, trace, plan, cell, silent, null);
         }
-        context.requests().hint(track, placement, (away() | refusing) & ~own(), cell);
+        context.requests().storeHint(trace, plan, (unreachable() | rejecting) & ~localMask(), cell);
         return silent != 0;
     }
 
-    private int own() {
-        return placement.self() < 0 ? 0 : 1 << placement.self();
+    private int localMask() {
+        return plan.self() < 0 ? 0 : 1 << plan.self();
     }
 
-    /** Returns the owners that hold just this, by what they have promised. */
+    /** Returns the replicas whose promise reported exactly this cell. */
     int holdersOf(@Nullable Cell current) {
-        return promised.holdersOf(current) & tally.acknowledged();
+        return promised.holdersOf(current) & responses.acknowledged();
     }
 
-    /** Returns whether no operation of a greater ballot can miss a cell. */
+    /** Returns whether every operation with a higher ballot is certain to see the cell. */
     boolean isSettled(Cell current) {
-        return requirement.isMetBy(promised.settled() & holdersOf(current), placement);
+        return rule.isMetBy(promised.settled() & holdersOf(current), plan);
     }
 
     /**
-     * Whether nobody can miss what the key holds, and nobody will see otherwise. A value that has expired a moment ago may be alive by another's
-     * clock, who would see what is gone for others: a deletion has to take its place.
+     * Returns whether the current cell can be returned without an accept phase. It must be settled and must not have
+     * just expired: a node with a lagging clock could still see such a value, so a tombstone must replace it.
      */
-    boolean standsAsItIs(@Nullable Cell current) {
+    boolean canSkipAccept(@Nullable Cell current) {
         return current == null
-                || (!context.limits().hasExpiredJustNow(current, context.wallMillis()) && isSettled(current));
+                || (!context.limits().expiredWithinClockSkew(current, context.wallMillis()) && isSettled(current));
     }
 
     Failure unavailable() {
-        return new Failure.Unavailable(requirement.counted(alive, placement), requirement.required(alive, placement));
+        return new Failure.Unavailable(rule.counted(alive, plan), rule.required(alive, plan));
     }
 
     Failure timeout(Effect effect) {
-        return new Failure.Timeout(tally.counted(), tally.required(), effect);
+        return new Failure.Timeout(responses.counted(), responses.required(), effect);
     }
 
-    /** Returns why it has failed, in an owner's words if there are any. */
+    /** Returns a replica's rejection, or a timeout if no replica reported one. */
     Failure failure() {
-        return refusal == null ? timeout(Effect.NONE) : refusal;
+        return rejection == null ? timeout(Effect.NONE) : rejection;
     }
 }

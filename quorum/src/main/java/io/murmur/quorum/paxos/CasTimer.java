@@ -7,47 +7,46 @@ import io.murmur.quorum.call.CallTimes;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Timer of one key's atomic operations: how long a round may take, and how long the key is left to others after a conflict. */
+/** Computes and schedules the round timeouts and the conflict backoff of one proposer. */
 final class CasTimer {
 
-    /** How long owners may be silent before all begins anew: this share of the time that is left. */
-    private static final int SILENCE_SHARE = 4;
+    /** A round times out after the remaining time divided by this number. */
+    private static final int ROUND_TIMEOUT_DIVISOR = 4;
 
-    /** And when one is known to have promised a greater ballot. */
-    private static final int PATIENCE_SHARE = 32;
+    /** The divisor of the shorter timeout that applies once a replica has reported a higher ballot. */
+    private static final int PREEMPTED_TIMEOUT_DIVISOR = 32;
 
-    /** The shortest silence that all begins anew after. */
-    private static final long MIN_SILENCE_NANOS = 10_000_000;
+    private static final long MIN_ROUND_TIMEOUT_NANOS = 10_000_000;
 
-    /** After so many conflicts in a row pauses grow no longer. */
-    private static final int MAX_PAUSE_DOUBLINGS = 4;
+    /** The backoff stops growing after this many consecutive conflicts. */
+    private static final int MAX_BACKOFF_DOUBLINGS = 4;
 
-    private static final long MIN_PAUSE_NANOS = 500_000;
+    private static final long MIN_BACKOFF_NANOS = 500_000;
 
-    /** No pause is longer than this share of the time that is left. */
-    private static final int PAUSE_SHARE = 8;
+    /** A backoff lasts at most the remaining time divided by this number. */
+    private static final int BACKOFF_DIVISOR = 8;
 
-    /** So often is looked whether a key that a change of several keys has taken has been given back. */
-    static final long LOCK_NANOS = 2_000_000;
+    /** Interval for checking whether a transaction has released its lock on the key. */
+    static final long LOCK_POLL_NANOS = 2_000_000;
 
     private final CallContext context;
-    private final CasTurns turns;
+    private final CasFairness fairness;
     private final Key key;
     private int conflicts;
     private @Nullable Timer timer;
 
-    CasTimer(CallContext context, CasTurns turns, Key key) {
+    CasTimer(CallContext context, CasFairness fairness, Key key) {
         this.context = context;
-        this.turns = turns;
+        this.fairness = fairness;
         this.key = key;
     }
 
-    /** Runs a task later, and nothing that was to run before. */
+    /** Schedules a task, cancelling the previous one. */
     void after(long nanos, Runnable task) {
         set(context.timers().after(Duration.ofNanos(nanos), task));
     }
 
-    /** Takes a timer in place of the one before. */
+    /** Cancels the current timer and replaces it with {@code next}. */
     void set(Timer next) {
         stop();
         timer = next;
@@ -60,49 +59,55 @@ final class CasTimer {
         }
     }
 
-    long silenceNanos(long deadlineNanos) {
-        return shareOf(deadlineNanos, SILENCE_SHARE);
+    long roundTimeoutNanos(long deadlineNanos) {
+        return timeoutNanos(deadlineNanos, ROUND_TIMEOUT_DIVISOR);
     }
 
-    /** How long to wait for the others, when one owner has refused for a greater ballot. */
-    long patienceNanos(long deadlineNanos) {
-        return shareOf(deadlineNanos, PATIENCE_SHARE);
+    /** Returns how long to wait for the remaining replies after one replica has reported a higher ballot. */
+    long preemptedTimeoutNanos(long deadlineNanos) {
+        return timeoutNanos(deadlineNanos, PREEMPTED_TIMEOUT_DIVISOR);
     }
 
-    private long shareOf(long deadlineNanos, int share) {
-        long leftNanos = deadlineNanos - now();
-        return Math.max(MIN_SILENCE_NANOS, CallTimes.shareOf(leftNanos, share));
-    }
-
-    /** How long the key is still left to other coordinators; 0 when it is not, or when there is no time for that. */
-    long othersNanos(long deadlineNanos) {
-        long now = now();
-        long leftNanos = turns.leftNanos(key, now);
-        return conflicts > 0 || leftNanos > CallTimes.shareOf(deadlineNanos - now, PAUSE_SHARE) ? 0 : leftNanos;
+    private long timeoutNanos(long deadlineNanos, int divisor) {
+        long remainingNanos = deadlineNanos - now();
+        return Math.max(MIN_ROUND_TIMEOUT_NANOS, CallTimes.fractionOfRemaining(remainingNanos, divisor));
     }
 
     /**
-     * Takes note of a conflict, and returns how long to pause: at least as long as the owners took to say so. By then whoever came first is about done, and
-     * several coordinators take turns. On a slow machine or between regions a pause of fixed length would end in the midst of the other's
-     * round, again and again.
+     * Returns how much longer to yield the key to other coordinators; 0 after a conflict or if the deadline is too
+     * close.
      */
-    long pauseNanos(long roundBeganNanos, long deadlineNanos) {
+    long yieldNanos(long deadlineNanos) {
         long now = now();
-        long tookNanos = Math.max(MIN_PAUSE_NANOS, now - roundBeganNanos);
-        turns.conflict(key, tookNanos, now);
-        int most = 1 << Math.min(conflicts++, MAX_PAUSE_DOUBLINGS);
-        long nanos = (long) (tookNanos * (1 + context.environment().random().nextDouble() * most));
-        return Math.min(nanos, Math.max(MIN_PAUSE_NANOS, CallTimes.shareOf(deadlineNanos - now, PAUSE_SHARE)));
+        long remainingNanos = fairness.remainingNanos(key, now);
+        return conflicts > 0 || remainingNanos > CallTimes.fractionOfRemaining(deadlineNanos - now, BACKOFF_DIVISOR)
+                ? 0
+                : remainingNanos;
     }
 
-    /** Takes note that the key has been changed, and returns whether there was a conflict before. */
-    boolean changed() {
-        turns.changed(key, conflicts > 0, now());
+    /**
+     * Records a conflict, and returns a randomized exponential backoff. It scales with the duration of the failed
+     * round, so that the competing proposer can finish. On a slow machine or across regions, a fixed backoff would
+     * repeatedly interrupt the competitor's round.
+     */
+    long nextBackoffNanos(long roundStartedNanos, long deadlineNanos) {
+        long now = now();
+        long elapsedNanos = Math.max(MIN_BACKOFF_NANOS, now - roundStartedNanos);
+        fairness.recordConflict(key, elapsedNanos, now);
+        int maxJitterFactor = 1 << Math.min(conflicts++, MAX_BACKOFF_DOUBLINGS);
+        long nanos = (long) (elapsedNanos * (1 + context.environment().random().nextDouble() * maxJitterFactor));
+        return Math.min(
+                nanos,
+                Math.max(MIN_BACKOFF_NANOS, CallTimes.fractionOfRemaining(deadlineNanos - now, BACKOFF_DIVISOR)));
+    }
+
+    /** Records an accepted proposal, and returns whether a conflict preceded it. */
+    boolean recordSuccess() {
+        fairness.recordSuccess(key, conflicts > 0, now());
         return conflicts > 0;
     }
 
-    /** Forgets the conflicts of operations that have been answered. */
-    void roundsBeginAnew() {
+    void resetConflicts() {
         conflicts = 0;
     }
 

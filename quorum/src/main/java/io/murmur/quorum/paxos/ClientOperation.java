@@ -14,36 +14,37 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Function of a client's {@link AtomicOperation}: what it makes of a key's value, and what the client is told of it. Pure.
+ * Implements a client's {@link AtomicOperation} as a pure function from the current value to the new value and the
+ * reply.
  *
- * @param ofCache the cache's own time to live, null when it has none
+ * @param defaultTtl the cache's default TTL, or null if it has none
  */
-record ClientOperation(AtomicOperation operation, @Nullable Duration ofCache)
-        implements ChangeFunction<ClientOperation.Answer> {
+record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl)
+        implements ChangeFunction<ClientOperation.Outcome> {
 
-    /** The longest decimal text of a long. */
+    /** Maximum length of a {@code long} in decimal, including the sign. */
     private static final int MAX_DIGITS = 20;
 
-    /** What becomes of the operation once it is done. */
-    sealed interface Answer {
+    /** The outcome of the operation. */
+    sealed interface Outcome {
 
         /**
-         * What the client is told.
+         * Returns the result to send to the client.
          *
-         * @param version of the cell that was left, or found; null when there was none
+         * @param version the version of the cell that was written or read, or null if the key had none
          */
         Result result(@Nullable Version version);
 
-        /** It is as {@link ClientReply.Changed} says, but for the version. */
-        record Told(boolean applied, byte @Nullable [] value) implements Answer {
+        /** The fields of {@link ClientReply.Changed}, except for the version. */
+        record Completed(boolean applied, byte @Nullable [] value) implements Outcome {
             @Override
             public Result result(@Nullable Version version) {
                 return new ClientReply.Changed(applied, value, version);
             }
         }
 
-        /** It cannot be done with what the key holds, which is left as it is. */
-        record Wrong(String detail) implements Answer {
+        /** The operation is invalid for the current value, which stays unchanged. */
+        record Invalid(String detail) implements Outcome {
             @Override
             public Result result(@Nullable Version version) {
                 return new ClientReply.Failed(new Failure.BadRequest(detail));
@@ -51,51 +52,55 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration ofCache)
         }
     }
 
-    private static final Answer APPLIED = new Answer.Told(true, null);
+    private static final Outcome APPLIED = new Outcome.Completed(true, null);
 
     @Override
-    public Step<Answer> apply(Cell.@Nullable Live current, long wallMillis) {
-        byte[] held = current == null ? null : current.value();
+    public Step<Outcome> apply(Cell.@Nullable Live current, long wallMillis) {
+        byte[] currentValue = current == null ? null : current.value();
         return switch (operation) {
             case AtomicOperation.PutIfAbsent it ->
-                held == null ? put(it.value(), it.timeToLiveMillis(), wallMillis, APPLIED) : refused(held);
-            case AtomicOperation.Replace it ->
-                held == null ? refused(null) : put(it.value(), it.timeToLiveMillis(), wallMillis, APPLIED);
-            case AtomicOperation.CompareAndSet it ->
-                Arrays.equals(held, it.expected())
+                currentValue == null
                         ? put(it.value(), it.timeToLiveMillis(), wallMillis, APPLIED)
-                        : refused(held);
+                        : notApplied(currentValue);
+            case AtomicOperation.Replace it ->
+                currentValue == null ? notApplied(null) : put(it.value(), it.timeToLiveMillis(), wallMillis, APPLIED);
+            case AtomicOperation.CompareAndSet it ->
+                Arrays.equals(currentValue, it.expected())
+                        ? put(it.value(), it.timeToLiveMillis(), wallMillis, APPLIED)
+                        : notApplied(currentValue);
             case AtomicOperation.CompareAndRemove it ->
-                Arrays.equals(held, it.expected()) ? new Step.Remove<>(APPLIED) : refused(held);
+                Arrays.equals(currentValue, it.expected()) ? new Step.Remove<>(APPLIED) : notApplied(currentValue);
             case AtomicOperation.GetAndPut it ->
-                put(it.value(), it.timeToLiveMillis(), wallMillis, new Answer.Told(true, held));
+                put(it.value(), it.timeToLiveMillis(), wallMillis, new Outcome.Completed(true, currentValue));
             case AtomicOperation.GetAndRemove ignored ->
-                held == null ? new Step.Keep<>(APPLIED) : new Step.Remove<>(new Answer.Told(true, held));
+                currentValue == null
+                        ? new Step.Keep<>(APPLIED)
+                        : new Step.Remove<>(new Outcome.Completed(true, currentValue));
             case AtomicOperation.Increment it -> increment(it, current, wallMillis);
         };
     }
 
     private static final byte APPLIED_WITHOUT_VALUE = 0;
     private static final byte APPLIED_WITH_VALUE = 1;
-    private static final byte REFUSED_WITHOUT_VALUE = 2;
-    private static final byte REFUSED_WITH_VALUE = 3;
-    private static final byte WRONG = 4;
+    private static final byte NOT_APPLIED_WITHOUT_VALUE = 2;
+    private static final byte NOT_APPLIED_WITH_VALUE = 3;
+    private static final byte INVALID = 4;
 
-    /** One byte for the kind of the answer, and behind it the value or the text. */
+    /** Encodes an outcome as one type byte followed by the value or the error message. */
     @Override
-    public byte @Nullable [] kept(Answer answer) {
-        return switch (answer) {
-            case Answer.Wrong wrong -> kept(WRONG, wrong.detail().getBytes(StandardCharsets.UTF_8));
-            case Answer.Told told -> {
-                byte[] value = told.value();
+    public byte @Nullable [] encodeResult(Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Invalid invalid -> encoded(INVALID, invalid.detail().getBytes(StandardCharsets.UTF_8));
+            case Outcome.Completed completed -> {
+                byte[] value = completed.value();
                 yield value == null
-                        ? kept(told.applied() ? APPLIED_WITHOUT_VALUE : REFUSED_WITHOUT_VALUE, new byte[0])
-                        : kept(told.applied() ? APPLIED_WITH_VALUE : REFUSED_WITH_VALUE, value);
+                        ? encoded(completed.applied() ? APPLIED_WITHOUT_VALUE : NOT_APPLIED_WITHOUT_VALUE, new byte[0])
+                        : encoded(completed.applied() ? APPLIED_WITH_VALUE : NOT_APPLIED_WITH_VALUE, value);
             }
         };
     }
 
-    private static byte[] kept(byte kind, byte[] rest) {
+    private static byte[] encoded(byte kind, byte[] rest) {
         byte[] all = new byte[1 + rest.length];
         all[0] = kind;
         System.arraycopy(rest, 0, all, 1, rest.length);
@@ -103,38 +108,38 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration ofCache)
     }
 
     @Override
-    public Answer recalled(byte @Nullable [] kept) {
-        if (kept == null || kept.length == 0) {
+    public Outcome decodeResult(byte @Nullable [] encoded) {
+        if (encoded == null || encoded.length == 0) {
             return APPLIED;
         }
-        byte[] rest = Arrays.copyOfRange(kept, 1, kept.length);
-        return switch (kept[0]) {
-            case APPLIED_WITH_VALUE -> new Answer.Told(true, rest);
-            case REFUSED_WITHOUT_VALUE -> new Answer.Told(false, null);
-            case REFUSED_WITH_VALUE -> new Answer.Told(false, rest);
-            case WRONG -> new Answer.Wrong(new String(rest, StandardCharsets.UTF_8));
+        byte[] rest = Arrays.copyOfRange(encoded, 1, encoded.length);
+        return switch (encoded[0]) {
+            case APPLIED_WITH_VALUE -> new Outcome.Completed(true, rest);
+            case NOT_APPLIED_WITHOUT_VALUE -> new Outcome.Completed(false, null);
+            case NOT_APPLIED_WITH_VALUE -> new Outcome.Completed(false, rest);
+            case INVALID -> new Outcome.Invalid(new String(rest, StandardCharsets.UTF_8));
             default -> APPLIED;
         };
     }
 
-    private Step<Answer> increment(AtomicOperation.Increment it, Cell.@Nullable Live current, long wallMillis) {
+    private Step<Outcome> increment(AtomicOperation.Increment it, Cell.@Nullable Live current, long wallMillis) {
         Long number = current == null ? Long.valueOf(0) : number(current.value());
         if (number == null) {
-            return wrong("the value is not an integer or out of range");
+            return invalid("the value is not an integer or out of range");
         }
         long sum = number + it.delta();
-        // The sum has overflowed when its sign is that of neither.
+        // The sum has overflowed if its sign differs from the signs of both operands.
         if (((number ^ sum) & (it.delta() ^ sum)) < 0) {
-            return wrong("the increment would overflow");
+            return invalid("the increment would overflow");
         }
         byte[] text = Long.toString(sum).getBytes(StandardCharsets.US_ASCII);
         long expiresAtMillis = current == null
-                ? CallLimits.expiry(it.timeToLiveMillis(), ofCache, wallMillis)
+                ? CallLimits.expiry(it.timeToLiveMillis(), defaultTtl, wallMillis)
                 : current.expiresAtMillis();
-        return new Step.Put<>(text, expiresAtMillis, new Answer.Told(true, text));
+        return new Step.Put<>(text, expiresAtMillis, new Outcome.Completed(true, text));
     }
 
-    /** The number a value is the decimal text of, as {@link Long#toString(long)} has it; null when it is none. */
+    /** Parses a value in exactly the format of {@link Long#toString(long)}. Returns null for any other value. */
     private static @Nullable Long number(byte[] value) {
         if (value.length > MAX_DIGITS) {
             return null;
@@ -148,15 +153,15 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration ofCache)
         }
     }
 
-    private Step<Answer> put(byte[] value, long timeToLiveMillis, long wallMillis, Answer answer) {
-        return new Step.Put<>(value, CallLimits.expiry(timeToLiveMillis, ofCache, wallMillis), answer);
+    private Step<Outcome> put(byte[] value, long timeToLiveMillis, long wallMillis, Outcome outcome) {
+        return new Step.Put<>(value, CallLimits.expiry(timeToLiveMillis, defaultTtl, wallMillis), outcome);
     }
 
-    private static Step<Answer> refused(byte @Nullable [] held) {
-        return new Step.Keep<>(new Answer.Told(false, held));
+    private static Step<Outcome> notApplied(byte @Nullable [] currentValue) {
+        return new Step.Keep<>(new Outcome.Completed(false, currentValue));
     }
 
-    private static Step<Answer> wrong(String detail) {
-        return new Step.Keep<>(new Answer.Wrong(detail));
+    private static Step<Outcome> invalid(String detail) {
+        return new Step.Keep<>(new Outcome.Invalid(detail));
     }
 }

@@ -10,74 +10,78 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key that this shard has changed atomically just before, or has looked at.
+ * The state retained after an atomic operation so that the next one on the same key can skip the prepare phase.
  *
- * @param cell what a majority holds
- * @param next the ballot that the same majority has promised; null for the first of several changes, after which nobody knows whether
- *     there will be a second
- * @param epoch since when the owners have been as they were then
- * @param isPromisedAhead whether it was promised with the cell; then owners refuse it for an operation with a name that they know. Otherwise it is for those
- *     without one
+ * @param cell the cell that a majority holds
+ * @param next the ballot that the same majority has promised, or null if no follow-up was expected
+ * @param epoch the partition's epoch at that time
+ * @param isPromisedAhead whether the ballot was promised as part of an accept request, in which case replicas reject it
+ *     for operation ids that they already know; otherwise only operations without an id may use it
  */
 record PreparedBallot(Cell cell, @Nullable Version next, long epoch, boolean isPromisedAhead) {
 
-    /** For how long the next ballot is worth a try. */
-    static final long LONGEST_MILLIS = 10_000;
+    /** Maximum age at which a prepared ballot is still tried. */
+    static final long MAX_AGE_MILLIS = 10_000;
 
-    /** Larger cells are not kept, nor more than this together. */
+    /** Maximum size of one retained cell, and of all retained cells together. */
     static final int MAX_BYTES = 16 << 20;
 
-    /** The keys changed last. Bounded; the one that has been kept longest makes room. */
-    static final class Kept {
+    /** A bounded cache of prepared ballots by key. Evicts the oldest entry. */
+    static final class Registry {
 
-        static final int MOST = 1 << 10;
+        static final int MAX_KEYS = 1 << 10;
 
-        private final Map<Key, PreparedBallot> leases = new LinkedHashMap<>();
+        private final Map<Key, PreparedBallot> preparedBallots = new LinkedHashMap<>();
         private long bytes;
 
-        /** Whoever takes it is the one to use it: a ballot is for one proposal. */
+        /**
+         * Removes and returns a key's entry, or null if it has none for this epoch. A ballot is valid for one proposal
+         * only.
+         */
         @Nullable
         PreparedBallot take(Key key, long epoch) {
-            PreparedBallot lease = remove(key);
-            return lease == null || lease.epoch != epoch ? null : lease;
+            PreparedBallot prepared = remove(key);
+            return prepared == null || prepared.epoch != epoch ? null : prepared;
         }
 
-        /** The key has been written otherwise, or, with that of a {@link ClearMark}, all that the mark speaks of. */
+        /** Discards the entry of an overwritten key, or all entries that a {@link ClearMark} covers. */
         void drop(Key key) {
-            if (leases.isEmpty()) {
+            if (preparedBallots.isEmpty()) {
                 return;
             }
             if (ClearMark.isKey(key)) {
                 String cache = ClearMark.cacheOf(key.cache());
                 int lastSlot = ClearMark.lastSlot(key);
-                List.copyOf(leases.keySet()).stream()
-                        .filter(one -> one.cache().equals(cache) && one.slot() >= key.slot() && one.slot() <= lastSlot)
+                List.copyOf(preparedBallots.keySet()).stream()
+                        .filter(candidate -> candidate.cache().equals(cache)
+                                && candidate.slot() >= key.slot()
+                                && candidate.slot() <= lastSlot)
                         .forEach(this::remove);
             } else {
                 remove(key);
             }
         }
 
-        /** A majority has promised a ballot while it held a cell, settled, and nothing has been proposed with it. */
-        void keepUnused(Key key, @Nullable Cell held, Version ballot, long epoch) {
+        /** Stores a ballot that a majority promised while holding a settled cell, and that no proposal has used. */
+        void putUnused(Key key, @Nullable Cell held, Version ballot, long epoch) {
             if (held != null) {
-                keep(key, new PreparedBallot(held, ballot, epoch, false));
+                put(key, new PreparedBallot(held, ballot, epoch, false));
             }
         }
 
-        void keep(Key key, PreparedBallot lease) {
+        void put(Key key, PreparedBallot prepared) {
             remove(key);
-            leases.put(key, lease);
-            bytes += lease.cell.weightBytes();
-            while (leases.size() > MOST || bytes > MAX_BYTES) {
-                remove(leases.keySet().iterator().next());
+            preparedBallots.put(key, prepared);
+            bytes += prepared.cell.weightBytes();
+            while (preparedBallots.size() > MAX_KEYS || bytes > MAX_BYTES) {
+                remove(preparedBallots.keySet().iterator().next());
             }
         }
 
         private @Nullable PreparedBallot remove(Key key) {
-            PreparedBallot lease = leases.remove(key);
-            bytes -= lease == null ? 0 : lease.cell.weightBytes();
-            return lease;
+            PreparedBallot prepared = preparedBallots.remove(key);
+            bytes -= prepared == null ? 0 : prepared.cell.weightBytes();
+            return prepared;
         }
     }
 }

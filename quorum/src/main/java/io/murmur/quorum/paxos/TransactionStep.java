@@ -4,14 +4,14 @@ import io.murmur.cluster.atomic.ChangeFunction;
 
 /**
  * An atomic operation that is one step of a multi-key transaction. Unlike other operations it is exempt from the size
- * and time limits, and it can run while the key holds a {@link GroupLock}.
+ * and time limits, and it can run while the key holds a {@link TransactionLock}.
  *
  * @param <R> the result of the step
  */
 public interface TransactionStep<R> extends ChangeFunction<R> {
 
     /** Returns whether this step may run while the key holds {@code lock}. */
-    default boolean passes(GroupLock lock) {
+    default boolean canBypass(TransactionLock lock) {
         return true;
     }
 
@@ -26,7 +26,7 @@ public interface TransactionStep<R> extends ChangeFunction<R> {
     }
 
     /** Returns whether this shard will soon change the key again, so that the next ballot is worth preparing. */
-    default boolean isToBeFollowed() {
+    default boolean expectsFollowUp() {
         return false;
     }
 }

@@ -9,30 +9,31 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nodes that stand in for absent owners in one round of a sloppy write (Dynamo section 4.6). Pure, but for being mutable.
+ * Chooses the fallback nodes that store hints for unavailable replicas in one round of a sloppy write (Dynamo section
+ * 4.6).
  *
- * <p>Each absent owner has a stand-in of its own, which is no owner itself, so that the level's number of nodes holds the write. The next
- * live one by the ring is taken, rather of the owner's region than of another, and within that rather of a zone in which nobody holds the
- * write. A level that counts regions is about them: there only a node of the owner's own region stands in.
+ * <p>Each unavailable replica gets a distinct node that is not a replica, so the write reaches as many nodes as the
+ * level requires. The choice is the next live node on the ring, preferably in the replica's region, and then preferably
+ * in a zone without a copy of the write. Region-aware levels use only nodes of the replica's region.
  */
 public final class FallbackNodes {
 
-    private final ReplicaPlan placement;
-    private final boolean onlyOwnRegion;
+    private final ReplicaPlan plan;
+    private final boolean requiresSameRegion;
     private final Predicate<NodeId> isAlive;
-    /** By the owner's place, the last that was chosen. */
+    /** The current fallback node by replica index. */
     private final @Nullable NodeId[] chosen;
-    /** All that were ever chosen: who has refused once is not asked again. */
+    /** All nodes chosen so far. A node is never chosen twice. */
     private final List<Member> tried = new ArrayList<>();
 
-    public FallbackNodes(ReplicaPlan placement, Level level, Predicate<NodeId> isAlive) {
-        this.placement = placement;
-        this.onlyOwnRegion = countsRegions(level);
+    public FallbackNodes(ReplicaPlan plan, Level level, Predicate<NodeId> isAlive) {
+        this.plan = plan;
+        this.requiresSameRegion = isRegionAware(level);
         this.isAlive = isAlive;
-        this.chosen = new NodeId[placement.size()];
+        this.chosen = new NodeId[plan.size()];
     }
 
-    private static boolean countsRegions(Level level) {
+    private static boolean isRegionAware(Level level) {
         return switch (level) {
             case Level.Count ignored -> false;
             case Level.Named named ->
@@ -43,17 +44,17 @@ public final class FallbackNodes {
         };
     }
 
-    /** Chooses a stand-in for an owner, another one when it has had one before; null when nobody is left. */
-    public @Nullable NodeId choose(int place) {
-        Member owner = placement.owner(place);
+    /** Chooses a new fallback node for a replica. Returns null if no candidate is left. */
+    public @Nullable NodeId choose(int index) {
+        Member replica = plan.owner(index);
         Member best = null;
         int bestRank = Integer.MAX_VALUE;
-        for (Member candidate : placement.standIns()) {
-            boolean isFar = !candidate.region().equals(owner.region());
-            if (tried.contains(candidate) || (isFar && onlyOwnRegion) || !isAlive.test(candidate.id())) {
+        for (Member candidate : plan.fallbackNodes()) {
+            boolean isOtherRegion = !candidate.region().equals(replica.region());
+            if (tried.contains(candidate) || (isOtherRegion && requiresSameRegion) || !isAlive.test(candidate.id())) {
                 continue;
             }
-            int rank = (isFar ? 2 : 0) + (isZoneTaken(candidate, place) ? 1 : 0);
+            int rank = (isOtherRegion ? 2 : 0) + (isZoneTaken(candidate, index) ? 1 : 0);
             if (rank < bestRank) {
                 best = candidate;
                 bestRank = rank;
@@ -65,17 +66,17 @@ public final class FallbackNodes {
         if (best != null) {
             tried.add(best);
         }
-        chosen[place] = best == null ? null : best.id();
-        return chosen[place];
+        chosen[index] = best == null ? null : best.id();
+        return chosen[index];
     }
 
-    /** Whether another live owner or stand-in is in a candidate's zone. */
+    /** Returns whether the candidate's zone already has another live replica or a fallback node. */
     private boolean isZoneTaken(Member candidate, int absent) {
-        for (int place = 0; place < placement.size(); place++) {
-            if (place != absent
-                    && chosen[place] == null
-                    && isInZoneOf(candidate, placement.owner(place))
-                    && isAlive.test(placement.node(place))) {
+        for (int index = 0; index < plan.size(); index++) {
+            if (index != absent
+                    && chosen[index] == null
+                    && isInZoneOf(candidate, plan.owner(index))
+                    && isAlive.test(plan.node(index))) {
                 return true;
             }
         }
@@ -86,16 +87,16 @@ public final class FallbackNodes {
         return one.region().equals(other.region()) && one.zone().equals(other.zone());
     }
 
-    /** Who stands in for an owner, null when nobody does. */
-    public @Nullable NodeId of(int place) {
-        return chosen[place];
+    /** Returns the fallback node of a replica, or null if it has none. */
+    public @Nullable NodeId of(int index) {
+        return chosen[index];
     }
 
-    /** The place of the owner that a node stands in for, or -1. */
-    public int placeOf(NodeId standIn) {
-        for (int place = 0; place < chosen.length; place++) {
-            if (standIn.equals(chosen[place])) {
-                return place;
+    /** Returns the index of the replica that a fallback node substitutes for, or -1. */
+    public int indexOf(NodeId fallbackNode) {
+        for (int index = 0; index < chosen.length; index++) {
+            if (fallbackNode.equals(chosen[index])) {
+                return index;
             }
         }
         return -1;

@@ -1,16 +1,16 @@
 package io.murmur.quorum.plan;
 
 /**
- * Recent response times of one peer: an exponentially weighted mean for choosing among peers, and the 99th percentile for knowing when
- * to ask another. Samples fall into buckets that grow by a quarter; after every 1,000 samples all counts are halved, so that old ones
- * fade. Pure, but for being mutable.
+ * Tracks the recent response times of one peer: an exponentially weighted mean for ranking replicas, and the 99th
+ * percentile for the hedge delay. The histogram has four buckets per power of two. All counts are halved when they
+ * total 1,000, so that old samples decay.
  */
 public final class LatencyWindow {
 
     private static final int WINDOW = 1000;
     private static final int REFRESH = 64;
     private static final int BUCKETS = 96;
-    /** What is assumed of a peer that has not answered often enough to know. */
+    /** The 99th percentile assumed for a peer with too few samples. */
     static final long UNKNOWN_P99_NANOS = 50_000_000;
 
     private final int[] counts = new int[BUCKETS];
@@ -30,12 +30,12 @@ public final class LatencyWindow {
         }
     }
 
-    /** 0 for a peer that has never answered: it is tried early and so becomes known. */
+    /** Returns the mean, or 0 without samples, so that a new peer is tried and measured early. */
     long meanNanos() {
         return meanNanos;
     }
 
-    /** The upper bound of the bucket that holds the 99th percentile. */
+    /** Returns the upper bound of the bucket that contains the 99th percentile. */
     long p99Nanos() {
         return p99Nanos;
     }
@@ -58,7 +58,7 @@ public final class LatencyWindow {
         }
     }
 
-    /** Four buckets to each doubling, from 1 microsecond. */
+    /** Returns the bucket index: four buckets per power of two, starting at 1 microsecond. */
     private static int bucketOf(long nanos) {
         long micros = nanos / 1000;
         if (micros < 4) {

@@ -3,98 +3,99 @@ package io.murmur.quorum.plan;
 import io.murmur.model.Level;
 
 /**
- * Rule that a level makes for each of a plan's lists of owners: so many in all, and so many in each region. Pure.
+ * The number of replicas that a consistency level requires, in total and per region. Sets of replicas are bit masks of
+ * indexes in the plan.
  *
- * <p>It is met when it is met in every list. So what meets a majority while a partition moves meets every majority of the owners before
- * and every majority of those after (Raft section 6), for reads and writes alike.
+ * <p>While a partition moves, the rule must be met in both the current and the next replica list. Such a joint quorum
+ * intersects every majority before and after the move (Raft section 6), for reads and writes alike.
  *
- * @param inAll for each list, owners wherever they are
- * @param inRegion for each list, owners by the placement's regions
+ * @param requiredTotal the required total, by replica list
+ * @param requiredPerRegion the required count, by replica list and region index
  */
-public record QuorumRule(int[] inAll, int[][] inRegion) {
+public record QuorumRule(int[] requiredTotal, int[][] requiredPerRegion) {
 
-    public static QuorumRule of(Level level, ReplicaPlan placement) {
-        int lists = placement.listCount();
-        QuorumRule requirement = new QuorumRule(new int[lists], new int[lists][placement.regionCount()]);
+    public static QuorumRule of(Level level, ReplicaPlan plan) {
+        int lists = plan.listCount();
+        QuorumRule rule = new QuorumRule(new int[lists], new int[lists][plan.regionCount()]);
         for (int list = 0; list < lists; list++) {
-            requirement.ask(level, placement, list);
+            rule.require(level, plan, list);
         }
-        return requirement;
+        return rule;
     }
 
-    private void ask(Level level, ReplicaPlan placement, int list) {
+    private void require(Level level, ReplicaPlan plan, int list) {
         switch (level) {
-            case Level.Count count -> inAll[list] = count.replicas();
+            case Level.Count count -> requiredTotal[list] = count.replicas();
             case Level.Named named -> {
-                int owners = placement.list(list);
-                int size = Integer.bitCount(owners);
+                int replicas = plan.list(list);
+                int size = Integer.bitCount(replicas);
                 switch (named) {
-                    // ANY is met by a hint as well, which is no owner's.
-                    case ANY, ONE -> inAll[list] = 1;
-                    case TWO -> inAll[list] = 2;
-                    case THREE -> inAll[list] = 3;
-                    case QUORUM, SERIAL -> inAll[list] = majority(size);
-                    case ALL -> inAll[list] = Math.max(1, size);
-                    case LOCAL_ONE -> askLocally(list, 1);
-                    case LOCAL_QUORUM -> askLocally(list, majority(Integer.bitCount(owners & placement.region(0))));
-                    case EACH_QUORUM -> askEachRegion(list, owners, placement);
+                    // A hint also satisfies ANY; PendingWrite handles that case.
+                    case ANY, ONE -> requiredTotal[list] = 1;
+                    case TWO -> requiredTotal[list] = 2;
+                    case THREE -> requiredTotal[list] = 3;
+                    case QUORUM, SERIAL -> requiredTotal[list] = majority(size);
+                    case ALL -> requiredTotal[list] = Math.max(1, size);
+                    case LOCAL_ONE -> requireLocally(list, 1);
+                    case LOCAL_QUORUM -> requireLocally(list, majority(Integer.bitCount(replicas & plan.region(0))));
+                    case EACH_QUORUM -> requireInEachRegion(list, replicas, plan);
                 }
             }
         }
     }
 
-    private static int majority(int owners) {
-        return owners / 2 + 1;
+    private static int majority(int replicas) {
+        return replicas / 2 + 1;
     }
 
-    private void askLocally(int list, int owners) {
-        inAll[list] = owners;
-        inRegion[list][0] = owners;
+    private void requireLocally(int list, int replicas) {
+        requiredTotal[list] = replicas;
+        requiredPerRegion[list][0] = replicas;
     }
 
-    private void askEachRegion(int list, int owners, ReplicaPlan placement) {
+    private void requireInEachRegion(int list, int replicas, ReplicaPlan plan) {
         int sum = 0;
-        for (int region = 0; region < placement.regionCount(); region++) {
-            int here = Integer.bitCount(owners & placement.region(region));
-            inRegion[list][region] = here == 0 ? 0 : majority(here);
-            sum += inRegion[list][region];
+        for (int region = 0; region < plan.regionCount(); region++) {
+            int regionSize = Integer.bitCount(replicas & plan.region(region));
+            requiredPerRegion[list][region] = regionSize == 0 ? 0 : majority(regionSize);
+            sum += requiredPerRegion[list][region];
         }
-        inAll[list] = Math.max(1, sum);
+        requiredTotal[list] = Math.max(1, sum);
     }
 
-    /** Whether these owners are enough. */
-    public boolean isMetBy(int owners, ReplicaPlan placement) {
-        for (int list = 0; list < inAll.length; list++) {
-            if (!isMetIn(list, owners, placement)) {
+    /** Returns whether these replicas satisfy the rule in every replica list. */
+    public boolean isMetBy(int replicas, ReplicaPlan plan) {
+        for (int list = 0; list < requiredTotal.length; list++) {
+            if (!isMetIn(list, replicas, plan)) {
                 return false;
             }
         }
         return true;
     }
 
-    /** Whether these are enough of the owners, whoever is yet to be one. */
-    public boolean isMetByOwners(int owners, ReplicaPlan placement) {
-        return isMetIn(0, owners, placement);
+    /** Returns whether these replicas satisfy the rule in the current replica list, ignoring the next one. */
+    public boolean isMetInCurrentList(int replicas, ReplicaPlan plan) {
+        return isMetIn(0, replicas, plan);
     }
 
-    /** As {@link #counted}, of the owners. */
-    public int countedOwners(int owners, ReplicaPlan placement) {
-        return countedIn(0, owners, placement);
+    /** Returns {@link #counted} for the current replica list only. */
+    public int countedInCurrentList(int replicas, ReplicaPlan plan) {
+        return countedIn(0, replicas, plan);
     }
 
-    /** As {@link #required}, of the owners. */
-    public int requiredOwners() {
-        return inAll[0];
+    /** Returns {@link #required} for the current replica list only. */
+    public int requiredInCurrentList() {
+        return requiredTotal[0];
     }
 
-    private boolean isMetIn(int list, int owners, ReplicaPlan placement) {
-        int inList = owners & placement.list(list);
-        if (Integer.bitCount(inList) < inAll[list]) {
+    private boolean isMetIn(int list, int replicas, ReplicaPlan plan) {
+        int inList = replicas & plan.list(list);
+        if (Integer.bitCount(inList) < requiredTotal[list]) {
             return false;
         }
-        int[] wanted = inRegion[list];
+        int[] wanted = requiredPerRegion[list];
         for (int region = 0; region < wanted.length; region++) {
-            if (Integer.bitCount(inList & placement.region(region)) < wanted[region]) {
+            if (Integer.bitCount(inList & plan.region(region)) < wanted[region]) {
                 return false;
             }
         }
@@ -102,107 +103,107 @@ public record QuorumRule(int[] inAll, int[][] inRegion) {
     }
 
     /**
-     * How many of these owners count towards the requirement: those in a region that nothing is asked of may not. Of two lists, in the one
-     * that lacks more.
+     * Returns how many of these replicas count towards the rule; surplus replicas of a region do not. For a joint plan,
+     * uses the list with the larger shortfall.
      */
-    public int counted(int owners, ReplicaPlan placement) {
-        return countedIn(lackingMost(owners, placement), owners, placement);
+    public int counted(int replicas, ReplicaPlan plan) {
+        return countedIn(listWithLargestShortfall(replicas, plan), replicas, plan);
     }
 
-    /** How many owners are required of the list that {@link #counted} speaks of. */
-    public int required(int owners, ReplicaPlan placement) {
-        return inAll[lackingMost(owners, placement)];
+    /** Returns the number of replicas required in the list that {@link #counted} uses. */
+    public int required(int replicas, ReplicaPlan plan) {
+        return requiredTotal[listWithLargestShortfall(replicas, plan)];
     }
 
-    private int lackingMost(int owners, ReplicaPlan placement) {
-        int lacking = 0;
-        for (int list = 1; list < inAll.length; list++) {
-            if (inAll[list] - countedIn(list, owners, placement)
-                    > inAll[lacking] - countedIn(lacking, owners, placement)) {
-                lacking = list;
+    private int listWithLargestShortfall(int replicas, ReplicaPlan plan) {
+        int worst = 0;
+        for (int list = 1; list < requiredTotal.length; list++) {
+            if (requiredTotal[list] - countedIn(list, replicas, plan)
+                    > requiredTotal[worst] - countedIn(worst, replicas, plan)) {
+                worst = list;
             }
         }
-        return lacking;
+        return worst;
     }
 
-    private int countedIn(int list, int owners, ReplicaPlan placement) {
-        int inList = owners & placement.list(list);
-        int[] wanted = inRegion[list];
+    private int countedIn(int list, int replicas, ReplicaPlan plan) {
+        int inList = replicas & plan.list(list);
+        int[] wanted = requiredPerRegion[list];
         int bounded = 0;
         int sum = 0;
         for (int region = 0; region < wanted.length; region++) {
-            int here = Integer.bitCount(inList & placement.region(region));
+            int regionSize = Integer.bitCount(inList & plan.region(region));
             sum += wanted[region];
-            bounded += Math.min(here, wanted[region]);
+            bounded += Math.min(regionSize, wanted[region]);
         }
         return sum == 0 ? Integer.bitCount(inList) : bounded;
     }
 
-    /** Whether a further owner would bring these closer to the requirement in some list. */
-    public boolean gains(int owners, int place, ReplicaPlan placement) {
-        for (int list = 0; list < inAll.length; list++) {
-            if (gainsIn(list, owners, place, placement)) {
+    /** Returns whether adding the replica at {@code index} reduces the shortfall in any list. */
+    public boolean helps(int replicas, int index, ReplicaPlan plan) {
+        for (int list = 0; list < requiredTotal.length; list++) {
+            if (helpsInList(list, replicas, index, plan)) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean gainsIn(int list, int owners, int place, ReplicaPlan placement) {
-        return !isMetIn(list, owners, placement)
-                && countedIn(list, owners | (1 << place), placement) > countedIn(list, owners, placement);
+    private boolean helpsInList(int list, int replicas, int index, ReplicaPlan plan) {
+        return !isMetIn(list, replicas, plan)
+                && countedIn(list, replicas | (1 << index), plan) > countedIn(list, replicas, plan);
     }
 
-    /** Whether a further owner would bring these closer in every list they do not suffice in. */
-    private boolean gainsWhereLacking(int owners, int place, ReplicaPlan placement) {
-        boolean gains = false;
-        for (int list = 0; list < inAll.length; list++) {
-            if (gainsIn(list, owners, place, placement)) {
-                gains = true;
-            } else if (!isMetIn(list, owners, placement)) {
+    /** Returns whether adding the replica at {@code index} reduces the shortfall in every list that has one. */
+    private boolean helpsAllUnmetLists(int replicas, int index, ReplicaPlan plan) {
+        boolean helps = false;
+        for (int list = 0; list < requiredTotal.length; list++) {
+            if (helpsInList(list, replicas, index, plan)) {
+                helps = true;
+            } else if (!isMetIn(list, replicas, plan)) {
                 return false;
             }
         }
-        return gains;
+        return helps;
     }
 
     /**
-     * The smallest set of candidates that meets this, nearest first, or no more than all candidates when none does.
+     * Returns a smallest set of candidates that satisfies the rule, preferring nearer ones. If no such set exists,
+     * returns an insufficient subset.
      *
-     * @param nearest places in order of preference
+     * @param nearest the replica indexes in order of preference
      */
-    public int nearest(int candidates, int[] nearest, ReplicaPlan placement) {
+    public int nearest(int candidates, int[] nearest, ReplicaPlan plan) {
         int chosen = 0;
-        // While several lists lack owners, whoever is in all of them counts for all: mostly no more are asked than at
-        // rest.
-        for (int place : nearest) {
-            if (isIn(candidates, place) && gainsWhereLacking(chosen, place, placement)) {
-                chosen |= 1 << place;
+        // Prefer replicas that count in both lists, so that a joint quorum usually needs no extra requests.
+        for (int index : nearest) {
+            if (isIn(candidates, index) && helpsAllUnmetLists(chosen, index, plan)) {
+                chosen |= 1 << index;
             }
         }
-        for (int place : nearest) {
-            if (isIn(candidates & ~chosen, place) && gains(chosen, place, placement)) {
-                chosen |= 1 << place;
+        for (int index : nearest) {
+            if (isIn(candidates & ~chosen, index) && helps(chosen, index, plan)) {
+                chosen |= 1 << index;
             }
         }
         return chosen;
     }
 
     /**
-     * The fewest candidates, nearest first, that bring these owners closer by one in every list they do not suffice in; none when they
-     * suffice or nobody would. At rest it is one, while a partition moves it may be two.
+     * Returns the fewest and nearest candidates that reduce the shortfall by one in every list: normally one, and up to
+     * two while the partition moves. Returns 0 if the rule is met or no candidate helps.
      */
-    public int closer(int owners, int candidates, int[] nearest, ReplicaPlan placement) {
-        for (int place : nearest) {
-            if (isIn(candidates, place) && gainsWhereLacking(owners, place, placement)) {
-                return 1 << place;
+    public int additionalReplicas(int replicas, int candidates, int[] nearest, ReplicaPlan plan) {
+        for (int index : nearest) {
+            if (isIn(candidates, index) && helpsAllUnmetLists(replicas, index, plan)) {
+                return 1 << index;
             }
         }
         int chosen = 0;
-        for (int list = 0; list < inAll.length; list++) {
-            for (int place : nearest) {
-                if (isIn(candidates, place) && gainsIn(list, owners, place, placement)) {
-                    chosen |= 1 << place;
+        for (int list = 0; list < requiredTotal.length; list++) {
+            for (int index : nearest) {
+                if (isIn(candidates, index) && helpsInList(list, replicas, index, plan)) {
+                    chosen |= 1 << index;
                     break;
                 }
             }
@@ -210,7 +211,7 @@ public record QuorumRule(int[] inAll, int[][] inRegion) {
         return chosen;
     }
 
-    private static boolean isIn(int places, int place) {
-        return (places & (1 << place)) != 0;
+    private static boolean isIn(int indexes, int index) {
+        return (indexes & (1 << index)) != 0;
     }
 }

@@ -13,56 +13,61 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owners of one partition by one ring, as a coordinator sees them: each owner is a place in the list, sets of owners are bit masks
- * over the places, and so are the regions.
+ * The replicas of one partition in one ring, from a coordinator's point of view. Each replica has an index; sets of
+ * replicas, such as regions, are bit masks of these indexes.
  *
- * <p>While the partition moves, its next owners have places as well, and there are two {@linkplain #list lists}, in each of which a level must be
- * met (joint consensus, see {@link io.murmur.model.ring.RingSteps}). Who stays an owner has one place and is in both.
+ * <p>While the partition moves, the plan also includes its next owners and has two {@linkplain #list lists}, each of
+ * which must meet the consistency level (joint consensus, see {@link io.murmur.model.ring.RingSteps}). A node in both
+ * lists has one index.
  */
 public final class ReplicaPlan {
 
-    private static final int MAX_PLACES = 31;
+    private static final int MAX_REPLICAS = 31;
 
     private final int partition;
-    /** Since when the partition has been as it is here; its requests carry it, and owners that see it otherwise do not serve them. */
+    /**
+     * The epoch of the partition's last ownership change. Replicas serve only requests that carry the epoch they know.
+     */
     private final long epoch;
-    /** Owners per region, as the cache asks. */
+    /** The cache's replication factor per region. */
     private final int replicas;
 
-    /** The owners in order of preference, and behind them those who are yet to be owners. */
+    /** The current owners in order of preference, followed by the incoming owners. */
     private final List<NodeId> owners;
-    /** The place of the coordinator itself, or -1. */
+    /** The coordinator's index, or -1 if it is not a replica. */
     private final int self;
-    /** The owners, and the next owners where these are others. */
+    /** Bit masks of the current owners and, if different, the next owners. */
     private final int[] lists;
-    /** For each region, the places in it; the coordinator's own region first, be it empty. */
+    /** A bit mask per region. The coordinator's region is first, even if it has no replicas. */
     private final int[] regionMasks;
-    /** Places in the coordinator's own zone. */
+    /** The replicas in the coordinator's zone. */
     private final int zoneMask;
 
     private final Ring ring;
-    /** Who may stand in for owners, nearest first; found when it is first asked for. */
-    private @Nullable List<Member> standIns;
+    /** The fallback candidates, nearest first; computed lazily. */
+    private @Nullable List<Member> fallbackNodes;
 
-    private final Map<Level.Named, QuorumRule> requirements;
+    private final Map<Level.Named, QuorumRule> rules;
 
-    /** As a coordinator sees them that takes part in the ring, or never has. */
+    /** Creates a plan, looking up the coordinator's region and zone in {@code ring}. */
     public ReplicaPlan(Ring ring, int partition, int replicas, NodeId coordinator) {
         this(ring, partition, replicas, coordinator, ring.member(coordinator));
     }
 
-    /** @param local where the coordinator stands, be it a member no more; null when it has never been one */
+    /**
+     * @param local the coordinator's last known member record, for its region and zone; null if it was never a member
+     */
     ReplicaPlan(Ring ring, int partition, int replicas, NodeId coordinator, @Nullable Member local) {
         this.ring = ring;
         this.partition = partition;
-        epoch = ring.since(partition);
+        epoch = ring.ownershipEpoch(partition);
         this.replicas = replicas;
         List<NodeId> current = ring.owners(partition, replicas);
         List<NodeId> next = ring.nextOwners(partition, replicas);
         owners = union(current, next);
-        if (owners.size() > MAX_PLACES) {
+        if (owners.size() > MAX_REPLICAS) {
             throw new IllegalStateException(
-                    owners.size() + " owners of a partition; at most " + MAX_PLACES + " are supported");
+                    "partition has " + owners.size() + " owners; at most " + MAX_REPLICAS + " are supported");
         }
         self = owners.indexOf(coordinator);
         int currentMask = mask(current);
@@ -72,35 +77,37 @@ public final class ReplicaPlan {
         regions.add(local == null ? "" : local.region());
         int[] masks = new int[owners.size() + 1];
         int zone = 0;
-        for (int place = 0; place < owners.size(); place++) {
-            Member owner = Objects.requireNonNull(ring.member(owners.get(place)));
+        for (int index = 0; index < owners.size(); index++) {
+            Member owner = Objects.requireNonNull(ring.member(owners.get(index)));
             int region = regions.indexOf(owner.region());
             if (region < 0) {
                 region = regions.size();
                 regions.add(owner.region());
             }
-            masks[region] |= 1 << place;
+            masks[region] |= 1 << index;
             if (local != null && region == 0 && owner.zone().equals(local.zone())) {
-                zone |= 1 << place;
+                zone |= 1 << index;
             }
         }
         regionMasks = Arrays.copyOf(masks, regions.size());
         zoneMask = zone;
-        requirements = new EnumMap<>(Level.Named.class);
+        rules = new EnumMap<>(Level.Named.class);
     }
 
-    /** That of another partition with the same owners and next owners. They share all they can, so that it stays in the processor's cache. */
-    ReplicaPlan(ReplicaPlan alike, int partition) {
-        this.ring = alike.ring;
+    /**
+     * Creates the plan of another partition with the same current and next owners. Shares state for CPU cache locality.
+     */
+    ReplicaPlan(ReplicaPlan template, int partition) {
+        this.ring = template.ring;
         this.partition = partition;
-        this.epoch = ring.since(partition);
-        this.replicas = alike.replicas;
-        this.owners = alike.owners;
-        this.self = alike.self;
-        this.lists = alike.lists;
-        this.regionMasks = alike.regionMasks;
-        this.zoneMask = alike.zoneMask;
-        this.requirements = alike.requirements;
+        this.epoch = ring.ownershipEpoch(partition);
+        this.replicas = template.replicas;
+        this.owners = template.owners;
+        this.self = template.self;
+        this.lists = template.lists;
+        this.regionMasks = template.regionMasks;
+        this.zoneMask = template.zoneMask;
+        this.rules = template.rules;
     }
 
     private static List<NodeId> union(List<NodeId> current, List<NodeId> next) {
@@ -144,12 +151,14 @@ public final class ReplicaPlan {
         return ring;
     }
 
-    /** Returns the node at a place. */
-    public NodeId node(int place) {
-        return owners.get(place);
+    /** Returns the node at a replica index. */
+    public NodeId node(int index) {
+        return owners.get(index);
     }
 
-    /** Returns whether the partition is moving, so that a level must be met among both the current and the next owners. */
+    /**
+     * Returns whether the partition is moving, so that a level must be met among both the current and the next owners.
+     */
     public boolean isJoint() {
         return lists.length > 1;
     }
@@ -159,7 +168,7 @@ public final class ReplicaPlan {
         return lists.length;
     }
 
-    /** Returns the places in an owner list as a bit mask. List 0 has the current owners. */
+    /** Returns an owner list as a bit mask. List 0 has the current owners. */
     public int list(int index) {
         return lists[index];
     }
@@ -168,12 +177,12 @@ public final class ReplicaPlan {
         return regionMasks.length;
     }
 
-    /** Returns the places in a region as a bit mask. Region 0 is the coordinator's. */
+    /** Returns the replicas in a region as a bit mask. Region 0 is the coordinator's. */
     int region(int index) {
         return regionMasks[index];
     }
 
-    /** Returns the places in the coordinator's zone as a bit mask. */
+    /** Returns the replicas in the coordinator's zone as a bit mask. */
     int localZone() {
         return zoneMask;
     }
@@ -186,42 +195,44 @@ public final class ReplicaPlan {
         return (1 << owners.size()) - 1;
     }
 
-    /** Returns this node's place as a set. For that it keeps no hint: what its own storage refused, a hint would not bring there. */
-    public int own() {
+    /**
+     * Returns the local replica as a bit mask, or 0. It never gets a hint, which could not fix a local storage failure.
+     */
+    public int localMask() {
         return self < 0 ? 0 : 1 << self;
     }
 
-    public int placeOf(NodeId node) {
+    public int indexOf(NodeId node) {
         return owners.indexOf(node);
     }
 
-    Member owner(int place) {
-        return Objects.requireNonNull(ring.member(owners.get(place)));
+    Member owner(int index) {
+        return Objects.requireNonNull(ring.member(owners.get(index)));
     }
 
-    /** The members that are no owners, nearest by the ring first. */
-    List<Member> standIns() {
-        List<Member> known = standIns;
-        if (known == null) {
-            known = ring.standIns(partition, replicas).stream()
+    /** Returns the members that are not replicas, nearest on the ring first. */
+    List<Member> fallbackNodes() {
+        List<Member> cached = fallbackNodes;
+        if (cached == null) {
+            cached = ring.fallbackNodes(partition, replicas).stream()
                     .map(ring::member)
                     .filter(Objects::nonNull)
                     .toList();
-            standIns = known;
+            fallbackNodes = cached;
         }
-        return known;
+        return cached;
     }
 
-    /** What a level asks of these owners. */
-    public QuorumRule requirement(Level level) {
+    /** Returns the quorum rule of a consistency level for these replicas. */
+    public QuorumRule rule(Level level) {
         if (!(level instanceof Level.Named named)) {
             return QuorumRule.of(level, this);
         }
-        QuorumRule known = requirements.get(named);
-        if (known == null) {
-            known = QuorumRule.of(level, this);
-            requirements.put(named, known);
+        QuorumRule cached = rules.get(named);
+        if (cached == null) {
+            cached = QuorumRule.of(level, this);
+            rules.put(named, cached);
         }
-        return known;
+        return cached;
     }
 }

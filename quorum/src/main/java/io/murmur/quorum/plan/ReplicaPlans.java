@@ -16,69 +16,72 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owners of each partition by the ring of now, and what is known of how to reach them: who is alive, who has only just gone away, and how
- * long each takes to answer.
+ * Caches the replica plan of each partition for the current ring, and ranks replicas by liveness, proximity and
+ * latency.
  */
 public final class ReplicaPlans {
 
-    /** One read in so many chooses its owners in turn instead of by latency. */
+    /** One in this many rankings is a round-robin probe that ignores latency. */
     private static final int PROBE_EVERY = 1 << 7;
 
-    /** How soon a call that lacks living owners looks for them again. */
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
+    /** Interval at which a request with too few live replicas checks again. */
+    private static final Duration LIVENESS_POLL_INTERVAL = Duration.ofMillis(10);
 
     private final QuorumEnvironment environment;
     private final Caches caches;
-    private final Absences absences = new Absences();
+    private final OutageTracker outages = new OutageTracker();
     private final Map<NodeId, LatencyWindow> latencies = new HashMap<>();
     private int rankings;
 
-    /** Placements by cache replicas and partition, for one ring. */
-    private @Nullable Ring placed;
+    /** The ring for which plans are cached, by replication factor and partition. */
+    private @Nullable Ring cachedRing;
 
-    private ReplicaPlan[][] placements = new ReplicaPlan[0][];
+    private ReplicaPlan[][] plans = new ReplicaPlan[0][];
 
     private final Map<Owners, ReplicaPlan> byOwners = new HashMap<>();
 
-    /** The own node as of the last ring that it took part in: one that has left still finishes its clients' calls, and where it stands. */
+    /**
+     * This node's record in the last ring that contained it. A node that has left still needs its region and zone to
+     * finish client requests.
+     */
     private @Nullable Member local;
 
-    private record Owners(int replicas, List<NodeId> now, List<NodeId> next) {}
+    private record Owners(int replicas, List<NodeId> current, List<NodeId> next) {}
 
     public ReplicaPlans(QuorumEnvironment environment, Caches caches) {
         this.environment = environment;
         this.caches = caches;
     }
 
-    /** The owners of a key by the current ring. */
-    public ReplicaPlan placement(Key key, int replicas) {
-        return placement(key.slot(), replicas);
+    /** Returns the plan for a key in the current ring. */
+    public ReplicaPlan plan(Key key, int replicas) {
+        return plan(key.slot(), replicas);
     }
 
-    /** The owners of a slot by the current ring. */
-    public ReplicaPlan placement(int slot, int replicas) {
+    /** Returns the plan for a slot in the current ring. */
+    public ReplicaPlan plan(int slot, int replicas) {
         Ring ring = environment.ring().current();
-        if (!ring.equals(placed)) {
-            placed = ring;
+        if (!ring.equals(cachedRing)) {
+            cachedRing = ring;
             findSelf(ring);
             byOwners.clear();
-            placements = new ReplicaPlan[ring.replicas() + 1][ring.partitions()];
+            plans = new ReplicaPlan[ring.replicas() + 1][ring.partitions()];
         }
         int capped = Math.min(replicas, ring.replicas());
         int partition = ring.partitionOf(slot);
-        ReplicaPlan known = placements[capped][partition];
-        if (known == null) {
-            known = plan(ring, partition, capped);
-            placements[capped][partition] = known;
+        ReplicaPlan cached = plans[capped][partition];
+        if (cached == null) {
+            cached = createPlan(ring, partition, capped);
+            plans[capped][partition] = cached;
         }
-        return known;
+        return cached;
     }
 
-    private ReplicaPlan plan(Ring ring, int partition, int replicas) {
-        ReplicaPlan alike = byOwners.computeIfAbsent(
+    private ReplicaPlan createPlan(Ring ring, int partition, int replicas) {
+        ReplicaPlan template = byOwners.computeIfAbsent(
                 new Owners(replicas, ring.owners(partition, replicas), ring.nextOwners(partition, replicas)),
                 ignored -> new ReplicaPlan(ring, partition, replicas, environment.self(), local));
-        return new ReplicaPlan(alike, partition);
+        return new ReplicaPlan(template, partition);
     }
 
     private void findSelf(Ring ring) {
@@ -86,55 +89,56 @@ public final class ReplicaPlans {
         local = now == null ? local : now;
     }
 
-    /** The places of a placement that are believed to be alive. */
-    public int alive(ReplicaPlan placement) {
+    /** Returns the replicas that are considered alive, as a bit mask. */
+    public int alive(ReplicaPlan plan) {
         int alive = 0;
-        for (int place = 0; place < placement.size(); place++) {
-            if (place == placement.self() || isAlive(placement.node(place))) {
-                alive |= 1 << place;
+        for (int index = 0; index < plan.size(); index++) {
+            if (index == plan.self() || isAlive(plan.node(index))) {
+                alive |= 1 << index;
             }
         }
-        if (alive != placement.all() || !absences.isEmpty()) {
-            noteAbsences(placement, alive);
+        if (alive != plan.all() || !outages.isEmpty()) {
+            recordOutages(plan, alive);
         }
         return alive;
     }
 
-    private void noteAbsences(ReplicaPlan placement, int alive) {
+    private void recordOutages(ReplicaPlan plan, int alive) {
         long now = environment.clock().monotonicNanos();
-        for (int place = 0; place < placement.size(); place++) {
-            absences.found(placement.node(place), (alive & (1 << place)) == 0, now);
+        for (int index = 0; index < plan.size(); index++) {
+            outages.observe(plan.node(index), (alive & (1 << index)) == 0, now);
         }
     }
 
     /**
-     * Has a call that lacks living owners try again in a moment, if it is worth it: while one of them has only just been found away, and the
-     * call's deadline is not near.
+     * Schedules a retry of a request with too few live replicas, if one of them has only just become unreachable and
+     * the deadline allows it.
      *
-     * @return the timer, or null when the call is to be refused
+     * @return the timer, or null if the request should fail now
      */
-    public @Nullable Timer whenOwnersMayBeBack(long deadlineNanos, ReplicaPlan placement, int alive, Runnable again) {
+    public @Nullable Timer scheduleLivenessRetry(long deadlineNanos, ReplicaPlan plan, int alive, Runnable retry) {
         long now = environment.clock().monotonicNanos();
-        if (deadlineNanos - now <= 2 * LOOK_AGAIN.toNanos()) {
+        if (deadlineNanos - now <= 2 * LIVENESS_POLL_INTERVAL.toNanos()) {
             return null;
         }
-        for (int place = 0; place < placement.size(); place++) {
-            if ((alive & (1 << place)) == 0 && absences.isNew(placement.node(place), now)) {
-                return environment.timers().after(LOOK_AGAIN, again);
+        for (int index = 0; index < plan.size(); index++) {
+            if ((alive & (1 << index)) == 0 && outages.isInGracePeriod(plan.node(index), now)) {
+                return environment.timers().after(LIVENESS_POLL_INTERVAL, retry);
             }
         }
         return null;
     }
 
-    /** See {@code QuorumShard.lacking}. */
-    public @Nullable String lacking(int partition) {
+    /** Returns why too few replicas of a partition are alive for some cache's default levels, or null if enough are. */
+    public @Nullable String unavailabilityReason(int partition) {
         for (CacheSettings cache : caches.all()) {
-            ReplicaPlan placement = placement(environment.ring().current().firstSlot(partition), cache.replicas());
-            int alive = alive(placement);
+            ReplicaPlan plan = plan(environment.ring().current().firstSlot(partition), cache.replicas());
+            int alive = alive(plan);
             for (Level level : List.of(cache.readLevel(), cache.writeLevel())) {
-                if (!placement.requirement(level).isMetBy(alive, placement)) {
-                    return "cache '" + cache.name() + "' cannot be served at " + level + ": of the " + placement.size()
-                            + " owners of partition " + partition + " " + Integer.bitCount(alive) + " can be reached";
+                if (!plan.rule(level).isMetBy(alive, plan)) {
+                    return "cache '" + cache.name() + "' cannot be served at " + level + ": of the " + plan.size()
+                            + " owners of partition " + partition + ", only " + Integer.bitCount(alive)
+                            + " can be reached";
                 }
             }
         }
@@ -146,80 +150,86 @@ public final class ReplicaPlans {
     }
 
     /**
-     * Places in order of preference for reading: the own node, the own zone, the own region, and each by observed latency. Now and then
-     * in turn instead, so that an owner that was slow is found again when it has recovered.
+     * Returns the replica indexes in read preference order: this node, its zone, its region and the rest, each group by
+     * observed latency. Occasionally uses round-robin order instead, to detect that a slow replica has recovered.
      */
-    public int[] nearest(ReplicaPlan placement) {
+    public int[] nearest(ReplicaPlan plan) {
         rankings++;
         boolean probe = wasProbe();
-        int[] places = new int[placement.size()];
-        long[] distances = new long[places.length];
-        for (int place = 0; place < places.length; place++) {
-            long distance = distance(placement, place, probe);
-            int at = place;
+        int[] indexes = new int[plan.size()];
+        long[] distances = new long[indexes.length];
+        for (int index = 0; index < indexes.length; index++) {
+            long distance = distance(plan, index, probe);
+            int at = index;
             while (at > 0 && distances[at - 1] > distance) {
                 distances[at] = distances[at - 1];
-                places[at] = places[at - 1];
+                indexes[at] = indexes[at - 1];
                 at--;
             }
             distances[at] = distance;
-            places[at] = place;
+            indexes[at] = index;
         }
-        return places;
+        return indexes;
     }
 
-    /** Returns whether the last answer of {@link #nearest} was in turn, and not by distance. */
+    /** Returns whether the last result of {@link #nearest} was a round-robin probe. */
     public boolean wasProbe() {
         return rankings % PROBE_EVERY == 0;
     }
 
-    private long distance(ReplicaPlan placement, int place, boolean probe) {
-        if (place == placement.self()) {
+    private long distance(ReplicaPlan plan, int index, boolean probe) {
+        if (index == plan.self()) {
             return -1;
         }
-        int bit = 1 << place;
+        int bit = 1 << index;
         if (probe) {
-            return Math.floorMod(place + rankings / PROBE_EVERY, placement.size());
+            return Math.floorMod(index + rankings / PROBE_EVERY, plan.size());
         }
-        long meanNanos = latency(placement.node(place)).meanNanos();
-        // An owner that has stopped is no nearer than those of other zones.
-        boolean isInZone = (placement.localZone() & bit) != 0 && meanNanos < LatencyWindow.UNKNOWN_P99_NANOS;
-        long ring = isInZone ? 0 : (placement.region(0) & bit) != 0 ? 1 : 2;
-        return (ring << 50) + Math.min(meanNanos, (1L << 50) - 1);
+        long meanNanos = latency(plan.node(index)).meanNanos();
+        // A stalled replica loses its same-zone preference.
+        boolean isInZone = (plan.localZone() & bit) != 0 && meanNanos < LatencyWindow.UNKNOWN_P99_NANOS;
+        long tier = isInZone ? 0 : (plan.region(0) & bit) != 0 ? 1 : 2;
+        return (tier << 50) + Math.min(meanNanos, (1L << 50) - 1);
     }
 
-    /** Returns how long the owners at these places are waited for before another one is asked as well: as long as 99 of their 100 answers take. */
-    public long hedgeDelayNanos(ReplicaPlan placement, int awaited) {
+    /** Returns how long to wait for the {@code awaited} replicas before hedging: their 99th percentile latency. */
+    public long hedgeDelayNanos(ReplicaPlan plan, int awaited) {
         long delayNanos = 0;
         long bestNanos = Long.MAX_VALUE;
-        for (int place = 0; place < placement.size(); place++) {
-            long p99Nanos = latency(placement.node(place)).p99Nanos();
-            if ((awaited & (1 << place)) != 0) {
+        for (int index = 0; index < plan.size(); index++) {
+            long p99Nanos = latency(plan.node(index)).p99Nanos();
+            if ((awaited & (1 << index)) != 0) {
                 delayNanos = Math.max(delayNanos, p99Nanos);
             }
-            if (place != placement.self()) {
+            if (index != plan.self()) {
                 bestNanos = Math.min(bestNanos, p99Nanos);
             }
         }
-        // An owner that has stopped has taken for ever of late: that is no reason to wait for it.
+        // Cap the delay, because a stalled replica's percentile is inflated.
         return Math.min(delayNanos, Math.max(2 * bestNanos, LatencyWindow.UNKNOWN_P99_NANOS));
     }
 
-    public LatencyWindow latency(NodeId owner) {
-        return latencies.computeIfAbsent(owner, ignored -> new LatencyWindow());
+    public LatencyWindow latency(NodeId replica) {
+        return latencies.computeIfAbsent(replica, ignored -> new LatencyWindow());
     }
 
-    /** Whether the partition has changed since a call was placed: its owners refuse it, or soon will. */
-    public boolean isOutdated(ReplicaPlan placement) {
-        return environment.ring().current().since(placement.partition()) != placement.epoch();
+    /**
+     * Returns whether the partition's epoch has changed since the plan was created, so that replicas will reject its
+     * requests.
+     */
+    public boolean isOutdated(ReplicaPlan plan) {
+        return environment.ring().current().ownershipEpoch(plan.partition()) != plan.epoch();
     }
 
-    /** Whether a ring of this epoch, by which an owner has refused, has yet to come here: then a call can be routed again. */
-    public boolean isYetToCome(long epoch) {
+    /**
+     * Returns whether {@code epoch} is newer than this node's ring. A rejected request can be rerouted once that ring
+     * arrives.
+     */
+    public boolean isFutureEpoch(long epoch) {
         return epoch > environment.ring().current().epoch();
     }
 
-    /** Takes note of where this node stands in a newer ring. */
+    /** Updates this node's region and zone from the new ring. */
     public void ringChanged() {
         findSelf(environment.ring().current());
     }

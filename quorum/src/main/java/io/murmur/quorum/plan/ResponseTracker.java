@@ -1,62 +1,57 @@
 package io.murmur.quorum.plan;
 
-/**
- * Count of owners towards a quorum rule: who has, who never will. Each owner counts once, however often its answer arrives. Pure, but for
- * being mutable.
- */
+/** Counts replica acknowledgements and failures against a quorum rule. Duplicate replies count once. */
 public final class ResponseTracker {
 
-    private final ReplicaPlan placement;
-    private final QuorumRule requirement;
+    private final ReplicaPlan plan;
+    private final QuorumRule rule;
     private int acknowledged;
-    private int lost;
+    private int failed;
 
-    /**
-     * @param possible the owners that may answer; the others are lost from the start
-     */
-    public ResponseTracker(ReplicaPlan placement, QuorumRule requirement, int possible) {
-        this.placement = placement;
-        this.requirement = requirement;
-        this.lost = placement.all() & ~possible;
+    /** @param possible the replicas that may reply; all others start as failed */
+    public ResponseTracker(ReplicaPlan plan, QuorumRule rule, int possible) {
+        this.plan = plan;
+        this.rule = rule;
+        this.failed = plan.all() & ~possible;
     }
 
-    public void acknowledge(int place) {
-        acknowledged |= 1 << place;
-        lost &= ~(1 << place);
+    public void acknowledge(int index) {
+        acknowledged |= 1 << index;
+        failed &= ~(1 << index);
     }
 
-    /** This owner may answer with what was asked after all. */
-    public void expect(int place) {
-        lost &= ~(1 << place);
+    /** Clears a replica's failure, because it may acknowledge after all. */
+    public void clearFailure(int index) {
+        failed &= ~(1 << index);
     }
 
-    /** This owner will not answer with what was asked. Without effect once it has. */
-    public void lose(int place) {
-        lost |= (1 << place) & ~acknowledged;
+    /** Marks a replica as failed, unless it has already acknowledged. */
+    public void markFailed(int index) {
+        failed |= (1 << index) & ~acknowledged;
     }
 
     public boolean isMet() {
-        return requirement.isMetBy(acknowledged, placement);
+        return rule.isMetBy(acknowledged, plan);
     }
 
-    /** Whether the requirement cannot be met any more, whoever may still answer. */
-    public boolean isHopeless() {
-        return !requirement.isMetBy(possible(), placement);
+    /** Returns whether the rule cannot be met even if all outstanding replicas acknowledge. */
+    public boolean cannotSucceed() {
+        return !rule.isMetBy(possible(), plan);
     }
 
-    /** How many owners count towards the requirement so far. */
+    /** Returns the number of acknowledgements that count towards the rule. */
     public int counted() {
-        return requirement.counted(acknowledged, placement);
+        return rule.counted(acknowledged, plan);
     }
 
-    /** Of how many that {@link #counted} speaks. */
+    /** Returns the number that {@link #counted} must reach. */
     public int required() {
-        return requirement.required(acknowledged, placement);
+        return rule.required(acknowledged, plan);
     }
 
-    /** The owners that have acknowledged or may yet. */
+    /** Returns the replicas that have acknowledged or still may, as a bit mask. */
     public int possible() {
-        return placement.all() & ~lost;
+        return plan.all() & ~failed;
     }
 
     public int acknowledged() {

@@ -5,35 +5,37 @@ import io.murmur.model.Level;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Question for some keys of a cache that hold a value, or have changed, in key order.
+ * A request for one page of a cache's live or changed keys, in key order.
  *
- * @param firstSlot of a partition of the shard that is asked
- * @param lastSlot of the same partition
- * @param after only what is behind this key; null for all
- * @param most about so many, and at most {@link io.murmur.cluster.message.SyncRequest#MAX_HEADS}; those that hold no value any more count
- * @param level so many owners are asked as a read at this level asks; null for the cache's own
- * @param deadlineNanos on the monotonic clock
- * @param changedSinceMillis as of a {@link io.murmur.protocol.ClientRequest.GetKeys}
+ * @param firstSlot the first slot, in a partition of the receiving shard
+ * @param lastSlot the last slot, inclusive, in the same partition
+ * @param after the key to resume after, or null to start at the beginning
+ * @param limit the approximate page size, counting deleted and expired keys; at most
+ *     {@link io.murmur.cluster.message.SyncRequest#MAX_HEADS}
+ * @param level the consistency level, or null for the cache's read level
+ * @param deadlineNanos the deadline, on the monotonic clock
+ * @param changedSinceMillis lists the keys changed since this time, or live keys if 0; see
+ *     {@link io.murmur.protocol.ClientRequest.GetKeys}
  */
 public record KeysCall(
         String cache,
         int firstSlot,
         int lastSlot,
         @Nullable Key after,
-        int most,
+        int limit,
         @Nullable Level level,
         long deadlineNanos,
         long changedSinceMillis) {
 
-    /** One for keys that hold a value. */
+    /** Creates a request for live keys. */
     public KeysCall(
             String cache,
             int firstSlot,
             int lastSlot,
             @Nullable Key after,
-            int most,
+            int limit,
             @Nullable Level level,
             long deadlineNanos) {
-        this(cache, firstSlot, lastSlot, after, most, level, deadlineNanos, 0);
+        this(cache, firstSlot, lastSlot, after, limit, level, deadlineNanos, 0);
     }
 }

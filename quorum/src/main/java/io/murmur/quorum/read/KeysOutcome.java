@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 public sealed interface KeysOutcome {
 
     /**
-     * Some keys.
+     * One page of keys.
      *
-     * @param live those that hold a value, or have changed, as it was asked for, in key order; may be none although there are more
-     * @param last so far has been looked, to go on behind; null when there is nothing behind
+     * @param live the live or changed keys, as requested, in key order; may be empty even if more pages follow
+     * @param last the key to resume after, or null if this is the last page
      */
     record Page(List<Key> live, @Nullable Key last) implements KeysOutcome {}
 

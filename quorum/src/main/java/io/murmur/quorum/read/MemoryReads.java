@@ -14,11 +14,11 @@ import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.Trace;
-import io.murmur.quorum.call.BatchPlaces;
+import io.murmur.quorum.call.BatchMasks;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.call.TraceRecorder.Caller;
-import io.murmur.quorum.paxos.GroupLock;
+import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.plan.LatencyWindow;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
@@ -30,33 +30,34 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads whose cell this node owns and has in memory. They come to what a {@link PendingRead} would, without its timers and its track: at once where one owner is enough, and where
- * two are, by a {@link ReadBatch} with all others that ask the same owner in this turn of the thread.
+ * The fast path for reads of cells that the local replica has in memory. Gives the same results as {@link PendingRead},
+ * without its timers and trace. A read that needs one replica completes immediately. Reads that need two share one
+ * {@link ReadBatch} per peer and event-loop iteration.
  */
 final class MemoryReads {
 
-    /** With longer keys a batch would be a long message, which others overtake. */
+    /** Larger keys would make the batch a large message, which other messages can overtake. */
     private static final int MAX_KEY_BYTES = 512;
 
     private final ReadContext shared;
     private final CallContext context;
     private final Replica replica;
 
-    /** Those that leave at the end of this turn. */
+    /** Batches to send at the end of this event-loop iteration. */
     private final List<ReadBatch> open = new ArrayList<>();
 
-    /** Whom the reads of this turn ask. Partitions with the same owners share their rules. */
+    /** The batch chosen for each rule in this iteration. Partitions with the same replicas share rule instances. */
     private final IdentityHashMap<QuorumRule, ReadBatch> chosen = new IdentityHashMap<>();
 
-    private boolean isSendDue;
+    private boolean isSendScheduled;
 
-    /** @param cell what this node holds; null for nothing */
+    /** @param cell the local cell, or null if the key is absent */
     private record Read(
             Key key,
             Level level,
-            ReplicaPlan placement,
+            ReplicaPlan plan,
             long deadlineNanos,
-            boolean isUse,
+            boolean countsAsAccess,
             @Nullable Cell cell,
             Caller caller) {}
 
@@ -66,20 +67,23 @@ final class MemoryReads {
         this.replica = replica;
     }
 
-    /** Takes a read over, and returns whether it has: not while the partition moves, and not when an atomic operation has to do with the cell. */
-    boolean take(Key key, Level level, ReplicaPlan placement, long deadlineNanos, boolean isUse, Caller caller) {
-        boolean isAlone = ReadCall.asksOneAlone(level);
-        if (placement.self() < 0 || placement.isJoint() || !(isAlone || mayBeBatched(key, level, placement))) {
+    /**
+     * Tries to serve a read on the fast path. Returns false if it is not eligible, for example while the partition
+     * moves or an atomic operation affects the cell.
+     */
+    boolean tryRead(Key key, Level level, ReplicaPlan plan, long deadlineNanos, boolean countsAsAccess, Caller caller) {
+        boolean isSingleReplica = ReadCall.readsSingleReplica(level);
+        if (plan.self() < 0 || plan.isJoint() || !(isSingleReplica || mayBeBatched(key, level, plan))) {
             return false;
         }
-        ReadOutcome.Found found = replica.readAtOnce(key, isUse);
-        if (found == null || GroupLock.of(found.cell()) != null) {
+        ReadOutcome.Found found = replica.readFromMemory(key, countsAsAccess);
+        if (found == null || TransactionLock.of(found.cell()) != null) {
             return false;
         }
-        Read read = new Read(key, level, placement, deadlineNanos, isUse, found.cell(), caller);
-        if (isAlone) {
-            shared.hedgeBudget().earn();
-            answer(read, 1 << placement.self());
+        Read read = new Read(key, level, plan, deadlineNanos, countsAsAccess, found.cell(), caller);
+        if (isSingleReplica) {
+            shared.hedgeLimiter().recordRead();
+            complete(read, 1 << plan.self());
             return true;
         }
         Cell held = found.cell();
@@ -88,34 +92,34 @@ final class MemoryReads {
         }
         ReadBatch batch = batchFor(read);
         if (batch != null) {
-            shared.hedgeBudget().earn();
+            shared.hedgeLimiter().recordRead();
             batch.add(read, held);
         }
         return batch != null;
     }
 
-    private static boolean mayBeBatched(Key key, Level level, ReplicaPlan placement) {
+    private static boolean mayBeBatched(Key key, Level level, ReplicaPlan plan) {
         return !level.equals(Level.SERIAL)
                 && key.bytes().length <= MAX_KEY_BYTES
-                && placement.requirement(level).requiredOwners() == 2;
+                && plan.rule(level).requiredInCurrentList() == 2;
     }
 
-    /** Returns one with room; null when this node and one living owner do not meet the level. */
+    /** Returns a batch with free capacity, or null unless this node and one live peer meet the level. */
     private @Nullable ReadBatch batchFor(Read read) {
-        ReplicaPlan placement = read.placement();
-        QuorumRule rule = placement.requirement(read.level());
+        ReplicaPlan plan = read.plan();
+        QuorumRule rule = plan.rule(read.level());
         ReadBatch batch = chosen.get(rule);
         if (batch == null || batch.isFull()) {
-            int alive = context.plans().alive(placement);
-            if (!rule.isMetBy(alive, placement)) {
+            int alive = context.plans().alive(plan);
+            if (!rule.isMetBy(alive, plan)) {
                 return null;
             }
-            int others = rule.nearest(alive, context.plans().nearest(placement), placement) & ~(1 << placement.self());
+            int others = rule.nearest(alive, context.plans().nearest(plan), plan) & ~(1 << plan.self());
             if (Integer.bitCount(others) != 1) {
                 return null;
             }
-            batch = openTo(placement.node(Integer.numberOfTrailingZeros(others)));
-            // A probe may go to an owner that has stopped, and there are hedges for few reads.
+            batch = openBatchTo(plan.node(Integer.numberOfTrailingZeros(others)));
+            // Do not reuse a probe's choice: the replica may be stalled, and only a few reads can be hedged.
             if (!context.plans().wasProbe()) {
                 chosen.put(rule, batch);
             }
@@ -123,25 +127,28 @@ final class MemoryReads {
         return batch;
     }
 
-    private ReadBatch openTo(NodeId owner) {
+    private ReadBatch openBatchTo(NodeId peer) {
         for (ReadBatch batch : open) {
-            if (batch.owner.equals(owner) && !batch.isFull()) {
+            if (batch.peer.equals(peer) && !batch.isFull()) {
                 return batch;
             }
         }
-        if (!isSendDue) {
-            isSendDue = true;
+        if (!isSendScheduled) {
+            isSendScheduled = true;
             context.timers().after(Duration.ZERO, () -> {
-                isSendDue = false;
+                isSendScheduled = false;
                 send();
             });
         }
-        ReadBatch batch = new ReadBatch(owner);
+        ReadBatch batch = new ReadBatch(peer);
         open.add(batch);
         return batch;
     }
 
-    /** Sends the open batches: at the end of the turn, and before a write, which must not overtake them. */
+    /**
+     * Sends the open batches. Called at the end of the event-loop iteration, and before a write, which must not
+     * overtake them.
+     */
     void send() {
         if (open.isEmpty()) {
             return;
@@ -152,49 +159,49 @@ final class MemoryReads {
         due.forEach(ReadBatch::send);
     }
 
-    /** @param holders the owners that are known to hold its cell */
-    private void answer(Read read, int holders) {
+    /** @param holders the replicas known to hold the read's cell */
+    private void complete(Read read, int holders) {
         Cell cell = read.cell();
-        // Looking at the clock would be a tenth of all this, and only what expires needs it.
+        // Reading the clock costs about a tenth of this path, so skip it for values without a TTL.
         boolean canExpire = cell instanceof Cell.Live live && live.expiresAtMillis() != Cell.NEVER;
         Cell.Live visible = Cell.visible(cell, canExpire ? context.wallMillis() : 0);
-        if (read.isUse()) {
+        if (read.countsAsAccess()) {
             if (visible == null) {
                 context.accessListener().onMiss(read.key(), cell);
             }
             context.countRead(read.key(), visible != null);
-            context.accessListener().onReplicasRead(read.key(), visible, read.placement(), holders);
+            context.accessListener().onReplicasRead(read.key(), visible, read.plan(), holders);
         }
         read.caller()
-                .answer(
+                .complete(
                         new ClientReply.Value(visible, cell == null ? null : cell.version(), Integer.bitCount(holders)),
                         null);
     }
 
     /**
-     * Reads of locally held cells, for which one message asks one other replica whether it holds the same cells. A read is
-     * answered if it does, and in time. Any other read continues as a {@link PendingRead}, as if it had been one from the
-     * start. Sets of reads are bit masks over their positions in the batch.
+     * A batch of reads that sends one message to check whether a peer holds the same cells as this node. A read
+     * completes if the peer confirms in time; otherwise it continues as a {@link PendingRead}. Sets of reads are bit
+     * masks of their indexes in the batch.
      */
-    private final class ReadBatch implements PeerCalls.Asker {
+    private final class ReadBatch implements PeerCalls.ReplyHandler {
 
-        private final NodeId owner;
+        private final NodeId peer;
         private final long startedNanos;
         private final List<Read> reads = new ArrayList<>();
-        private final List<CompareDigests.Read> asked = new ArrayList<>();
+        private final List<CompareDigests.Read> digestReads = new ArrayList<>();
         private long id;
         private long lastDeadlineNanos;
 
-        /** Those of which the owner has said nothing. */
-        private long unanswered;
+        /** Reads for which the peer has not replied. */
+        private long outstanding;
 
-        /** Those that have not gone on by themselves. */
-        private long kept;
+        /** Reads that this batch is still responsible for. */
+        private long attached;
 
         private @Nullable Timer timer;
 
-        ReadBatch(NodeId owner) {
-            this.owner = owner;
+        ReadBatch(NodeId peer) {
+            this.peer = peer;
             this.startedNanos = context.now();
         }
 
@@ -202,19 +209,19 @@ final class MemoryReads {
             return reads.size() == CompareDigests.MAX_READS;
         }
 
-        /** @param held by this node */
+        /** @param held the local cell */
         void add(Read read, Cell held) {
-            context.begun();
-            unanswered |= 1L << reads.size();
-            kept = unanswered;
+            context.requestStarted();
+            outstanding |= 1L << reads.size();
+            attached = outstanding;
             reads.add(read);
-            asked.add(new CompareDigests.Read(
-                    context.calls().nextId(), read.placement().epoch(), read.key(), read.isUse(), Digest.of(held)));
+            digestReads.add(new CompareDigests.Read(
+                    context.calls().nextId(), read.plan().epoch(), read.key(), read.countsAsAccess(), Digest.of(held)));
         }
 
         void send() {
-            ReplicaPlan placement = reads.getFirst().placement();
-            long hedgeNanos = context.plans().hedgeDelayNanos(placement, 1 << placement.placeOf(owner));
+            ReplicaPlan plan = reads.getFirst().plan();
+            long hedgeNanos = context.plans().hedgeDelayNanos(plan, 1 << plan.indexOf(peer));
             long shortestNanos = Long.MAX_VALUE;
             long longestNanos = 0;
             for (Read read : reads) {
@@ -225,86 +232,87 @@ final class MemoryReads {
             lastDeadlineNanos = startedNanos + longestNanos;
             id = context.calls().open(this);
             boolean isHedgedFirst = hedgeNanos <= shortestNanos;
-            after(Math.min(hedgeNanos, shortestNanos), () -> releaseAll(isHedgedFirst));
+            after(Math.min(hedgeNanos, shortestNanos), () -> detachAll(isHedgedFirst));
             long epoch = context.environment().ring().current().epoch();
-            context.environment().network().send(owner, new CompareDigests(id, epoch, lastDeadlineNanos, asked));
+            context.environment().network().send(peer, new CompareDigests(id, epoch, lastDeadlineNanos, digestReads));
         }
 
         private void after(long nanos, Runnable task) {
             timer = context.timers().after(Duration.ofNanos(Math.max(0, nanos)), task);
         }
 
-        /** The owner is late, or the time of one read is over. What the owner says is still handed to the reads. */
-        private void releaseAll(boolean isLate) {
+        /**
+         * Detaches all reads because the peer is slow or a deadline has passed. Late replies are still forwarded to
+         * them.
+         */
+        private void detachAll(boolean shouldHedge) {
             after(lastDeadlineNanos - context.now(), () -> context.calls().close(id));
-            release(kept, isLate);
+            detach(attached, shouldHedge);
         }
 
         @Override
-        public void answered(NodeId from, Message.Reply reply) {
-            if (!from.equals(owner)) {
+        public void onReply(NodeId from, Message.Reply reply) {
+            if (!from.equals(peer)) {
                 return;
             }
             if (reply instanceof DigestsCompared compared) {
-                take(compared.same() & unanswered, compared.others() & unanswered, compared.epoch());
+                onCompared(compared.matching() & outstanding, compared.others() & outstanding, compared.epoch());
             } else if (reply instanceof PeerReply.Refused refused) {
-                long all = unanswered;
-                take(0, all, refused.epoch());
-                BatchPlaces.forEach(
+                long all = outstanding;
+                onCompared(0, all, refused.epoch());
+                BatchMasks.forEach(
                         all,
-                        place ->
-                                tell(new PeerReply.Refused(asked.get(place).id(), refused.epoch(), refused.failure())));
+                        index -> forward(new PeerReply.Refused(
+                                digestReads.get(index).id(), refused.epoch(), refused.failure())));
             }
         }
 
-        private void take(long same, long others, long epoch) {
-            unanswered &= ~(same | others);
-            if (unanswered == 0 && timer != null) {
+        private void onCompared(long same, long others, long epoch) {
+            outstanding &= ~(same | others);
+            if (outstanding == 0 && timer != null) {
                 timer.cancel();
                 context.calls().close(id);
             }
-            long tookNanos = context.now() - startedNanos;
-            // Who asks why a call was slow needs its track.
-            release(context.slowCalls().isSlow(tookNanos) ? same | others : others, false);
-            long quick = same & kept;
-            kept &= ~same;
-            BatchPlaces.forEach(same & ~quick, place -> {
-                CompareDigests.Read read = asked.get(place);
-                tell(new PeerReply.DigestReply(read.id(), epoch, read.expected(), PeerReply.Standing.FORGOTTEN));
+            long elapsedNanos = context.now() - startedNanos;
+            // A slow read needs a trace for the slow request log.
+            detach(context.slowCalls().isSlow(elapsedNanos) ? same | others : others, false);
+            long confirmed = same & attached;
+            attached &= ~same;
+            BatchMasks.forEach(same & ~confirmed, index -> {
+                CompareDigests.Read read = digestReads.get(index);
+                forward(new PeerReply.DigestReply(read.id(), epoch, read.expected(), PeerReply.SettledState.FORGOTTEN));
             });
-            LatencyWindow latency = context.plans().latency(owner);
-            BatchPlaces.forEach(quick, place -> {
-                Read read = reads.get(place);
-                latency.record(tookNanos);
-                context.ended();
-                answer(
-                        read,
-                        1 << read.placement().self() | 1 << read.placement().placeOf(owner));
+            LatencyWindow latency = context.plans().latency(peer);
+            BatchMasks.forEach(confirmed, index -> {
+                Read read = reads.get(index);
+                latency.record(elapsedNanos);
+                context.requestEnded();
+                complete(read, 1 << read.plan().self() | 1 << read.plan().indexOf(peer));
             });
         }
 
-        private void tell(PeerReply reply) {
-            context.calls().receive(owner, reply);
+        private void forward(PeerReply reply) {
+            context.calls().receive(peer, reply);
         }
 
-        /** Has reads go on by themselves, unless they do. */
-        private void release(long some, boolean isLate) {
-            long released = some & kept;
-            kept &= ~some;
-            BatchPlaces.forEach(released, place -> {
-                Read read = reads.get(place);
-                context.ended();
-                TraceRecorder track = context.track(
+        /** Converts the given reads to {@link PendingRead}s, unless they have already left the batch. */
+        private void detach(long mask, boolean shouldHedge) {
+            long detached = mask & attached;
+            attached &= ~mask;
+            BatchMasks.forEach(detached, index -> {
+                Read read = reads.get(index);
+                context.requestEnded();
+                TraceRecorder trace = context.startTrace(
                         Trace.Kind.GET,
                         startedNanos,
                         read.deadlineNanos(),
                         read.key(),
                         read.level(),
-                        read.placement(),
+                        read.plan(),
                         shared.timeoutNanos(),
                         read.caller());
-                new PendingRead(new ReadCall(shared, track, read.placement(), false, read.isUse()))
-                        .goOn(asked.get(place).id(), read.cell(), owner, isLate);
+                new PendingRead(new ReadCall(shared, trace, read.plan(), false, read.countsAsAccess()))
+                        .resumeFromBatch(digestReads.get(index).id(), read.cell(), peer, shouldHedge);
             });
         }
     }

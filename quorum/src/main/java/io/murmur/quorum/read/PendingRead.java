@@ -6,11 +6,11 @@ import io.murmur.model.Cell;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Trace.Ask;
+import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
-import io.murmur.quorum.call.Pending;
+import io.murmur.quorum.call.PendingOperation;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCall;
@@ -20,84 +20,91 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One get on its way: the cell from the nearest owner, digests from as many others as the level needs (Cassandra's digest reads).
+ * One read in flight. Requests the cell from the nearest replica, and digests from as many others as the level
+ * requires, like Cassandra's digest reads.
  *
- * <p>Equal digests are the answer. Otherwise the cells that may be greater are read and written, and a {@link ReadRepair} follows,
- * which reads of one key share. What was not needed for the answer, as a hedged read at ONE, is repaired in the background.
+ * <p>If the digests match, the read completes. Otherwise it fetches the cells that may be newer, and starts or joins a
+ * {@link ReadRepair}. Stale replicas that the level does not need are repaired in the background.
  *
- * <p>An owner that refuses is replaced by another at once; one that is slower than its own 99th percentile is hedged by another while the
- * {@link HedgeBudget} lasts. So more owners than needed may answer; any set of them that meets the level will do.
+ * <p>A replica that rejects the read is replaced immediately. If one is slower than its 99th percentile, a hedged
+ * request goes to another replica, subject to the {@link HedgedReadLimiter}. Any set of replies that meets the level
+ * suffices.
  *
- * <p>When the ring moves on the read starts again by the new one, with the deadline it had; when only an owner knows a newer ring, which it
- * says by refusing, the read waits for that as long as it may.
+ * <p>When the ring changes, the read restarts with its original deadline. If a replica reports a ring that this node
+ * does not have yet, the read waits for that ring until the deadline.
  */
-final class PendingRead implements Pending {
+final class PendingRead implements PendingOperation {
 
-    /** This share of a read's time may pass before it starts. */
-    private static final int PATIENCE_SHARE = 2;
+    /** A read waits for an earlier atomic operation for at most its remaining time divided by this number. */
+    private static final int START_DELAY_DIVISOR = 2;
 
-    /** So often is looked whether an owner may be asked in place of a silent one. */
-    private static final Duration HEDGE_AGAIN = Duration.ofMillis(10);
+    /** Interval between attempts to hedge a slow read. */
+    private static final Duration HEDGE_CHECK_INTERVAL = Duration.ofMillis(10);
 
-    /** An owner that has answered nobody for so many looks has stopped, and is replaced whether there are hedges left or not. */
-    private static final int LOOKS_AT_SILENCE = 5;
+    /**
+     * A replica that sends this shard no reply during this many hedge checks is considered stalled, and is replaced
+     * regardless of the hedge limit.
+     */
+    private static final int CHECKS_UNTIL_STALLED = 5;
 
     private final ReadCall call;
     private final CallContext context;
-    private final ReplicaPlan placement;
-    private final QuorumRule requirement;
+    private final ReplicaPlan plan;
+    private final QuorumRule rule;
 
-    private final ReadAnswers answers;
-    private int asked;
-    private int askedForCell;
-    /** Owners asked at the start: only theirs is the time since. */
-    private int askedFirst;
-    /** Owners that are believed dead or have refused. */
-    private int lost;
-    /** The newest ring by which an owner has refused. */
-    private long refusedByEpoch;
+    private final ReadResponses responses;
+    private int contacted;
+    private int cellRequested;
+    /** Replicas contacted at the start. Only their latency can be measured from the start time. */
+    private int initiallyContacted;
+    /** Replicas that are down or rejected the read. */
+    private int failed;
+    /** The highest epoch in a stale-ring rejection. */
+    private long rejectionEpoch;
 
     private long startedNanos;
     private long id;
     private boolean hasStarted;
-    private boolean disagreed;
-    private int looks;
-    /** By place, how often each owner had answered anybody when this read became late. */
-    private long[] answersBefore = {};
+    private boolean hasMismatch;
+    private int hedgeChecks;
+    /** Each replica's total reply count when the hedge delay elapsed, by replica index. */
+    private long[] replyCountsAtHedge = {};
 
     private boolean ended;
-    private @Nullable Failure refusal;
+    private @Nullable Failure rejection;
     private @Nullable Timer deadline;
     private @Nullable Timer hedge;
 
     PendingRead(ReadCall call) {
         this.call = call;
         this.context = call.context();
-        this.placement = call.placement();
-        this.requirement = call.requirement();
-        this.answers = new ReadAnswers(placement.size());
+        this.plan = call.plan();
+        this.rule = call.rule();
+        this.responses = new ReadResponses(plan.size());
     }
 
     @Override
-    public TraceRecorder track() {
-        return call.track();
+    public TraceRecorder trace() {
+        return call.trace();
     }
 
     @Override
-    public ReplicaPlan placement() {
-        return placement;
+    public ReplicaPlan plan() {
+        return plan;
     }
 
     /**
-     * Starts when an atomic operation that came before it has been answered, so that it sees what that has done. It does not wait longer than a
-     * share of its time: what the operation lacks, this read may do without.
+     * Starts after an earlier atomic operation on the key completes, so that the read sees its effect. The wait is
+     * bounded, because the read may succeed even if the operation lacks a quorum.
      */
-    void startBehind(CasCall<?> before) {
-        long leftNanos = call.track().deadlineNanos() - context.now();
-        Timer patience =
-                context.timers().after(Duration.ofNanos(CallTimes.shareOf(leftNanos, PATIENCE_SHARE)), this::startOnce);
-        before.whenAnswered(() -> {
-            patience.cancel();
+    void startAfter(CasCall<?> operation) {
+        long remainingNanos = call.trace().deadlineNanos() - context.now();
+        Timer timeout = context.timers()
+                .after(
+                        Duration.ofNanos(CallTimes.fractionOfRemaining(remainingNanos, START_DELAY_DIVISOR)),
+                        this::startOnce);
+        operation.whenCompleted(() -> {
+            timeout.cancel();
             startOnce();
         });
     }
@@ -110,194 +117,194 @@ final class PendingRead implements Pending {
 
     void start() {
         hasStarted = true;
-        int alive = context.plans().alive(placement);
-        lost = placement.all() & ~alive;
-        if (!requirement.isMetBy(alive, placement)) {
-            if (context.plans().whenOwnersMayBeBack(call.track().deadlineNanos(), placement, alive, this::startAgain)
+        int alive = context.plans().alive(plan);
+        failed = plan.all() & ~alive;
+        if (!rule.isMetBy(alive, plan)) {
+            if (context.plans().scheduleLivenessRetry(call.trace().deadlineNanos(), plan, alive, this::restart)
                     != null) {
                 return;
             }
-            call.track().foundAway(placement, lost);
-            fail(new Failure.Unavailable(
-                    requirement.counted(alive, placement), requirement.required(alive, placement)));
+            call.trace().recordUnreachable(plan, failed);
+            fail(new Failure.Unavailable(rule.counted(alive, plan), rule.required(alive, plan)));
             return;
         }
-        call.track().foundAway(placement, lost);
+        call.trace().recordUnreachable(plan, failed);
         startedNanos = context.now();
-        if (call.track().deadlineNanos() - startedNanos <= 0) {
+        if (call.trace().deadlineNanos() - startedNanos <= 0) {
             fail(call.timeout(0));
             return;
         }
-        call.hedgeBudget().earn();
+        call.hedgeLimiter().recordRead();
         id = context.calls().open(this);
         int targets = call.nearestOf(alive);
-        askedFirst = targets;
+        initiallyContacted = targets;
         int first = call.firstOf(targets);
-        // The others' answers take a round trip, so they are asked before the nearest, which may be the own copy.
-        for (int place = 0; place < placement.size(); place++) {
-            if (place != first && (targets & (1 << place)) != 0) {
-                askDigest(place);
+        // Send the digest requests first: they need a round trip, while the nearest replica may be local.
+        for (int index = 0; index < plan.size(); index++) {
+            if (index != first && (targets & (1 << index)) != 0) {
+                requestDigest(index);
             }
         }
-        askCell(first, call.track().reason());
+        requestCell(first, call.trace().reason());
         if (!ended) {
-            awaitOutcome();
+            scheduleResendOrExpiry();
             scheduleHedge();
         }
     }
 
     /**
-     * Goes on with a read of a {@code ReadBatch}, which has found the own cell and has asked another owner under this id.
+     * Continues a read from a {@code ReadBatch}, which has read the local cell and sent a digest request to
+     * {@code other}.
      *
-     * @param isLate whether it is time to hedge
+     * @param shouldHedge whether to hedge immediately
      */
-    void goOn(long askedId, @Nullable Cell own, NodeId other, boolean isLate) {
-        id = askedId;
-        startedNanos = call.track().startedNanos();
-        askedForCell = 1 << placement.self();
-        asked = askedForCell | 1 << placement.placeOf(other);
-        askedFirst = asked;
-        lost = placement.all() & ~context.plans().alive(placement) & ~asked;
-        call.track().readInBatch(other);
-        answers.add(
-                placement.self(), new PeerReply.ReadReply(id, placement.epoch(), own, PeerReply.Standing.FORGOTTEN));
-        if (context.plans().isOutdated(placement)) {
-            routeAgain();
+    void resumeFromBatch(long requestId, @Nullable Cell localCell, NodeId other, boolean shouldHedge) {
+        id = requestId;
+        startedNanos = call.trace().startedNanos();
+        cellRequested = 1 << plan.self();
+        contacted = cellRequested | 1 << plan.indexOf(other);
+        initiallyContacted = contacted;
+        failed = plan.all() & ~context.plans().alive(plan) & ~contacted;
+        call.trace().readInBatch(other);
+        responses.add(
+                plan.self(), new PeerReply.ReadReply(id, plan.epoch(), localCell, PeerReply.SettledState.FORGOTTEN));
+        if (context.plans().isOutdated(plan)) {
+            reroute();
             return;
         }
-        context.calls().await(id, this);
-        awaitOutcome();
-        if (isLate) {
+        context.calls().register(id, this);
+        scheduleResendOrExpiry();
+        if (shouldHedge) {
             hedge();
         } else {
             scheduleHedge();
         }
     }
 
-    private void startAgain() {
-        if (context.plans().isOutdated(placement)) {
-            routeAgain();
+    private void restart() {
+        if (context.plans().isOutdated(plan)) {
+            reroute();
         } else {
             start();
         }
     }
 
-    private void askCell(int place, Reason why) {
-        asked |= 1 << place;
-        askedForCell |= 1 << place;
-        context.requests().ask(call.track(), placement, place, call.read(id), why);
+    private void requestCell(int index, Reason reason) {
+        contacted |= 1 << index;
+        cellRequested |= 1 << index;
+        context.requests().send(call.trace(), plan, index, call.read(id), reason);
     }
 
-    private void askCells(int places, Reason why) {
-        for (int place = 0; place < placement.size() && !ended; place++) {
-            if ((places & (1 << place)) != 0) {
-                askCell(place, why);
+    private void requestCells(int indexes, Reason reason) {
+        for (int index = 0; index < plan.size() && !ended; index++) {
+            if ((indexes & (1 << index)) != 0) {
+                requestCell(index, reason);
             }
         }
     }
 
-    private void askDigest(int place) {
-        asked |= 1 << place;
+    private void requestDigest(int index) {
+        contacted |= 1 << index;
         context.requests()
-                .ask(
-                        call.track(),
-                        placement,
-                        place,
+                .send(
+                        call.trace(),
+                        plan,
+                        index,
                         call.readDigest(id),
-                        call.track().reason());
+                        call.trace().reason());
     }
 
     private void scheduleHedge() {
-        if (call.replacements(asked | lost, answered()) == 0) {
+        if (call.replacements(contacted | failed, replied()) == 0) {
             return;
         }
-        long delayNanos = context.plans().hedgeDelayNanos(placement, asked & ~lost & ~answers.all());
+        long delayNanos = context.plans().hedgeDelayNanos(plan, contacted & ~failed & ~responses.all());
         hedge = context.timers().after(Duration.ofNanos(delayNanos), this::hedge);
     }
 
-    private boolean isAwaited(int place) {
-        return (asked & ~lost & (1 << place)) != 0 && answers.isSilent(place);
+    private boolean isAwaited(int index) {
+        return (contacted & ~failed & (1 << index)) != 0 && responses.hasNotReplied(index);
     }
 
     private void hedge() {
         if (ended) {
             return;
         }
-        noteSilence();
-        answersBefore = new long[placement.size()];
-        for (int place = 0; place < placement.size(); place++) {
-            answersBefore[place] = answersOf(place);
+        recordOutstandingLatencies();
+        replyCountsAtHedge = new long[plan.size()];
+        for (int index = 0; index < plan.size(); index++) {
+            replyCountsAtHedge[index] = replyCount(index);
         }
-        hedgeOnceThereIsBudget();
+        tryHedge();
     }
 
-    private long answersOf(int place) {
-        return context.calls().answersOf(placement.node(place));
+    private long replyCount(int index) {
+        return context.calls().replyCount(plan.node(index));
     }
 
-    private void hedgeOnceThereIsBudget() {
+    private void tryHedge() {
         if (ended) {
             return;
         }
-        int others = call.replacements(asked | lost, answered());
+        int others = call.replacements(contacted | failed, replied());
         int number = Integer.bitCount(others);
         if (number == 0) {
             return;
         }
-        looks++;
-        if (hasOneStopped()) {
-            askCells(others, Reason.REPLACEMENT);
-        } else if (call.hedgeBudget().spend(number)) {
+        hedgeChecks++;
+        if (isAnyReplicaStalled()) {
+            requestCells(others, Reason.REPLACEMENT);
+        } else if (call.hedgeLimiter().tryAcquire(number)) {
             context.counters().countHedges(number);
-            askCells(others, Reason.HEDGE);
+            requestCells(others, Reason.HEDGE);
         }
-        if (!ended && call.replacements(asked | lost, answered()) != 0) {
-            // Or the read would wait until its time is over for an owner that has stopped. What callers wait for earns
-            // no hedges.
-            hedge = context.timers().after(HEDGE_AGAIN, this::hedgeOnceThereIsBudget);
+        if (!ended && call.replacements(contacted | failed, replied()) != 0) {
+            // Keep checking, or the read would wait for a stalled replica until its deadline. Blocked clients earn no
+            // hedge tokens.
+            hedge = context.timers().after(HEDGE_CHECK_INTERVAL, this::tryHedge);
         }
     }
 
-    /** Whether an owner that is awaited is away, or has answered nobody for a while. */
-    private boolean hasOneStopped() {
-        int alive = context.plans().alive(placement);
-        for (int place = 0; place < placement.size(); place++) {
-            boolean isSilent = looks > LOOKS_AT_SILENCE && answersOf(place) == answersBefore[place];
-            if (isAwaited(place) && (isSilent || (alive & (1 << place)) == 0)) {
+    /** Returns whether an awaited replica is down or has stopped replying to all requests. */
+    private boolean isAnyReplicaStalled() {
+        int alive = context.plans().alive(plan);
+        for (int index = 0; index < plan.size(); index++) {
+            boolean isSilent = hedgeChecks > CHECKS_UNTIL_STALLED && replyCount(index) == replyCountsAtHedge[index];
+            if (isAwaited(index) && (isSilent || (alive & (1 << index)) == 0)) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Owners of which nothing more is expected: they have said all they were asked. */
-    private int answered() {
-        return answers.complete(askedForCell) & ~lost;
+    /** Returns the replicas that have replied to all requests of this read. */
+    private int replied() {
+        return responses.complete(cellRequested) & ~failed;
     }
 
     @Override
-    public void receive(long replyId, int place, PeerReply reply) {
+    public void receive(long replyId, int index, PeerReply reply) {
         if (ended || replyId != id) {
             return;
         }
         switch (reply) {
-            case PeerReply.ReadReply answer -> {
-                noteLatency(place);
-                lost &= ~(1 << place);
-                answers.add(place, answer);
+            case PeerReply.ReadReply response -> {
+                recordLatency(index);
+                failed &= ~(1 << index);
+                responses.add(index, response);
                 advance();
             }
-            case PeerReply.DigestReply answer -> {
-                noteLatency(place);
-                if (answers.isSilent(place)) {
-                    lost &= ~(1 << place);
-                    answers.add(place, answer);
+            case PeerReply.DigestReply response -> {
+                recordLatency(index);
+                if (responses.hasNotReplied(index)) {
+                    failed &= ~(1 << index);
+                    responses.add(index, response);
                 }
                 advance();
             }
-            case PeerReply.Refused refused -> {
-                if (!answers.isCellKnown(place)) {
-                    refused(place, refused);
+            case PeerReply.Refused rejected -> {
+                if (!responses.isCellKnown(index)) {
+                    rejected(index, rejected);
                 }
             }
             case PeerReply.WriteReply ignored -> {}
@@ -305,41 +312,44 @@ final class PendingRead implements Pending {
             case PeerReply.Promised ignored -> {}
             case PeerReply.Accepted ignored -> {}
             case PeerReply.BallotRejected ignored -> {}
-            case PeerReply.Recalled ignored -> {}
+            case PeerReply.DuplicateWrite ignored -> {}
         }
     }
 
-    private void refused(int place, PeerReply.Refused reply) {
+    private void rejected(int index, PeerReply.Refused reply) {
         if (reply.failure() instanceof Failure.StaleRing) {
-            refusedByEpoch = Math.max(refusedByEpoch, reply.epoch());
+            rejectionEpoch = Math.max(rejectionEpoch, reply.epoch());
         }
-        lost |= 1 << place;
-        refusal = QuorumFailures.telling(refusal, reply.failure());
-        askCells(call.replacements(asked | lost, asked & ~lost), Reason.REPLACEMENT);
+        failed |= 1 << index;
+        rejection = QuorumFailures.mostRelevant(rejection, reply.failure());
+        requestCells(call.replacements(contacted | failed, contacted & ~failed), Reason.REPLACEMENT);
         advance();
     }
 
     @Override
     public void ringChanged() {
-        if (context.plans().isOutdated(placement)) {
-            routeAgain();
+        if (context.plans().isOutdated(plan)) {
+            reroute();
         } else {
             advance();
         }
     }
 
-    /** A stopped owner never answers: what it has cost so far must count, or it would be chosen again and again. */
-    private void noteSilence() {
-        for (int place = 0; place < placement.size(); place++) {
-            if (isAwaited(place)) {
-                noteLatency(place);
+    /**
+     * Records the time waited so far as the latency of each outstanding replica. Otherwise a stalled replica would
+     * remain the preferred one.
+     */
+    private void recordOutstandingLatencies() {
+        for (int index = 0; index < plan.size(); index++) {
+            if (isAwaited(index)) {
+                recordLatency(index);
             }
         }
     }
 
-    private void noteLatency(int place) {
-        if (place != placement.self() && answers.isSilent(place) && (askedFirst & (1 << place)) != 0) {
-            context.plans().latency(placement.node(place)).record(context.now() - startedNanos);
+    private void recordLatency(int index) {
+        if (index != plan.self() && responses.hasNotReplied(index) && (initiallyContacted & (1 << index)) != 0) {
+            context.plans().latency(plan.node(index)).record(context.now() - startedNanos);
         }
     }
 
@@ -347,144 +357,145 @@ final class PendingRead implements Pending {
         if (ended) {
             return;
         }
-        int answered = answers.all() & ~lost;
-        if (!requirement.isMetBy(answered, placement)) {
-            giveUpIfHopeless();
+        int replied = responses.all() & ~failed;
+        if (!rule.isMetBy(replied, plan)) {
+            handleMissingQuorum();
             return;
         }
-        if (!answers.isAnyCellKnown()) {
-            askForACell(answered);
+        if (!responses.isAnyCellKnown()) {
+            ensureCellRequested(replied);
             return;
         }
-        decide(answered, answers.greatest());
+        decide(replied, responses.newest());
     }
 
-    private void giveUpIfHopeless() {
-        if (!isHopeless()) {
+    private void handleMissingQuorum() {
+        if (!cannotSucceed()) {
             return;
         }
-        if (context.plans().isOutdated(placement)) {
-            routeAgain();
-        } else if (!context.plans().isYetToCome(refusedByEpoch)) {
-            fail(refusal == null ? call.timeout(answered()) : refusal);
+        if (context.plans().isOutdated(plan)) {
+            reroute();
+        } else if (!context.plans().isFutureEpoch(rejectionEpoch)) {
+            fail(rejection == null ? call.timeout(replied()) : rejection);
         }
     }
 
-    private boolean isHopeless() {
-        return !requirement.isMetBy(placement.all() & ~lost, placement);
+    private boolean cannotSucceed() {
+        return !rule.isMetBy(plan.all() & ~failed, plan);
     }
 
-    private void routeAgain() {
+    private void reroute() {
         close();
         context.counters().countReroute();
-        new PendingRead(call.again(Reason.RING_CHANGE)).start();
+        new PendingRead(call.nextAttempt(Reason.RING_CHANGE)).start();
     }
 
-    /** Enough digests are there but no cell yet: its owner is slow or refused, and another has been or is now asked. */
-    private void askForACell(int answered) {
-        if ((askedForCell & ~lost) == 0) {
-            askCell(call.firstOf(answered), Reason.REPLACEMENT);
+    /** Ensures that a request for the full cell is in flight when only digests have arrived. */
+    private void ensureCellRequested(int replied) {
+        if ((cellRequested & ~failed) == 0) {
+            requestCell(call.firstOf(replied), Reason.REPLACEMENT);
         }
     }
 
-    private void decide(int answered, @Nullable Cell greatest) {
-        answers.compareWith(greatest);
-        int equal = answers.equal() & answered;
-        int older = answers.older() & answered;
-        if (call.track().level().equals(Level.SERIAL) ? !isInOrder(greatest, equal) : mayBeMissed(equal)) {
+    private void decide(int replied, @Nullable Cell newest) {
+        responses.compareWith(newest);
+        int equal = responses.equal() & replied;
+        int older = responses.older() & replied;
+        if (call.trace().level().equals(Level.SERIAL) ? !canSkipPaxos(newest, equal) : isUnsettled(equal)) {
             close();
-            call.inOrder();
+            call.readThroughPaxos();
             return;
         }
-        if (requirement.isMetBy(equal, placement)) {
-            finish(greatest, equal, older);
+        if (rule.isMetBy(equal, plan)) {
+            finish(newest, equal, older);
             return;
         }
-        if (!disagreed) {
-            disagreed = true;
+        if (!hasMismatch) {
+            hasMismatch = true;
             context.counters().countDigestMismatch();
         }
-        if (requirement.isMetBy(equal | older, placement) && greatest != null) {
+        if (rule.isMetBy(equal | older, plan) && newest != null) {
             close();
-            int counting = call.isOrdered() ? equal & ~answers.unsettled() : equal;
-            if (requirement.isMetBy(counting | older, placement)) {
-                call.repairAndAnswer(new Disagreement(call, greatest, counting, older, lost, refusal));
+            int counting = call.isOrderedWithPaxos() ? equal & ~responses.unsettled() : equal;
+            if (rule.isMetBy(counting | older, plan)) {
+                call.repairAndComplete(new DigestMismatch(call, newest, counting, older, failed, rejection));
             } else {
-                call.inOrder();
+                call.readThroughPaxos();
             }
             return;
         }
-        int unclear = answered & ~equal & ~older & ~askedForCell;
-        askCells(unclear, Reason.DISAGREEMENT);
+        int possiblyNewer = replied & ~equal & ~older & ~cellRequested;
+        requestCells(possiblyNewer, Reason.DISAGREEMENT);
     }
 
-    /** Whether no atomic operation to come can miss what has been found, and nobody will see otherwise. */
-    private boolean isInOrder(@Nullable Cell found, int holders) {
+    /** Returns whether a SERIAL read can skip Paxos: the cell is settled on a quorum and has not just expired. */
+    private boolean canSkipPaxos(@Nullable Cell found, int holders) {
         long now = context.wallMillis();
-        return requirement.isMetBy(holders & answers.settled(), placement)
-                && (found == null || !context.limits().hasExpiredJustNow(found, now));
+        return rule.isMetBy(holders & responses.settled(), plan)
+                && (found == null || !context.limits().expiredWithinClockSkew(found, now));
     }
 
     /**
-     * Whether an atomic operation under way may miss what is about to be answered. Of what was settled before an owner restarted nobody
-     * knows, and every read of an old value would be a write; so only SERIAL insists on knowing.
+     * Returns whether an atomic operation in flight may miss the cell that this read would return. Only SERIAL requires
+     * proof that a cell is settled: replicas lose that state on restart, so every read of an old value would become a
+     * write.
      */
-    private boolean mayBeMissed(int holders) {
-        return (holders & answers.unsettled()) != 0
-                && call.isOrdered()
-                && requirement.isMetBy(holders, placement)
-                && !requirement.isMetBy(holders & ~answers.unsettled(), placement);
+    private boolean isUnsettled(int holders) {
+        return (holders & responses.unsettled()) != 0
+                && call.isOrderedWithPaxos()
+                && rule.isMetBy(holders, plan)
+                && !rule.isMetBy(holders & ~responses.unsettled(), plan);
     }
 
     /**
-     * @param holders owners that hold the cell
-     * @param older owners that hold a lesser one
+     * @param holders the replicas that hold the cell
+     * @param older the replicas that hold an older cell
      */
     private void finish(@Nullable Cell cell, int holders, int older) {
-        int outstanding = asked & ~lost & ~answered();
+        int outstanding = contacted & ~failed & ~replied();
         close();
         if (cell != null) {
             call.repair(older, context.calls().nextId(), cell, Reason.DISAGREEMENT);
         }
-        call.answer(cell, holders);
-        int others = call.isSampled() ? context.plans().alive(placement) & ~asked : 0;
-        if (call.isUse()) {
-            context.accessListener().onReplicasRead(call.track().key(), cell, placement, asked | others);
+        call.complete(cell, holders);
+        int others = call.isSampled() ? context.plans().alive(plan) & ~contacted : 0;
+        if (call.countsAsAccess()) {
+            context.accessListener().onReplicasRead(call.trace().key(), cell, plan, contacted | others);
         }
         if ((outstanding | others) != 0) {
-            new LateAnswers(call, id, cell, holders | older, outstanding).await(others);
+            new BackgroundReadRepair(call, id, cell, holders | older, outstanding).await(others);
         }
     }
 
-    private void awaitOutcome() {
-        deadline = context.times().awaitOutcome(call.track(), this::askAgain, this::expire);
+    private void scheduleResendOrExpiry() {
+        deadline = context.times().scheduleResendOrExpiry(call.trace(), this::resend, this::expire);
     }
 
-    /** Those who have not answered, under the same id, and those who are back. */
-    private void askAgain() {
+    /** Resends outstanding requests with the same id, and contacts replicas that have recovered. */
+    private void resend() {
         if (ended) {
             return;
         }
-        awaitOutcome();
-        // Who was away or has refused may answer now.
-        lost &= ~context.plans().alive(placement);
-        for (int place = 0; place < placement.size() && !ended; place++) {
-            if (isAwaited(place) && (askedForCell & (1 << place)) != 0) {
-                askCell(place, Reason.REPLACEMENT);
-            } else if (isAwaited(place)) {
-                askDigest(place);
+        scheduleResendOrExpiry();
+        // Replicas that were down or rejected the read may succeed now.
+        failed &= ~context.plans().alive(plan);
+        for (int index = 0; index < plan.size() && !ended; index++) {
+            if (isAwaited(index) && (cellRequested & (1 << index)) != 0) {
+                requestCell(index, Reason.REPLACEMENT);
+            } else if (isAwaited(index)) {
+                requestDigest(index);
             }
         }
         if (!ended) {
-            askCells(call.replacements(asked | lost, answered()), Reason.REPLACEMENT);
+            requestCells(call.replacements(contacted | failed, replied()), Reason.REPLACEMENT);
         }
     }
 
     private void expire() {
         if (!ended) {
-            noteSilence();
-            call.track().timedOut(Ask.CELL, Ask.DIGEST);
-            fail(refusal != null && isHopeless() ? refusal : call.timeout(answered()));
+            recordOutstandingLatencies();
+            call.trace().timedOut(Action.CELL, Action.DIGEST);
+            fail(rejection != null && cannotSucceed() ? rejection : call.timeout(replied()));
         }
     }
 

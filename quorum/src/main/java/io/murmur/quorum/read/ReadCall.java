@@ -15,205 +15,208 @@ import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCall;
-import io.murmur.quorum.paxos.GroupLock;
+import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Facts that the stages of one get share: what is read, where, by when, and who is told. Does not change. */
+/** The parameters that all stages of one read share: key, replicas, deadline and callback. */
 final class ReadCall {
 
-    private static final ChangeFunction<Optional<Cell.Live>> READING =
+    private static final ChangeFunction<Optional<Cell.Live>> READ_ONLY =
             (current, now) -> new ChangeFunction.Step.Keep<>(Optional.ofNullable(current));
 
     private final ReadContext shared;
     private final CallContext context;
-    private final TraceRecorder track;
-    private final ReplicaPlan placement;
-    private final QuorumRule requirement;
+    private final TraceRecorder trace;
+    private final ReplicaPlan plan;
+    private final QuorumRule rule;
 
-    /** Places in the order of preference. */
+    /** Replica indexes in order of preference. */
     private final int[] nearest;
 
-    /** Whether all owners are compared once it has been answered. */
+    /** Whether all replicas are compared in the background after the read completes. */
     private final boolean isSampled;
-    /** See {@link io.murmur.protocol.ClientRequest.GetAll#isUse}. */
-    private final boolean isUse;
+    /** See {@link io.murmur.protocol.ClientRequest.GetAll#countsAsAccess}. */
+    private final boolean countsAsAccess;
 
-    ReadCall(ReadContext shared, TraceRecorder track, ReplicaPlan placement, boolean isSampled, boolean isUse) {
+    ReadCall(ReadContext shared, TraceRecorder trace, ReplicaPlan plan, boolean isSampled, boolean countsAsAccess) {
         this.shared = shared;
         this.context = shared.context();
-        this.track = track;
-        this.placement = placement;
-        this.requirement = placement.requirement(track.level());
-        this.nearest = context.plans().nearest(placement);
+        this.trace = trace;
+        this.plan = plan;
+        this.rule = plan.rule(trace.level());
+        this.nearest = context.plans().nearest(plan);
         this.isSampled = isSampled;
-        this.isUse = isUse;
+        this.countsAsAccess = countsAsAccess;
     }
 
-    TraceRecorder track() {
-        return track;
+    TraceRecorder trace() {
+        return trace;
     }
 
-    ReplicaPlan placement() {
-        return placement;
+    ReplicaPlan plan() {
+        return plan;
     }
 
     boolean isSampled() {
         return isSampled;
     }
 
-    boolean isUse() {
-        return isUse;
+    boolean countsAsAccess() {
+        return countsAsAccess;
     }
 
     CallContext context() {
         return context;
     }
 
-    QuorumRule requirement() {
-        return requirement;
+    QuorumRule rule() {
+        return rule;
     }
 
-    HedgeBudget hedgeBudget() {
-        return shared.hedgeBudget();
+    HedgedReadLimiter hedgeLimiter() {
+        return shared.hedgeLimiter();
     }
 
     /** Returns the nearest of the {@code alive} replicas that together meet the level, as a bit mask. */
     int nearestOf(int alive) {
-        return requirement.nearest(alive, nearest, placement);
+        return rule.nearest(alive, nearest, plan);
     }
 
-    /** Repairs the stale replicas that this read has found, and then answers the read. */
-    void repairAndAnswer(Disagreement found) {
+    /** Repairs the stale replicas that this read has found, and then completes the read. */
+    void repairAndComplete(DigestMismatch found) {
         shared.repairs().repair(found);
     }
 
-    /** Some of the reads that ask one owner alone, and so find nothing out, are followed by a comparison of all owners. */
-    static boolean asksOneAlone(Level level) {
+    /** Returns whether a level reads only one replica, and so cannot detect a mismatch. */
+    static boolean readsSingleReplica(Level level) {
         return level.equals(Level.ONE)
                 || level.equals(Level.LOCAL_ONE)
                 || (level instanceof Level.Count count && count.replicas() == 1);
     }
 
-    /** The same call from the beginning, by the ring that is current now. */
-    ReadCall again(Reason why) {
-        ReplicaPlan now = context.plans().placement(track.key(), placement.replicas());
-        track.beginAgain(why, now);
-        return new ReadCall(shared, track, now, isSampled, isUse);
+    /** Returns a new attempt of this read that uses the current ring. */
+    ReadCall nextAttempt(Reason reason) {
+        ReplicaPlan currentPlan = context.plans().plan(trace.key(), plan.replicas());
+        trace.startNextAttempt(reason, currentPlan);
+        return new ReadCall(shared, trace, currentPlan, isSampled, countsAsAccess);
     }
 
     /**
-     * The nearest owners that would bring these closer to the level, none when none is left: not any owner will do where the level counts
-     * regions. One, or two while the partition moves.
+     * Returns the nearest untried replica that helps to meet the level, taking regions into account, as a bit mask. The
+     * result is empty if none is left, and may have two replicas while the partition moves.
      *
-     * @param tried the owners that have been turned to already
-     * @param counted the owners that can be counted on
+     * @param tried the replicas to exclude
+     * @param counted the replicas that already count towards the level
      */
     int replacements(int tried, int counted) {
-        return requirement.closer(counted, placement.all() & ~tried, nearest, placement);
+        return rule.additionalReplicas(counted, plan.all() & ~tried, nearest, plan);
     }
 
-    /** Returns the place of the nearest of these owners. */
-    int firstOf(int places) {
-        for (int place : nearest) {
-            if ((places & (1 << place)) != 0) {
-                return place;
+    /** Returns the index of the nearest replica in a bit mask. */
+    int firstOf(int indexes) {
+        for (int index : nearest) {
+            if ((indexes & (1 << index)) != 0) {
+                return index;
             }
         }
-        throw new IllegalStateException("a level that asks for no owner");
+        throw new IllegalStateException("no replica was selected for the read");
     }
 
     PeerRequest.Read read(long id) {
-        return new PeerRequest.Read(id, placement.epoch(), track.deadlineNanos(), track.key(), isUse);
+        return new PeerRequest.Read(id, plan.epoch(), trace.deadlineNanos(), trace.key(), countsAsAccess);
     }
 
     PeerRequest.ReadDigest readDigest(long id) {
-        return new PeerRequest.ReadDigest(id, placement.epoch(), track.deadlineNanos(), track.key(), isUse);
+        return new PeerRequest.ReadDigest(id, plan.epoch(), trace.deadlineNanos(), trace.key(), countsAsAccess);
     }
 
     Timer atDeadline(Runnable task) {
-        long leftNanos = track.deadlineNanos() - context.now();
-        return context.timers().after(Duration.ofNanos(Math.max(0, leftNanos)), task);
+        long remainingNanos = trace.deadlineNanos() - context.now();
+        return context.timers().after(Duration.ofNanos(Math.max(0, remainingNanos)), task);
     }
 
-    /** Merges a cell into the stale owners' copies. */
-    void repair(int stale, long id, Cell cell, Reason why) {
-        context.requests().repair(track, placement, stale, id, cell, why);
+    /** Writes a cell to the replicas in the bit mask {@code stale}. */
+    void repair(int stale, long id, Cell cell, Reason reason) {
+        context.requests().repair(trace, plan, stale, id, cell, reason);
     }
 
-    /** @param owners those that have answered */
-    Failure timeout(int owners) {
-        return new Failure.Timeout(
-                requirement.counted(owners, placement), requirement.required(owners, placement), Effect.NONE);
+    /** @param replied the replicas that have replied */
+    Failure timeout(int replied) {
+        return new Failure.Timeout(rule.counted(replied, plan), rule.required(replied, plan), Effect.NONE);
     }
 
-    /** @param holders owners that hold the cell */
-    void answer(@Nullable Cell cell, int holders) {
+    /**
+     * Completes the read with a cell, handling expiry and transaction locks.
+     *
+     * @param holders the replicas that hold the cell
+     */
+    void complete(@Nullable Cell cell, int holders) {
         Cell.Live visible = Cell.visible(cell, context.wallMillis());
-        if (visible == null && isUse) {
-            context.accessListener().onMiss(track.key(), cell);
+        if (visible == null && countsAsAccess) {
+            context.accessListener().onMiss(trace.key(), cell);
         }
-        GroupLock lock = GroupLock.of(visible);
-        if (lock != null && !asksOneAlone(track.level())) {
-            inOrder();
+        TransactionLock lock = TransactionLock.of(visible);
+        if (lock != null && !readsSingleReplica(trace.level())) {
+            readThroughPaxos();
             return;
         }
         if (lock != null) {
-            // It may be what was there before, as whatever one owner answers.
-            shared.atomics().lockFound(track.key(), lock);
-            visible = Cell.visible(lock.former(), context.wallMillis());
+            // A single-replica read may be stale anyway, so return the value from before the lock.
+            shared.atomics().lockFound(trace.key(), lock);
+            visible = Cell.visible(lock.previous(), context.wallMillis());
         }
         end(new Value(visible, cell == null ? null : cell.version(), Integer.bitCount(holders)));
     }
 
     private void end(Value value) {
-        if (isUse) {
-            context.countRead(track.key(), value.cell() != null);
+        if (countsAsAccess) {
+            context.countRead(trace.key(), value.cell() != null);
         }
-        track.end(value);
+        trace.end(value);
     }
 
     /**
-     * Whether what it answers must not be missed by an atomic operation that comes after it: a majority of all owners is behind it. Not at ALL and
-     * EACH_QUORUM, which promise more than an operation's majority sees: what was written at a lower level.
+     * Returns whether later atomic operations must see this read's result. False for ALL and EACH_QUORUM: they must
+     * also return writes made at weaker levels, which a Paxos majority may not see.
      */
-    boolean isOrdered() {
-        return track.level() instanceof Level.Named named
+    boolean isOrderedWithPaxos() {
+        return trace.level() instanceof Level.Named named
                 && switch (named) {
                     case QUORUM, SERIAL -> true;
                     case ANY, ONE, TWO, THREE, ALL, LOCAL_ONE, LOCAL_QUORUM, EACH_QUORUM -> false;
                 };
     }
 
-    /** Reads as an atomic operation that changes nothing: an atomic operation under way may miss what has been found. */
-    void inOrder() {
-        track.beginAgain(Reason.CONFLICT, placement);
+    /** Repeats the read as a read-only atomic operation, to order it with the atomic operations in flight. */
+    void readThroughPaxos() {
+        trace.startNextAttempt(Reason.CONFLICT, plan);
         shared.atomics()
                 .change(
-                        track,
-                        placement,
-                        READING,
-                        new CasCall.Told<>() {
+                        trace,
+                        plan,
+                        READ_ONLY,
+                        new CasCall.Callback<>() {
                             @Override
-                            public void done(
+                            public void onSuccess(
                                     Optional<Cell.Live> found, @Nullable Version version, int holders, int required) {
                                 end(new Value(found.orElse(null), version, holders));
                             }
 
                             @Override
-                            public void failed(Failure failure) {
+                            public void onFailure(Failure failure) {
                                 fail(failure);
                             }
                         },
                         null);
     }
 
-    /** A failed read has no effect, whatever became of a repair. */
+    /** Fails the read. The failure reports no effect, even if a repair was written. */
     void fail(Failure failure) {
         context.counters().countFailedRead();
-        track.end(new Failed(QuorumFailures.withoutEffect(failure)));
+        trace.end(new Failed(QuorumFailures.withoutEffect(failure)));
     }
 }

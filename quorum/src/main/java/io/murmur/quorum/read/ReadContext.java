@@ -12,6 +12,6 @@ import io.murmur.quorum.paxos.CasCoordinator;
 record ReadContext(
         CallContext context,
         CasCoordinator atomics,
-        HedgeBudget hedgeBudget,
+        HedgedReadLimiter hedgeLimiter,
         ReadRepair.Registry repairs,
         long timeoutNanos) {}

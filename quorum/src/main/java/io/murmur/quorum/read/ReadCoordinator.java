@@ -31,56 +31,56 @@ public final class ReadCoordinator {
         this.shared = new ReadContext(
                 context,
                 atomics,
-                new HedgeBudget(context.settings().hedgeShare()),
+                new HedgedReadLimiter(context.settings().hedgeShare()),
                 new ReadRepair.Registry(timeoutNanos),
                 timeoutNanos);
         this.memoryReads = new MemoryReads(shared, replica);
         this.sendWritesOf = sendWritesOf;
     }
 
-    /** Reads one key of a request; {@code asked} is null for the read level of the cache. */
-    public void get(ClientRequest request, Key key, @Nullable Level asked, Caller caller) {
+    /** Reads one key of a request; {@code requestedLevel} is null for the read level of the cache. */
+    public void get(ClientRequest request, Key key, @Nullable Level requestedLevel, Caller caller) {
         CacheSettings cache = context.settings().caches().get(key.cache());
-        Failure refusal = context.refusal(key, cache);
-        if (refusal == null) {
-            refusal = context.clockGate().readRefusal();
+        Failure rejection = context.rejection(key, cache);
+        if (rejection == null) {
+            rejection = context.clockGate().readRejection();
         }
-        if (refusal != null || cache == null) {
-            caller.reject(key, refusal);
+        if (rejection != null || cache == null) {
+            caller.reject(key, rejection);
             return;
         }
-        Level level = asked == null ? cache.readLevel() : asked;
+        Level level = requestedLevel == null ? cache.readLevel() : requestedLevel;
         if (level.equals(Level.ANY)) {
             caller.reject(key, new Failure.BadRequest("level ANY is for writes; read at ONE or above"));
             return;
         }
         sendWritesOf.accept(key);
-        ReplicaPlan placement = context.plans().placement(key, cache.replicas());
-        boolean isSampled = ReadCall.asksOneAlone(level)
+        ReplicaPlan plan = context.plans().plan(key, cache.replicas());
+        boolean isSampled = ReadCall.readsSingleReplica(level)
                 && context.environment().random().nextDouble()
                         < context.settings().backgroundRepairShare();
-        boolean isUse = !(request instanceof ClientRequest.GetAll all) || all.isUse();
+        boolean countsAsAccess = !(request instanceof ClientRequest.GetAll all) || all.countsAsAccess();
         boolean isChanging = shared.atomics().isChanging(key);
         if (!isChanging
-                && !(isSampled || context.needsTrack(request))
-                && memoryReads.take(key, level, placement, request.deadlineNanos(), isUse, caller)) {
+                && !(isSampled || context.needsTrace(request))
+                && memoryReads.tryRead(key, level, plan, request.deadlineNanos(), countsAsAccess, caller)) {
             return;
         }
-        TraceRecorder track = context.track(
+        TraceRecorder trace = context.startTrace(
                 Trace.Kind.GET,
                 context.now(),
                 request.deadlineNanos(),
                 key,
                 level,
-                placement,
+                plan,
                 shared.timeoutNanos(),
                 caller);
-        PendingRead read = new PendingRead(new ReadCall(shared, track, placement, isSampled, isUse));
+        PendingRead read = new PendingRead(new ReadCall(shared, trace, plan, isSampled, countsAsAccess));
         CasCall<?> before = isChanging ? shared.atomics().lastOperation(key) : null;
         if (before == null) {
             read.start();
         } else {
-            read.startBehind(before);
+            read.startAfter(before);
         }
     }
 

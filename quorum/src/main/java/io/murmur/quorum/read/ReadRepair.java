@@ -7,11 +7,11 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Trace.Ask;
+import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
-import io.murmur.quorum.call.Pending;
+import io.murmur.quorum.call.PendingOperation;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.ReplicaPlan;
@@ -29,172 +29,170 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The second half of gets whose owners disagreed: the greatest cell found is made durable at as many owners as the level needs
- * <i>before</i> it is answered. Whoever reads next meets one of them, so quorum reads never go back in time (invariant 3). An owner that
- * refuses is replaced by another at once. When the ring moves on the whole read starts again: what was read by the former is no majority
- * of the new one.
+ * Blocking read repair: makes the newest cell durable on as many replicas as the level requires <i>before</i> the read
+ * returns it. The next quorum read contacts one of them, so quorum reads are monotonic (invariant 3). A replica that
+ * rejects the repair is replaced immediately. If the ring changes, the whole read restarts, because its replies are not
+ * a quorum of the new ring.
+ * <h2>Sharing</h2>
  *
- * <h2>Reads that share it</h2>
+ * <p>Another read of the key that found the same or an older cell joins the repair, and returns the repaired cell once
+ * it is durable. This is safe because that read has already seen every write acknowledged before it started. The repair
+ * is also sent to that read's replicas, so joining adds no dependency on other nodes. Each read keeps its own deadline
+ * and is notified of failures.
  *
- * <p>A read of the same key that has found this cell or a lesser one is answered with it as well, once it is durable. It has read before,
- * so all that was acknowledged before it began is no greater than what it found, and what is answered becomes durable before it is. The
- * owners that it heard of are told as well, so that it depends on none that it would not have depended on alone. Each read has its own
- * deadline, and each is told of a failure.
- *
- * <p>One that has found a greater cell must not be answered with a lesser. Such reads wait, and are repaired together when this has ended,
- * or when it takes too long.
+ * <p>A read that found a newer cell must not return the older one. Such reads wait and share the next repair, which
+ * starts when this one ends or takes too long.
  */
-final class ReadRepair implements Pending {
+final class ReadRepair implements PendingOperation {
 
-    /** The read that it began with: its track notes who is asked. */
+    /** The read that started this repair. Its trace records the repair's requests. */
     private final ReadCall call;
 
     private final Registry repairs;
     private final CallContext context;
     private final Cell merged;
-    private final ResponseTracker tally;
+    private final ResponseTracker responses;
     private final long id;
     private final long startedNanos;
 
-    /** The reads that are answered with it. */
-    private final Set<Waiting> reads = new LinkedHashSet<>();
-    /** Those that have found a greater cell. */
-    private final Set<Waiting> next = new LinkedHashSet<>();
+    /** Reads that complete with this repair. */
+    private final Set<WaitingRead> reads = new LinkedHashSet<>();
+    /** Reads that found a newer cell and wait for the next repair. */
+    private final Set<WaitingRead> deferredReads = new LinkedHashSet<>();
 
-    /** Owners that are believed dead or have refused. */
-    private int lost;
-    /** Owners that hold the written cell or were told to. */
-    private int toldToHold;
-    /** The newest ring by which an owner has refused. */
-    private long refusedByEpoch;
+    /** Replicas that are down or rejected a request. */
+    private int failed;
+    /** Replicas that hold the cell or have been sent it. */
+    private int covered;
+    /** The highest epoch in a stale-ring rejection. */
+    private long rejectionEpoch;
 
     private boolean ended;
-    private @Nullable Failure refusal;
-    private @Nullable Timer patience;
+    private @Nullable Failure rejection;
+    private @Nullable Timer joinTimer;
 
-    /** A read, until its deadline. */
-    private final class Waiting {
-        private final Disagreement found;
+    /** A waiting read and its retry or deadline timer. */
+    private final class WaitingRead {
+        private final DigestMismatch mismatch;
         private final Timer deadline;
 
-        private Waiting(Disagreement found) {
-            this.found = found;
-            this.deadline =
-                    context.times().awaitOutcome(found.call().track(), () -> readAnew(this), () -> expire(this));
+        private WaitingRead(DigestMismatch mismatch) {
+            this.mismatch = mismatch;
+            this.deadline = context.times()
+                    .scheduleResendOrExpiry(mismatch.call().trace(), () -> retryRead(this), () -> expire(this));
         }
     }
 
-    ReadRepair(Registry repairs, Disagreement first) {
+    ReadRepair(Registry repairs, DigestMismatch first) {
         this.repairs = repairs;
         this.call = first.call();
         this.context = call.context();
         this.merged = first.cell();
-        this.lost = first.lost();
-        this.refusal = first.refusal();
-        this.tally = new ResponseTracker(
-                call.placement(), call.requirement(), call.placement().all() & ~lost);
+        this.failed = first.failed();
+        this.rejection = first.rejection();
+        this.responses =
+                new ResponseTracker(call.plan(), call.rule(), call.plan().all() & ~failed);
         this.id = context.calls().nextId();
         this.startedNanos = context.now();
     }
 
     @Override
-    public TraceRecorder track() {
-        return call.track();
+    public TraceRecorder trace() {
+        return call.trace();
     }
 
     @Override
-    public ReplicaPlan placement() {
-        return call.placement();
+    public ReplicaPlan plan() {
+        return call.plan();
     }
 
-    void start(Disagreement first) {
-        context.calls().await(id, this);
-        answerTo(first);
+    void start(DigestMismatch first) {
+        context.calls().register(id, this);
+        addRead(first);
     }
 
-    /** Unless it is of another ring, or takes so long that it may never end. */
-    boolean mayBeJoinedBy(Disagreement found) {
-        return found.call().placement().epoch() == call.placement().epoch()
-                && context.now() - startedNanos < repairs.patienceNanos;
+    /** Returns whether a read may join: it must have the same epoch, and this repair must not appear stuck. */
+    boolean mayBeJoinedBy(DigestMismatch mismatch) {
+        return mismatch.call().plan().epoch() == call.plan().epoch()
+                && context.now() - startedNanos < repairs.joinWindowNanos;
     }
 
-    void write(Disagreement found) {
-        if (Cell.compare(found.cell(), merged) <= 0) {
+    void join(DigestMismatch mismatch) {
+        if (Cell.compare(mismatch.cell(), merged) <= 0) {
             context.counters().countSharedRepair();
-            answerTo(found);
+            addRead(mismatch);
             return;
         }
-        next.add(new Waiting(found));
-        if (patience == null) {
+        deferredReads.add(new WaitingRead(mismatch));
+        if (joinTimer == null) {
             long usedNanos = context.now() - startedNanos;
-            patience = context.timers()
-                    .after(Duration.ofNanos(Math.max(0, repairs.patienceNanos - usedNanos)), this::losePatience);
+            joinTimer = context.timers()
+                    .after(Duration.ofNanos(Math.max(0, repairs.joinWindowNanos - usedNanos)), this::closeJoinWindow);
         }
     }
 
-    private void answerTo(Disagreement found) {
-        reads.add(new Waiting(found));
-        int stale = found.stale();
-        if (Cell.compare(found.cell(), merged) == 0) {
-            hold(found.holders());
+    private void addRead(DigestMismatch mismatch) {
+        reads.add(new WaitingRead(mismatch));
+        int stale = mismatch.stale();
+        if (Cell.compare(mismatch.cell(), merged) == 0) {
+            acknowledgeAll(mismatch.holders());
         } else {
-            stale |= found.holders();
+            stale |= mismatch.holders();
         }
-        // They have just answered.
-        expectOf(stale & ~toldToHold);
-        send(stale & ~toldToHold, Reason.DISAGREEMENT);
+        // These replicas have just replied, so they are alive.
+        clearFailures(stale & ~covered);
+        send(stale & ~covered, Reason.DISAGREEMENT);
         advance();
     }
 
-    private void hold(int holders) {
-        toldToHold |= holders;
-        for (int place = 0; place < call.placement().size(); place++) {
-            if ((holders & (1 << place)) != 0) {
-                tally.acknowledge(place);
+    private void acknowledgeAll(int holders) {
+        covered |= holders;
+        for (int index = 0; index < call.plan().size(); index++) {
+            if ((holders & (1 << index)) != 0) {
+                responses.acknowledge(index);
             }
         }
     }
 
-    private void expectOf(int owners) {
-        lost &= ~owners;
-        for (int place = 0; place < call.placement().size(); place++) {
-            if ((owners & (1 << place)) != 0) {
-                tally.expect(place);
+    private void clearFailures(int replicas) {
+        failed &= ~replicas;
+        for (int index = 0; index < call.plan().size(); index++) {
+            if ((replicas & (1 << index)) != 0) {
+                responses.clearFailure(index);
             }
         }
     }
 
-    private void send(int stale, Reason why) {
-        toldToHold |= stale;
-        // Not until the first read's deadline: others may wait for longer.
+    private void send(int stale, Reason reason) {
+        covered |= stale;
+        // Do not use the first read's deadline: other reads may wait longer.
         context.requests()
                 .repair(
-                        call.track(),
-                        call.placement(),
+                        call.trace(),
+                        call.plan(),
                         stale,
                         new PeerRequest.Write(
                                 id,
-                                call.placement().epoch(),
-                                startedNanos + repairs.longestNanos,
-                                call.track().key(),
+                                call.plan().epoch(),
+                                startedNanos + repairs.timeoutNanos,
+                                call.trace().key(),
                                 merged),
-                        why);
+                        reason);
     }
 
     @Override
-    public void receive(long replyId, int place, PeerReply reply) {
+    public void receive(long replyId, int index, PeerReply reply) {
         if (ended || replyId != id) {
             return;
         }
         switch (reply) {
-            // Or a greater one, that nobody had prepared before this one came: as good for whoever reads or prepares
-            // next.
-            case PeerReply.WriteReply ignored -> tally.acknowledge(place);
-            case PeerReply.BallotRejected ignored -> outbid(place);
-            case PeerReply.Refused refused -> refused(place, refused);
+            // A newer cell also counts: no higher ballot was promised, so later reads and proposers are safe.
+            case PeerReply.WriteReply ignored -> responses.acknowledge(index);
+            case PeerReply.BallotRejected ignored -> onPreempted(index);
+            case PeerReply.Refused rejected -> rejected(index, rejected);
             case PeerReply.ReadReply ignored -> {}
             case PeerReply.DigestReply ignored -> {}
-            case PeerReply.Recalled ignored -> {}
+            case PeerReply.DuplicateWrite ignored -> {}
             case PeerReply.HintStored ignored -> {}
             case PeerReply.Promised ignored -> {}
             case PeerReply.Accepted ignored -> {}
@@ -203,167 +201,171 @@ final class ReadRepair implements Pending {
     }
 
     /**
-     * It is held, below a promise, or below a greater cell that may hide one. Were it answered, an atomic operation under way could still
-     * take effect without it.
+     * Handles a repair that may have arrived below a promised ballot. An atomic operation in flight could miss the
+     * cell, so QUORUM and SERIAL reads switch to Paxos.
      */
-    private void outbid(int place) {
-        if (call.isOrdered()) {
-            end(ReadCall::inOrder);
+    private void onPreempted(int index) {
+        if (call.isOrderedWithPaxos()) {
+            end(ReadCall::readThroughPaxos);
         } else {
-            tally.acknowledge(place);
+            responses.acknowledge(index);
         }
     }
 
-    private void refused(int place, PeerReply.Refused reply) {
-        int bit = 1 << place;
-        if ((tally.acknowledged() & bit) != 0) {
+    private void rejected(int index, PeerReply.Refused reply) {
+        int bit = 1 << index;
+        if ((responses.acknowledged() & bit) != 0) {
             return;
         }
         if (reply.failure() instanceof Failure.StaleRing) {
-            refusedByEpoch = Math.max(refusedByEpoch, reply.epoch());
+            rejectionEpoch = Math.max(rejectionEpoch, reply.epoch());
         }
-        lost |= bit;
-        tally.lose(place);
-        refusal = QuorumFailures.telling(refusal, reply.failure());
-        send(call.replacements(toldToHold | lost, toldToHold & ~lost), Reason.REPLACEMENT);
+        failed |= bit;
+        responses.markFailed(index);
+        rejection = QuorumFailures.mostRelevant(rejection, reply.failure());
+        send(call.replacements(covered | failed, covered & ~failed), Reason.REPLACEMENT);
     }
 
     @Override
     public void ringChanged() {
-        if (context.plans().isOutdated(call.placement())) {
-            end(ReadRepair::readAgain);
+        if (context.plans().isOutdated(call.plan())) {
+            end(ReadRepair::reroute);
         } else {
             advance();
         }
     }
 
-    private static void readAgain(ReadCall call) {
+    private static void reroute(ReadCall call) {
         call.context().counters().countReroute();
-        new PendingRead(call.again(Reason.RING_CHANGE)).start();
+        new PendingRead(call.nextAttempt(Reason.RING_CHANGE)).start();
     }
 
     private void advance() {
         if (ended) {
             return;
         }
-        if (tally.isMet()) {
-            int holders = tally.acknowledged();
-            end(read -> read.answer(merged, holders));
-        } else if (tally.isHopeless()) {
-            if (context.plans().isOutdated(call.placement())) {
-                end(ReadRepair::readAgain);
-            } else if (!context.plans().isYetToCome(refusedByEpoch)) {
+        if (responses.isMet()) {
+            int holders = responses.acknowledged();
+            end(read -> read.complete(merged, holders));
+        } else if (responses.cannotSucceed()) {
+            if (context.plans().isOutdated(call.plan())) {
+                end(ReadRepair::reroute);
+            } else if (!context.plans().isFutureEpoch(rejectionEpoch)) {
                 end(read -> read.fail(failure(read)));
             }
         }
     }
 
-    private void leave(Waiting read) {
+    private void leave(WaitingRead read) {
         reads.remove(read);
-        next.remove(read);
+        deferredReads.remove(read);
         if (reads.isEmpty()) {
             end(none -> {});
         }
     }
 
-    /** An owner that is to hold what was found may have stopped meanwhile: others may do as well. */
-    private void readAnew(Waiting read) {
+    /** Restarts a read whose repair is stuck, so that it can use other replicas. */
+    private void retryRead(WaitingRead read) {
         leave(read);
-        new PendingRead(read.found.call().again(Reason.REPLACEMENT)).start();
+        new PendingRead(read.mismatch.call().nextAttempt(Reason.REPLACEMENT)).start();
     }
 
-    private void expire(Waiting read) {
+    private void expire(WaitingRead read) {
         leave(read);
-        ReadCall late = read.found.call();
-        late.track().timedOut(Ask.REPAIR);
+        ReadCall late = read.mismatch.call();
+        late.trace().timedOut(Action.REPAIR);
         late.fail(failure(late));
     }
 
     private Failure failure(ReadCall read) {
-        return refusal != null && tally.isHopeless() ? refusal : read.timeout(tally.acknowledged());
+        return rejection != null && responses.cannotSucceed() ? rejection : read.timeout(responses.acknowledged());
     }
 
-    /** Whoever has found a greater cell waits for it no longer. */
-    private void losePatience() {
+    /** Closes this repair to further reads, and starts the next one for the reads that found a newer cell. */
+    private void closeJoinWindow() {
         repairs.close(this, call);
-        release();
+        startDeferredReads();
     }
 
-    private void end(Consumer<ReadCall> answer) {
+    private void end(Consumer<ReadCall> completion) {
         ended = true;
         context.calls().close(id);
         repairs.close(this, call);
-        if (patience != null) {
-            patience.cancel();
+        if (joinTimer != null) {
+            joinTimer.cancel();
         }
-        taken(reads).forEach(found -> answer.accept(found.call()));
-        release();
+        drain(reads).forEach(mismatch -> completion.accept(mismatch.call()));
+        startDeferredReads();
     }
 
-    private void release() {
-        // The greatest first, so that all others can share its repair.
-        taken(next)
-                .sorted(Comparator.comparing(Disagreement::cell, Cell::compare).reversed())
-                .forEach(found -> {
-                    if (context.plans().isOutdated(call.placement())) {
-                        readAgain(found.call());
+    private void startDeferredReads() {
+        // Newest first, so that all other reads can share its repair.
+        drain(deferredReads)
+                .sorted(Comparator.comparing(DigestMismatch::cell, Cell::compare)
+                        .reversed())
+                .forEach(mismatch -> {
+                    if (context.plans().isOutdated(call.plan())) {
+                        reroute(mismatch.call());
                     } else {
-                        repairs.repair(found);
+                        repairs.repair(mismatch);
                     }
                 });
     }
 
-    private static Stream<Disagreement> taken(Collection<Waiting> from) {
-        List<Waiting> taken = List.copyOf(from);
+    private static Stream<DigestMismatch> drain(Collection<WaitingRead> from) {
+        List<WaitingRead> drained = List.copyOf(from);
         from.clear();
-        taken.forEach(waiting -> waiting.deadline.cancel());
-        return taken.stream().map(waiting -> waiting.found);
+        drained.forEach(waiting -> waiting.deadline.cancel());
+        return drained.stream().map(waiting -> waiting.mismatch);
     }
 
     /**
-     * The blocking repairs that a shard has in flight. Reads of one key at one level share a repair, and reads that found a
-     * greater cell wait together for the next one. So the cost of repairing a hot key does not grow with its reads.
+     * The blocking repairs that a shard has in flight. Reads of one key at one level share a repair, and reads that
+     * found a newer cell wait together for the next one. So the cost of repairing a hot key does not grow with its
+     * reads.
      */
     static final class Registry {
 
-        /** For how long others may join a repair, as a share of the longest read: one that is stuck must not keep them all. */
-        private static final int PATIENCE_SHARE = 16;
+        /**
+         * Reads may join a repair for the read timeout divided by this number, so a stuck repair cannot block them all.
+         */
+        private static final int JOIN_WINDOW_DIVISOR = 16;
 
-        /** At another level other owners may have to hold it. */
-        private record Subject(Key key, Level level) {}
+        /** Identifies a repair. Includes the level, because different levels may need different replicas. */
+        private record RepairKey(Key key, Level level) {}
 
-        private final Map<Subject, ReadRepair> underway = new HashMap<>();
+        private final Map<RepairKey, ReadRepair> inFlight = new HashMap<>();
 
-        /** How long owners are to try: until no read can be waiting that began before the repair. */
-        private final long longestNanos;
+        /** Timeout of repair writes, long enough to outlast every read that started before the repair. */
+        private final long timeoutNanos;
 
-        private final long patienceNanos;
+        private final long joinWindowNanos;
 
-        Registry(long longestNanos) {
-            this.longestNanos = longestNanos;
-            this.patienceNanos = CallTimes.shareOf(longestNanos, PATIENCE_SHARE);
+        Registry(long timeoutNanos) {
+            this.timeoutNanos = timeoutNanos;
+            this.joinWindowNanos = CallTimes.fractionOfRemaining(timeoutNanos, JOIN_WINDOW_DIVISOR);
         }
 
-        /** Has as many owners as the level needs hold what was found, and answers the read. */
-        void repair(Disagreement found) {
-            Subject subject = subject(found.call());
-            ReadRepair former = underway.get(subject);
-            if (former != null && former.mayBeJoinedBy(found)) {
-                former.write(found);
+        /** Starts or joins a repair, which then completes the read. */
+        void repair(DigestMismatch mismatch) {
+            RepairKey repairKey = repairKey(mismatch.call());
+            ReadRepair previous = inFlight.get(repairKey);
+            if (previous != null && previous.mayBeJoinedBy(mismatch)) {
+                previous.join(mismatch);
             } else {
-                ReadRepair first = new ReadRepair(this, found);
-                underway.put(subject, first);
-                first.start(found);
+                ReadRepair first = new ReadRepair(this, mismatch);
+                inFlight.put(repairKey, first);
+                first.start(mismatch);
             }
         }
 
-        /** Whoever comes now does not join it any more. */
+        /** Prevents further reads from joining a repair. */
         void close(ReadRepair repair, ReadCall call) {
-            underway.remove(subject(call), repair);
+            inFlight.remove(repairKey(call), repair);
         }
 
-        private static Subject subject(ReadCall call) {
-            return new Subject(call.track().key(), call.track().level());
+        private static RepairKey repairKey(ReadCall call) {
+            return new RepairKey(call.trace().key(), call.trace().level());
         }
     }
 }

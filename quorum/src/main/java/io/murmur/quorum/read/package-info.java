@@ -1,8 +1,8 @@
 /**
- * Coordinates reads. {@link io.murmur.quorum.read.ReadCoordinator} starts them. {@code MemoryReads} is the fast path for
- * cells that this node has in memory. {@code PendingRead} is the general path, with digests and hedging; {@code
- * ReadRepair} follows when the replicas disagree, and {@code LateAnswers} repairs in the background. {@link
- * io.murmur.quorum.read.KeyLists} lists the keys of a cache.
+ * Coordinates reads. {@link io.murmur.quorum.read.ReadCoordinator} starts them. {@code MemoryReads} is the fast path
+ * for cells that this node has in memory. {@code PendingRead} is the general path, with digests and hedging;
+ * {@code ReadRepair} follows when the replicas disagree, and {@code BackgroundReadRepair} repairs in the background.
+ * {@link io.murmur.quorum.read.KeyScanner} lists the keys of a cache.
  */
 @NullMarked
 package io.murmur.quorum.read;

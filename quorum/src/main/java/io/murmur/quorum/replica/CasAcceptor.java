@@ -1,11 +1,11 @@
 package io.murmur.quorum.replica;
 
-import io.murmur.cluster.Promises;
+import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.PromiseOutcome;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.Link;
-import io.murmur.cluster.message.PeerReply.Standing;
+import io.murmur.cluster.message.PeerReply.SettledState;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.HybridClock;
@@ -27,99 +27,104 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acceptor of CASPaxos: what a shard's replica has promised: of each key the greatest ballot, and which cells came after a greater one.
+ * The CASPaxos acceptor state of one shard: the highest promised ballot of each key, and the lineage of recent cells.
  *
- * <p>A cell is <i>settled</i> here when no greater ballot than its version had been promised as it was written: whoever prepares a greater
- * one later finds it, or a greater cell. A cell that came below a promise is held like any other, for the owners are to become equal, but
- * whoever had prepared that ballot has not seen it, so it counts for nobody. The greatest such version is noted with the promise.
+ * <p>A cell is <i>settled</i> on this replica if no higher ballot had been promised when it was written, so every
+ * proposer with a higher ballot sees this cell or a newer one. A cell that arrives below a promise is still stored, so
+ * that replicas converge. However, the proposer has not seen it, so it does not count towards any quorum. The promise
+ * records the highest such version.
  *
- * <p>Promises of keys are in memory, and there are few: one goes when the key holds a cell as great as the ballot, which says as much.
- * What is forgotten, by a restart or for want of room, is made up for by the <i>floor</i> of each slot: a timestamp up to which everything
- * counts as promised, and nothing as settled. It is the greatest timestamp that may have been promised, which the storage keeps.
+ * <p>Promises are in memory, and are retired once the key holds a cell at least as high as the ballot. Promises lost to
+ * a restart or to eviction are covered by each slot's <i>floor</i>: a timestamp up to which every ballot counts as
+ * promised and no cell counts as settled. The storage persists the highest timestamp that may have been promised.
  */
-public final class CasAcceptor implements Promises {
+public final class CasAcceptor implements PaxosPromises {
 
     static final int MAX_KEYS = 1 << 16;
-    /** Of their keys. */
+    /** Maximum total size of the keys that have a promise. */
     static final int MAX_BYTES = 1 << 23;
 
     static final int MAX_LINEAGES = 1 << 13;
 
-    /** Of one key: as many as are made while a client may send an operation again. */
-    static final int MAX_KNOWN = 1 << 11;
+    /** Maximum lineage length per key, enough for the cells written while a client may still retry. */
+    static final int MAX_LINEAGE_LENGTH = 1 << 11;
 
-    /** Names of clients' operations. */
-    static final int MAX_NAMES = 1 << 16;
+    /** Maximum number of operation ids retained for deduplication. */
+    static final int MAX_OPERATION_IDS = 1 << 16;
 
-    /** What somebody may have to pass on who makes a cell of one that not all may know. */
-    public static final int FEW_LINKS = 4;
+    /** Number of ancestor links sent with a proposal whose parent cell some replicas may not know. */
+    public static final int MAX_ANCESTOR_LINKS = 4;
 
-    /** Maximum time by which a ballot that was promised in advance may precede the name of an operation that uses it. */
-    static final long MOST_BEHIND_MILLIS = 50;
+    /** Maximum time by which a ballot that was promised in advance may precede the id of an operation that uses it. */
+    static final long MAX_BALLOT_LAG_MILLIS = 50;
 
     private final HybridClock clock;
     private final Storage storage;
-    private final long leastFloor;
-    /** By slot; null while all are the least. */
+    private final long initialFloor;
+    /** The floor of each slot; null while all slots have the initial floor. */
     private long @Nullable [] floors;
 
     /**
-     * By slot, the greatest timestamp of a ballot whose promise has gone because its key holds as great a cell; null while there is none. A
-     * lesser cell that comes after it may be missed by that operation, and one that merely meets a greater cell is not.
+     * The highest timestamp of a retired promise in each slot; null until the first is retired. Distinguishes a late
+     * cell that a proposer may have missed from one that is merely superseded.
      */
-    private long @Nullable [] gone;
+    private long @Nullable [] retiredTimestamps;
 
-    /** By slot, the greatest timestamp of all cells that have come, and of all ballots that were asked for. */
+    /** The highest timestamp of any cell or ballot received in each slot. */
     private final SlotMaximums latest;
 
-    /** By slot, how many marks have come that evict. */
+    /** The number of eviction marks received in each slot. */
     private final int[] evictions = new int[Slots.COUNT];
 
-    private long greatest;
-    /** Those promised longest ago first. */
+    private long highestPromise;
+    /** Oldest promise first. */
     private final Map<Key, Promise> promises = new LinkedHashMap<>();
-    /** Of their keys. */
+    /** Total size of the keys that have a promise. */
     private long bytes;
-    /** Of the keys changed last, by version, the latest first. */
-    private final Map<Key, NavigableMap<Version, Known>> lineages = new LinkedHashMap<>();
+    /** The lineage of each recently changed key, newest version first. */
+    private final Map<Key, NavigableMap<Version, LineageEntry>> lineages = new LinkedHashMap<>();
 
-    /** By the names of clients' operations, the version of the cell that each was let through with last; the latest last. */
-    private final Map<Name, Version> names = new LinkedHashMap<>();
+    /** Maps each operation id to the version of the last cell proposed with it; oldest entry first. */
+    private final Map<OperationKey, Version> cellsByOperation = new LinkedHashMap<>();
 
-    private record Name(Key key, Version operation) {}
+    private record OperationKey(Key key, Version operation) {}
 
-    /** @param isLetThrough whether this replica itself has let the cell through */
-    private record Known(Link link, boolean isLetThrough) {}
+    /** @param isAccepted whether this replica accepted the cell's ballot */
+    private record LineageEntry(Link link, boolean isAccepted) {}
 
-    /** Of one key. */
+    /** The promised ballot of one key. */
     private static final class Promise {
         private final Version ballot;
-        /** Of the request that it was promised to. */
-        private final long request;
+        /** The id of the request that obtained the promise. */
+        private final long requestId;
 
         private final @Nullable Version unsettled;
-        /** Whether it was promised with a cell, for the next one. */
-        private final boolean isAhead;
+        /** Whether the ballot was promised in advance, as part of an accept request. */
+        private final boolean isPromisedAhead;
 
-        /** Marks that had evicted in its slot before the first of its key's ballots that are still promised. */
+        /** The slot's eviction count at the first of this key's consecutive promises. */
         private final int evictionsBefore;
 
         private Promise(
-                Version ballot, long request, @Nullable Version unsettled, boolean isAhead, int evictionsBefore) {
+                Version ballot,
+                long requestId,
+                @Nullable Version unsettled,
+                boolean isPromisedAhead,
+                int evictionsBefore) {
             this.evictionsBefore = evictionsBefore;
             this.ballot = ballot;
-            this.request = request;
+            this.requestId = requestId;
             this.unsettled = unsettled;
-            this.isAhead = isAhead;
+            this.isPromisedAhead = isPromisedAhead;
         }
 
-        /** Whether a cell of this version that comes now may be missed by whoever has been promised the ballot, and is the greatest so far. */
-        private boolean isMissing(Version version) {
+        /** Returns whether {@code version} is below the ballot and above all unsettled versions recorded so far. */
+        private boolean isHighestUnsettled(Version version) {
             return ballot.isAfter(version) && (unsettled == null || version.isAfter(unsettled));
         }
 
-        private Promise with(Version missed) {
-            return new Promise(ballot, request, missed, isAhead, evictionsBefore);
+        private Promise withUnsettled(Version missed) {
+            return new Promise(ballot, requestId, missed, isPromisedAhead, evictionsBefore);
         }
     }
 
@@ -131,13 +136,13 @@ public final class CasAcceptor implements Promises {
         this.latest = new SlotMaximums(greatestTimestamp);
         this.clock = clock;
         this.storage = storage;
-        this.leastFloor = greatestPromise;
-        this.greatest = greatestPromise;
+        this.initialFloor = greatestPromise;
+        this.highestPromise = greatestPromise;
     }
 
-    /** The ballot promised that is greater than this version, or null when there is none. */
+    /** Returns the promised ballot or floor that is higher than {@code version}, or null if neither is. */
     @Nullable
-    Version outbidding(Key key, Version version) {
+    Version preemptingBallot(Key key, Version version) {
         Promise promise = promises.isEmpty() ? null : promises.get(key);
         Version known = promise != null && promise.ballot.isAfter(version) ? promise.ballot : null;
         long floor = floor(key.slot());
@@ -148,83 +153,91 @@ public final class CasAcceptor implements Promises {
         return known != null && known.isAfter(promised) ? known : promised;
     }
 
-    /** A cell of this version, or a ballot, has come for a key. */
-    void came(Key key, Version version) {
+    /** Records that a cell or ballot with this version has arrived. */
+    void recordArrival(Key key, Version version) {
         if (!ClearMark.isKey(key)) {
             latest.add(key.slot(), version.timestamp());
         }
     }
 
     /**
-     * Returns the greatest version that has come for any key in the slots of a {@link ClearMark}, when the mark is not above it; null when it is.
-     * Such a mark is held, but it does not count: what was written before it may be above it, and an atomic operation may have missed it.
+     * Returns the highest version received in the slots of a {@link ClearMark}, or null if the mark is higher. A mark
+     * that is not higher is stored but not acknowledged: earlier writes may survive it, and an atomic operation may
+     * have missed it.
      */
     @Nullable
-    Version above(Key mark, Version version) {
-        long above = latest.of(mark.slot(), ClearMark.lastSlot(mark));
-        return Long.compareUnsigned(version.timestamp(), above) > 0 ? null : new Version(above, NodeId.GREATEST);
+    Version versionAboveMark(Key mark, Version version) {
+        long versionAboveMark = latest.of(mark.slot(), ClearMark.lastSlot(mark));
+        return Long.compareUnsigned(version.timestamp(), versionAboveMark) > 0
+                ? null
+                : new Version(versionAboveMark, NodeId.GREATEST);
     }
 
-    /** Whether a ballot greater than this version may have been promised, and its promise have gone since. */
-    boolean mayHaveGone(Key key, Version version) {
-        return gone != null && Long.compareUnsigned(version.timestamp(), gone[key.slot()]) <= 0;
-    }
-
-    /** Returns the greatest timestamp of a slot's ballots that this replica has forgotten, or that its former replicas promised. */
-    long floor(int slot) {
-        return floors == null ? leastFloor : floors[slot];
+    /** Returns whether a ballot above {@code version} may have been promised and since retired. */
+    boolean mayHaveRetiredPromise(Key key, Version version) {
+        return retiredTimestamps != null
+                && Long.compareUnsigned(version.timestamp(), retiredTimestamps[key.slot()]) <= 0;
     }
 
     /**
-     * Promises a ballot, unless a greater one, or the same to another request, has been promised. To be made durable before it is answered.
-     * Doubled requests are promised again, or the answer to the second could come before that to the first.
+     * Returns the highest timestamp of a slot's ballots that this replica has forgotten, or that previous replicas
+     * promised.
+     */
+    long floor(int slot) {
+        return floors == null ? initialFloor : floors[slot];
+    }
+
+    /**
+     * Promises a ballot, unless a higher one has been promised, or the same one to another request. The caller must
+     * make the promise durable before replying. A duplicate request succeeds again, because a rejection could overtake
+     * the first reply.
      *
-     * @return the ballot that stands against it, or null when it is promised
+     * @return the conflicting ballot, or null on success
      */
     @Nullable
-    Version prepare(Key key, Version ballot, long request) {
-        Version greater = outbidding(key, ballot);
-        if (greater != null) {
-            return greater;
+    Version prepare(Key key, Version ballot, long requestId) {
+        Version conflicting = preemptingBallot(key, ballot);
+        if (conflicting != null) {
+            return conflicting;
         }
         Promise promise = promises.get(key);
         if (promise != null && promise.ballot.equals(ballot)) {
-            return promise.request == request ? null : ballot;
+            return promise.requestId == requestId ? null : ballot;
         }
-        promise(key, ballot, request, false);
+        promise(key, ballot, requestId, false);
         return null;
     }
 
     /**
-     * Lets a cell be accepted, unless a greater ballot has been promised.
+     * Admits a proposal, unless a higher ballot has been promised.
      *
-     * @param next to be promised with it, and made durable before it is answered
-     * @return the ballot that stands against it, or null when there is none
+     * @param next a ballot to promise as well, or null; the caller must make it durable before replying
+     * @return the conflicting ballot, or null on success
      */
     @Nullable
-    Version accept(Key key, Version ballot, @Nullable Version next, long request) {
-        Version greater = outbidding(key, ballot);
+    Version accept(Key key, Version ballot, @Nullable Version next, long requestId) {
+        Version conflicting = preemptingBallot(key, ballot);
         Promise promise = promises.get(key);
-        if (greater != null) {
-            boolean isDoubled = promise != null && promise.request == request && promise.ballot.equals(next);
-            return isDoubled && greater.equals(next) ? null : greater;
+        if (conflicting != null) {
+            boolean isDuplicate = promise != null && promise.requestId == requestId && promise.ballot.equals(next);
+            return isDuplicate && conflicting.equals(next) ? null : conflicting;
         }
         if (next != null) {
-            promise(key, next, request, true);
+            promise(key, next, requestId, true);
         }
         return null;
     }
 
-    private void promise(Key key, Version ballot, long request, boolean isAhead) {
-        Promise former = promises.get(key);
-        Promise promise = former == null
-                ? new Promise(ballot, request, null, isAhead, evictions[key.slot()])
-                : new Promise(ballot, request, former.unsettled, isAhead, former.evictionsBefore);
-        // At the end, even when the key is there already.
+    private void promise(Key key, Version ballot, long requestId, boolean isPromisedAhead) {
+        Promise previous = promises.get(key);
+        Promise promise = previous == null
+                ? new Promise(ballot, requestId, null, isPromisedAhead, evictions[key.slot()])
+                : new Promise(ballot, requestId, previous.unsettled, isPromisedAhead, previous.evictionsBefore);
+        // Remove first, so that the key moves to the end of the eviction order.
         remove(key);
         promises.put(key, promise);
         bytes += key.bytes().length;
-        note(promise.ballot.timestamp());
+        updateHighestPromise(promise.ballot.timestamp());
         while (promises.size() > MAX_KEYS || bytes > MAX_BYTES) {
             Map.Entry<Key, Promise> oldest = promises.entrySet().iterator().next();
             int slot = oldest.getKey().slot();
@@ -239,9 +252,9 @@ public final class CasAcceptor implements Promises {
         }
     }
 
-    private void note(long timestamp) {
-        if (Long.compareUnsigned(timestamp, greatest) > 0) {
-            greatest = timestamp;
+    private void updateHighestPromise(long timestamp) {
+        if (Long.compareUnsigned(timestamp, highestPromise) > 0) {
+            highestPromise = timestamp;
         }
     }
 
@@ -249,7 +262,7 @@ public final class CasAcceptor implements Promises {
         long[] raised = floors;
         if (raised == null) {
             raised = new long[Slots.COUNT];
-            Arrays.fill(raised, leastFloor);
+            Arrays.fill(raised, initialFloor);
             floors = raised;
         }
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
@@ -260,74 +273,77 @@ public final class CasAcceptor implements Promises {
     }
 
     @Override
-    public void writing(Key key, Version version) {
+    public void beforeWrite(Key key, Version version) {
         if (!ClearMark.isKey(key)) {
             Promise promise = promises.isEmpty() ? null : promises.get(key);
-            if (promise != null && promise.isMissing(version)) {
-                promises.replace(key, promise.with(version));
+            if (promise != null && promise.isHighestUnsettled(version)) {
+                promises.replace(key, promise.withUnsettled(version));
             }
         } else if (ClearMark.isEviction(key, version)) {
-            // They come too often to go through all promises.
+            // Eviction marks are too frequent to scan all promises for each one.
             for (int slot = key.slot(); slot <= ClearMark.lastSlot(key); slot++) {
                 evictions[slot]++;
             }
-        } else if (above(key, version) != null) {
+        } else if (versionAboveMark(key, version) != null) {
             String cache = ClearMark.cacheOf(key.cache());
-            promises.replaceAll((one, promise) -> {
-                boolean isCleared = one.slot() >= key.slot()
-                        && one.slot() <= ClearMark.lastSlot(key)
-                        && one.cache().equals(cache);
-                return isCleared && promise.isMissing(version) ? promise.with(version) : promise;
+            promises.replaceAll((promisedKey, promise) -> {
+                boolean isCleared = promisedKey.slot() >= key.slot()
+                        && promisedKey.slot() <= ClearMark.lastSlot(key)
+                        && promisedKey.cache().equals(cache);
+                return isCleared && promise.isHighestUnsettled(version) ? promise.withUnsettled(version) : promise;
             });
         }
     }
 
-    /** The key durably holds a cell of this version: a promise of no greater ballot says nothing that it does not. */
-    void held(Key key, Version version) {
+    /** Records that a cell is durable, and retires the key's promise if the cell's version makes it redundant. */
+    void onStored(Key key, Version version) {
         Promise promise = promises.isEmpty() ? null : promises.get(key);
         if (promise != null && !promise.ballot.isAfter(version)) {
             remove(key);
-            noteGone(key.slot(), promise.ballot.timestamp());
+            recordRetired(key.slot(), promise.ballot.timestamp());
         }
     }
 
-    private void noteGone(int slot, long timestamp) {
-        long[] bySlot = gone;
+    private void recordRetired(int slot, long timestamp) {
+        long[] bySlot = retiredTimestamps;
         if (bySlot == null) {
             bySlot = new long[Slots.COUNT];
-            gone = bySlot;
+            retiredTimestamps = bySlot;
         }
         if (Long.compareUnsigned(timestamp, bySlot[slot]) > 0) {
             bySlot[slot] = timestamp;
         }
     }
 
-    /** Whether the cell that is held was written when no greater ballot had been promised. Nothing is always settled. */
-    Standing standing(Key key, @Nullable Cell held) {
-        if (held == null) {
-            return Standing.SETTLED;
+    /**
+     * Returns whether a stored cell is settled, that is, written before any higher ballot was promised. An absent cell
+     * is always settled.
+     */
+    SettledState settledState(Key key, @Nullable Cell cell) {
+        if (cell == null) {
+            return SettledState.SETTLED;
         }
         Promise promise = promises.isEmpty() ? null : promises.get(key);
         Version unsettled = promise == null ? null : promise.unsettled;
         boolean isEvictedSince = promise != null
                 && promise.evictionsBefore != evictions[key.slot()]
-                && held.version().isOfNobody();
-        if (isEvictedSince || (unsettled != null && !held.version().isAfter(unsettled))) {
-            return Standing.UNSETTLED;
+                && cell.version().isSynthetic();
+        if (isEvictedSince || (unsettled != null && !cell.version().isAfter(unsettled))) {
+            return SettledState.UNSETTLED;
         }
         long floor = floor(key.slot());
-        return floor == 0 || Long.compareUnsigned(held.version().timestamp(), floor) > 0
-                ? Standing.SETTLED
-                : Standing.FORGOTTEN;
+        return floor == 0 || Long.compareUnsigned(cell.version().timestamp(), floor) > 0
+                ? SettledState.SETTLED
+                : SettledState.FORGOTTEN;
     }
 
     /**
-     * Notes which cells were made of which.
+     * Adds links to the lineage of a key.
      *
-     * @param letThrough the version of the cell that is let through with it; null for none
+     * @param accepted the version of the cell being accepted, or null if the proposal was rejected
      */
-    void link(Key key, List<Link> links, @Nullable Version letThrough) {
-        NavigableMap<Version, Known> known = lineages.remove(key);
+    void link(Key key, List<Link> links, @Nullable Version accepted) {
+        NavigableMap<Version, LineageEntry> known = lineages.remove(key);
         if (known == null) {
             known = new TreeMap<>(Comparator.reverseOrder());
             if (lineages.size() == MAX_LINEAGES) {
@@ -338,62 +354,65 @@ public final class CasAcceptor implements Promises {
         }
         lineages.put(key, known);
         for (Link link : links) {
-            Known former = known.get(link.version());
-            boolean isLetThrough = link.version().equals(letThrough) || (former != null && former.isLetThrough);
-            known.put(link.version(), new Known(link, isLetThrough));
-            link.operations().forEach(done -> name(new Name(key, done.name()), link.version()));
+            LineageEntry previous = known.get(link.version());
+            boolean isAccepted = link.version().equals(accepted) || (previous != null && previous.isAccepted);
+            known.put(link.version(), new LineageEntry(link, isAccepted));
+            link.operations().forEach(done -> recordOperation(new OperationKey(key, done.name()), link.version()));
         }
-        while (known.size() > MAX_KNOWN) {
+        while (known.size() > MAX_LINEAGE_LENGTH) {
             known.pollLastEntry();
         }
     }
 
-    /** Whether the cell of this version has been let through a while ago. */
-    boolean wasLetThrough(Key key, Version version) {
-        Map<Version, Known> lineage = lineages.get(key);
-        Known known = lineage == null ? null : lineage.get(version);
-        return known != null && known.isLetThrough;
+    /** Returns whether this replica recently accepted the proposal with this version. */
+    boolean wasAccepted(Key key, Version version) {
+        Map<Version, LineageEntry> lineage = lineages.get(key);
+        LineageEntry known = lineage == null ? null : lineage.get(version);
+        return known != null && known.isAccepted;
     }
 
     /**
-     * Which cells were made of which, as far as is known, the latest first.
+     * Returns the known lineage of a key, newest first.
      *
-     * @param above of all versions above this; null for the last few
+     * @param after the exclusive lower bound of the versions, or null for only the last few links
      */
-    List<Link> links(Key key, @Nullable Version above) {
-        NavigableMap<Version, Known> known = lineages.get(key);
+    List<Link> links(Key key, @Nullable Version after) {
+        NavigableMap<Version, LineageEntry> known = lineages.get(key);
         if (known == null) {
             return List.of();
         }
-        return above == null
-                ? known.values().stream().limit(FEW_LINKS).map(Known::link).toList()
-                : known.headMap(above).values().stream()
+        return after == null
+                ? known.values().stream()
+                        .limit(MAX_ANCESTOR_LINKS)
+                        .map(LineageEntry::link)
+                        .toList()
+                : known.headMap(after).values().stream()
                         .limit(PeerReply.MAX_LINKS)
-                        .map(Known::link)
+                        .map(LineageEntry::link)
                         .toList();
     }
 
-    private void name(Name operation, Version cell) {
-        names.remove(operation);
-        names.put(operation, cell);
-        if (names.size() > MAX_NAMES) {
-            Iterator<Name> oldest = names.keySet().iterator();
+    private void recordOperation(OperationKey operation, Version cell) {
+        cellsByOperation.remove(operation);
+        cellsByOperation.put(operation, cell);
+        if (cellsByOperation.size() > MAX_OPERATION_IDS) {
+            Iterator<OperationKey> oldest = cellsByOperation.keySet().iterator();
             oldest.next();
             oldest.remove();
         }
     }
 
     /**
-     * Whether an operation of this cell is known to be in another one, though nobody has asked: the cell's ballot was promised ahead, and the
-     * operation was done elsewhere before that.
+     * Returns whether a proposal that skipped the prepare phase, and thus the duplicate check, repeats an operation of
+     * another cell.
      */
-    boolean knowsOtherwise(Key key, Link link) {
+    boolean repeatsOperation(Key key, Link link) {
         Promise promise = promises.isEmpty() || link.operations().isEmpty() ? null : promises.get(key);
-        if (promise == null || !promise.isAhead || !promise.ballot.equals(link.version())) {
+        if (promise == null || !promise.isPromisedAhead || !promise.ballot.equals(link.version())) {
             return false;
         }
-        for (PeerReply.Done done : link.operations()) {
-            Version cell = names.get(new Name(key, done.name()));
+        for (PeerReply.AppliedOperation done : link.operations()) {
+            Version cell = cellsByOperation.get(new OperationKey(key, done.name()));
             if (cell != null && !cell.equals(link.version())) {
                 return true;
             }
@@ -402,28 +421,33 @@ public final class CasAcceptor implements Promises {
     }
 
     /**
-     * Finds out which operations a cell is a result of, by going back from it to what it was made of.
+     * Searches the lineage of a cell for the given operations.
      *
-     * @param done those that it is
-     * @param forgotten those that it may be: what came before them is not known any more
+     * @param done receives the operations that the cell includes
+     * @param forgotten receives the ids of the operations for which the known lineage is too short to decide
      */
-    void recall(Key key, Version cell, List<Origin> operations, List<PeerReply.Done> done, List<Version> forgotten) {
+    void findOperations(
+            Key key,
+            Version cell,
+            List<Origin> operations,
+            List<PeerReply.AppliedOperation> done,
+            List<Version> forgotten) {
         for (Origin operation : operations) {
-            // What comes for the first time need not be looked for in the whole past.
-            if (operation.again() || names.containsKey(new Name(key, operation.version()))) {
-                recall(key, cell, operation, done, forgotten);
+            // A first attempt with an unknown id needs no search.
+            if (operation.isRetry() || cellsByOperation.containsKey(new OperationKey(key, operation.version()))) {
+                findOperations(key, cell, operation, done, forgotten);
             }
         }
     }
 
-    /** Returns whether a cell of this version, or one made of it, can be the result of an operation of this name. */
-    public static boolean isFor(Version name, Version ballot) {
-        return ballot.timestamp() >= lowestBallot(name);
+    /** Returns whether a ballot is recent enough for its cell to include the operation with this id. */
+    public static boolean canInclude(Version operationId, Version ballot) {
+        return ballot.timestamp() >= lowestBallot(operationId);
     }
 
-    /** Returns the lowest timestamp of a ballot under which the named operation can be applied. */
-    static long lowestBallot(Version name) {
-        return Version.before(Math.max(1, name.wallMillis() - MOST_BEHIND_MILLIS))
+    /** Returns the lowest timestamp of a ballot under which the operation with this id can be applied. */
+    static long lowestBallot(Version operationId) {
+        return Version.before(Math.max(1, operationId.wallMillis() - MAX_BALLOT_LAG_MILLIS))
                         .timestamp()
                 + 1;
     }
@@ -431,24 +455,25 @@ public final class CasAcceptor implements Promises {
     /** Returns all known links of a key whose timestamp is at least {@code timestamp}. */
     List<Link> linksSince(Key key, long timestamp) {
         return lineages.getOrDefault(key, Collections.emptyNavigableMap()).values().stream()
-                .map(Known::link)
+                .map(LineageEntry::link)
                 .takeWhile(link -> link.version().timestamp() >= timestamp)
                 .toList();
     }
 
-    private void recall(Key key, Version cell, Origin operation, List<PeerReply.Done> done, List<Version> forgotten) {
-        Map<Version, Known> lineage = lineages.get(key);
-        Version name = operation.version();
+    private void findOperations(
+            Key key, Version cell, Origin operation, List<PeerReply.AppliedOperation> done, List<Version> forgotten) {
+        Map<Version, LineageEntry> lineage = lineages.get(key);
+        Version operationId = operation.version();
         Version at = cell;
-        while (at != null && isFor(name, at)) {
-            Known known = lineage == null ? null : lineage.get(at);
+        while (at != null && canInclude(operationId, at)) {
+            LineageEntry known = lineage == null ? null : lineage.get(at);
             if (known == null) {
-                forgotten.add(name);
+                forgotten.add(operationId);
                 return;
             }
-            for (PeerReply.Done one : known.link.operations()) {
-                if (one.name().equals(name)) {
-                    done.add(one);
+            for (PeerReply.AppliedOperation applied : known.link.operations()) {
+                if (applied.name().equals(operationId)) {
+                    done.add(applied);
                     return;
                 }
             }
@@ -456,28 +481,28 @@ public final class CasAcceptor implements Promises {
         }
     }
 
-    /** Keys of which a promise is remembered. */
+    /** Returns the number of promises in memory. */
     int size() {
         return promises.size();
     }
 
     @Override
     public long timestamp() {
-        return greatest;
+        return highestPromise;
     }
 
     @Override
-    public void raiseFloor(int firstSlot, int lastSlot, long timestamp, Consumer<Boolean> then) {
+    public void raiseFloor(int firstSlot, int lastSlot, long timestamp, Consumer<Boolean> callback) {
         Version floor = new Version(timestamp, NodeId.GREATEST);
-        if (Long.compareUnsigned(timestamp, leastFloor) <= 0) {
-            then.accept(true);
+        if (Long.compareUnsigned(timestamp, initialFloor) <= 0) {
+            callback.accept(true);
             return;
         }
         if (clock.millisTooFarAhead(floor) <= 0) {
             clock.observe(floor);
         }
         raise(firstSlot, lastSlot, timestamp);
-        note(timestamp);
-        storage.promise(timestamp, outcome -> then.accept(outcome instanceof PromiseOutcome.Kept));
+        updateHighestPromise(timestamp);
+        storage.promise(timestamp, outcome -> callback.accept(outcome instanceof PromiseOutcome.Recorded));
     }
 }

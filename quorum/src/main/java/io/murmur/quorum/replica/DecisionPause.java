@@ -11,12 +11,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pause in which a shard's replica stores no {@code GroupDecision}, so that a backup has each change of several keys wholly or not at all. Requests with a
- * decision wait, as if the network were slow; all other requests are served. On the shard's thread.
+ * Pauses transaction commits on a shard's replica, so that a backup contains each transaction completely or not at all.
+ * Requests that store a {@code TransactionDecision} are delayed, as if by a slow network; all others are served. Use it
+ * only on the shard's thread.
  *
- * <p>All nodes of a backup pause before the first one makes its snapshot, and until the last one has made it. Every majority of owners has one of these nodes.
- * So a change that takes effect before the last snapshot was decided before the first one, and the backup has its locks and its decision, or what came of them.
- * Of any other change the backup has locks at most, and {@code SavedValue} finds the former values in them.
+ * <p>All nodes of a backup pause from before the first snapshot until after the last, and every majority of replicas
+ * includes one of them. A transaction that takes effect before the last snapshot was therefore decided before the
+ * first, and the backup has its locks and decision, or its final values. Any other transaction leaves at most locks,
+ * from which {@code BackupValueResolver} recovers the previous values.
  */
 public final class DecisionPause implements CellObserver {
 
@@ -24,13 +26,13 @@ public final class DecisionPause implements CellObserver {
     private final Timers timers;
     private final Runnable serveWaiting;
 
-    /** Ends the pause when nobody else does; null while requests are served. */
-    private Timers.@Nullable Timer limit;
+    /** Ends the pause on timeout; null while not paused. */
+    private Timers.@Nullable Timer timeoutTimer;
 
     /** Whether no decision has been stored since the pause took effect. */
-    private boolean isUnbroken;
+    private boolean isIntact;
 
-    /** @param serveWaiting serves the requests that have waited */
+    /** @param serveWaiting serves the delayed requests */
     DecisionPause(Storage storage, Timers timers, Runnable serveWaiting) {
         this.storage = storage;
         this.timers = timers;
@@ -38,41 +40,41 @@ public final class DecisionPause implements CellObserver {
     }
 
     /**
-     * Begins a pause.
+     * Starts a pause.
      *
-     * @param longest after this time requests are served again, also without {@link #end}
-     * @param then run when the decisions that came before have been stored
+     * @param timeout the time after which the pause ends even without {@link #end}
+     * @param callback runs when all earlier decisions have been stored
      */
-    public void begin(Duration longest, Runnable then) {
-        if (limit != null) {
-            limit.cancel();
+    public void start(Duration timeout, Runnable callback) {
+        if (timeoutTimer != null) {
+            timeoutTimer.cancel();
         }
-        limit = timers.after(longest, this::resume);
-        storage.settled(() -> {
-            isUnbroken = true;
-            then.run();
+        timeoutTimer = timers.after(timeout, this::resume);
+        storage.afterPendingWrites(() -> {
+            isIntact = true;
+            callback.run();
         });
     }
 
-    /** Ends the pause, and returns whether no decision was stored in it: a repair may have brought one, or the pause was too long. */
+    /** Ends the pause. Returns false if a decision was stored meanwhile, by a repair or after the pause timed out. */
     public boolean end() {
-        boolean wasUnbroken = isUnbroken;
-        isUnbroken = false;
+        boolean wasIntact = isIntact;
+        isIntact = false;
         resume();
-        return wasUnbroken;
+        return wasIntact;
     }
 
     private void resume() {
-        if (limit != null) {
-            limit.cancel();
-            limit = null;
+        if (timeoutTimer != null) {
+            timeoutTimer.cancel();
+            timeoutTimer = null;
             serveWaiting.run();
         }
     }
 
     /** Returns whether a request has to wait for the end of the pause. */
     boolean delays(PeerRequest request) {
-        return limit != null
+        return timeoutTimer != null
                 && ((request instanceof PeerRequest.Accept accept && isDecision(accept.cell()))
                         || (request instanceof PeerRequest.Write write && isDecision(write.cell())));
     }
@@ -82,19 +84,19 @@ public final class DecisionPause implements CellObserver {
     }
 
     @Override
-    public void changed(Key key, @Nullable Cell former, Cell now) {
+    public void changed(Key key, @Nullable Cell previous, Cell now) {
         overwritten(key, now, true);
     }
 
     @Override
     public void overwritten(Key key, Cell written, boolean isRead) {
-        if (isUnbroken && isDecision(written)) {
-            isUnbroken = false;
+        if (isIntact && isDecision(written)) {
+            isIntact = false;
         }
     }
 
     @Override
     public void changed(int firstSlot, int lastSlot) {
-        // Cells have gone, and none has come.
+        // This event only removes cells, so it cannot add a decision.
     }
 }

@@ -14,17 +14,20 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** An owner's side of a {@code ReadBatch}: the {@link Replica} serves each read as if it had come alone, and the replies that say what was expected become one bit each. */
+/**
+ * Serves a {@code ReadBatch} on the replica side. The {@link Replica} handles each read individually, and each reply
+ * that matches the expected digest is reduced to one bit.
+ */
 public final class DigestComparison implements Consumer<PeerReply> {
 
     private final Network network;
     private final NodeId coordinator;
 
-    /** They leave behind the bits: only by those does the coordinator come to wait for them. */
-    private final List<PeerReply> heldBack = new ArrayList<>();
+    /** Replies to send after the bit mask, because the coordinator only awaits them once it has the mask. */
+    private final List<PeerReply> deferredReplies = new ArrayList<>();
 
-    /** The read that is being served; null once the bits have left. */
-    private CompareDigests.@Nullable Read served;
+    /** The read being served; null once the bit mask has been sent. */
+    private CompareDigests.@Nullable Read currentRead;
 
     private boolean isSame;
 
@@ -33,8 +36,8 @@ public final class DigestComparison implements Consumer<PeerReply> {
         this.coordinator = coordinator;
     }
 
-    /** Answers those reads whose keys are this shard's. */
-    public static void answer(
+    /** Serves the reads whose keys belong to this shard. */
+    public static void handle(
             QuorumEnvironment environment,
             QuorumSettings settings,
             Replica replica,
@@ -42,44 +45,49 @@ public final class DigestComparison implements Consumer<PeerReply> {
             CompareDigests request) {
         Ring ring = environment.ring().current();
         List<Key> keys = new ArrayList<>(request.reads().size());
-        long own = 0;
-        for (int place = 0; place < request.reads().size(); place++) {
-            Key key = request.reads().get(place).key();
-            if (settings.isOwn(ring.partitionOf(key.slot()))) {
+        long localReads = 0;
+        for (int index = 0; index < request.reads().size(); index++) {
+            Key key = request.reads().get(index).key();
+            if (settings.handlesPartition(ring.partitionOf(key.slot()))) {
                 keys.add(key);
-                own |= 1L << place;
+                localReads |= 1L << index;
             }
         }
-        environment.storage().expect(keys);
+        environment.storage().prefetch(keys);
         new DigestComparison(environment.network(), from)
-                .serve(replica, request, own, ring.epoch(), environment.clock().monotonicNanos());
+                .serve(
+                        replica,
+                        request,
+                        localReads,
+                        ring.epoch(),
+                        environment.clock().monotonicNanos());
     }
 
-    private void serve(Replica replica, CompareDigests request, long own, long epoch, long arrivedNanos) {
+    private void serve(Replica replica, CompareDigests request, long localReads, long epoch, long arrivedNanos) {
         long same = 0;
-        for (long left = own; left != 0; left &= left - 1) {
+        for (long left = localReads; left != 0; left &= left - 1) {
             CompareDigests.Read read = request.reads().get(Long.numberOfTrailingZeros(left));
-            served = read;
+            currentRead = read;
             isSame = false;
             replica.handle(coordinator, request.request(read), arrivedNanos, this);
             same |= isSame ? Long.lowestOneBit(left) : 0;
         }
-        served = null;
-        network.send(coordinator, new DigestsCompared(request.id(), epoch, same, own & ~same));
-        heldBack.forEach(this);
+        currentRead = null;
+        network.send(coordinator, new DigestsCompared(request.id(), epoch, same, localReads & ~same));
+        deferredReplies.forEach(this);
     }
 
     @Override
     public void accept(PeerReply reply) {
-        if (served == null) {
+        if (currentRead == null) {
             network.send(coordinator, reply);
         } else if (reply instanceof PeerReply.DigestReply found
-                && found.id() == served.id()
-                && served.expected().equals(found.digest())
-                && found.standing() != PeerReply.Standing.UNSETTLED) {
+                && found.id() == currentRead.id()
+                && currentRead.expected().equals(found.digest())
+                && found.settledState() != PeerReply.SettledState.UNSETTLED) {
             isSame = true;
         } else {
-            heldBack.add(reply);
+            deferredReplies.add(reply);
         }
     }
 }

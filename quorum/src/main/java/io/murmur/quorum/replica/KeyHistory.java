@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Determines which of the cells that a replica has recently received for a key may contain a retried atomic operation.
  *
- * <p>The lineage of a cell ends at the last plain write, so it does not show whether an operation was applied before that
- * write. However, no client can observe a result until a majority of the replicas has received it, or a cell derived from
- * it. If no replica of a majority has received such a cell below the plain write, the operation has not taken effect and
- * can be applied now. The promise of that majority prevents a late cell from counting.
+ * <p>The lineage of a cell ends at the last plain write, so it does not show whether an operation was applied before
+ * that write. However, no client can observe a result until a majority of the replicas has received it, or a cell
+ * derived from it. If no replica of a majority has received such a cell below the plain write, the operation has not
+ * taken effect and can be applied now. The promise of that majority prevents a late cell from counting.
  *
  * <p>An instance answers one prepare request. Not thread-safe.
  */
@@ -31,7 +31,7 @@ final class KeyHistory {
     private final Map<CellId, Link> links = new HashMap<>();
     private final Set<CellId> visited = new HashSet<>();
 
-    /** For each operation name, the lowest cell that resulted from the operation. */
+    /** For each operation id, the lowest cell that resulted from the operation. */
     private final Map<Version, Version> firstResults = new HashMap<>();
 
     /** Cells of unknown origin, which may contain any operation. */
@@ -66,13 +66,13 @@ final class KeyHistory {
         while (cell != null && visited.add(CellId.of(cell))) {
             Link link = links.get(CellId.of(cell));
             if (link == null) {
-                if (cell.isOfNobody() || plainWrites.contains(CellId.of(cell))) {
+                if (cell.isSynthetic() || plainWrites.contains(CellId.of(cell))) {
                     return cell;
                 }
                 untraced.add(cell);
                 return null;
             }
-            for (PeerReply.Done operation : link.operations()) {
+            for (PeerReply.AppliedOperation operation : link.operations()) {
                 firstResults.merge(operation.name(), cell, KeyHistory::lower);
             }
             cell = link.basis();
@@ -81,16 +81,17 @@ final class KeyHistory {
     }
 
     /**
-     * Returns the replica's evidence about some operations.
+     * Returns the replica's evidence that operations were not applied.
      *
-     * @param operations the names of operations for which the arrivals and the lineage reach back far enough
+     * @param operations the ids of operations for which the arrivals and the lineage reach back far enough
      * @param ballot the ballot that is being promised
      */
     PeerReply.History report(List<Version> operations, Version ballot) {
         List<PeerReply.NotApplied> notApplied = new ArrayList<>();
-        for (Version name : operations) {
-            Version firstUntraced = untraced.ceiling(lowestVersion(CasAcceptor.lowestBallot(name)));
-            notApplied.add(new PeerReply.NotApplied(name, lower(lower(ballot, firstResults.get(name)), firstUntraced)));
+        for (Version operationId : operations) {
+            Version firstUntraced = untraced.ceiling(lowestVersion(CasAcceptor.lowestBallot(operationId)));
+            notApplied.add(new PeerReply.NotApplied(
+                    operationId, lower(lower(ballot, firstResults.get(operationId)), firstUntraced)));
         }
         return new PeerReply.History(lastPlainWrite, notApplied);
     }

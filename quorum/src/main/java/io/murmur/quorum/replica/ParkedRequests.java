@@ -15,22 +15,22 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Requests that were routed by a newer ring than this node's: they wait until it has that ring as well, or their deadlines pass. Others wait
- * here for the end of a {@link DecisionPause}. Bounded by number and by the bytes of their values.
+ * Holds requests until this node has the newer ring that they were routed by, or until a {@link DecisionPause} ends.
+ * Drops a request at its deadline. Bounded by count and by value bytes.
  */
 final class ParkedRequests {
 
     static final int MAX_REQUESTS = 4096;
     static final long MAX_BYTES = 64 << 20;
 
-    /** One that waits. */
+    /** A parked request, with its sender and reply callback. */
     record Waiting(NodeId from, PeerRequest request, Consumer<PeerReply> reply) {}
 
-    private record Kept(Waiting waiting, Timer deadline) {}
+    private record Entry(Waiting waiting, Timer deadline) {}
 
     private final Timers timers;
     private final QuorumCounters counters;
-    private final Map<Long, Kept> kept = new LinkedHashMap<>();
+    private final Map<Long, Entry> entries = new LinkedHashMap<>();
     private long lastTicket;
     private long bytes;
 
@@ -40,38 +40,40 @@ final class ParkedRequests {
     }
 
     /**
-     * @param leftNanos until its deadline, when it is dropped
-     * @return false when there is no room for it
+     * Parks a request.
+     *
+     * @param remainingNanos the time until its deadline
+     * @return false if the capacity is exhausted
      */
-    boolean park(Waiting waiting, long leftNanos) {
+    boolean park(Waiting waiting, long remainingNanos) {
         long size = bytes(waiting.request());
-        if (kept.size() >= MAX_REQUESTS || bytes + size > MAX_BYTES) {
+        if (entries.size() >= MAX_REQUESTS || bytes + size > MAX_BYTES) {
             return false;
         }
         counters.countParkedRequest();
         long ticket = ++lastTicket;
-        Timer deadline = timers.after(Duration.ofNanos(leftNanos), () -> expire(ticket));
-        kept.put(ticket, new Kept(waiting, deadline));
+        Timer deadline = timers.after(Duration.ofNanos(remainingNanos), () -> expire(ticket));
+        entries.put(ticket, new Entry(waiting, deadline));
         bytes += size;
         return true;
     }
 
     private void expire(long ticket) {
-        Kept late = kept.remove(ticket);
-        if (late != null) {
-            bytes -= bytes(late.waiting().request());
+        Entry expired = entries.remove(ticket);
+        if (expired != null) {
+            bytes -= bytes(expired.waiting().request());
             counters.countExpiredRequest();
         }
     }
 
-    /** All that wait, in the order in which they came; none waits any longer. */
+    /** Removes and returns all parked requests, in arrival order. */
     List<Waiting> release() {
-        List<Waiting> released = new ArrayList<>(kept.size());
-        for (Kept one : kept.values()) {
-            one.deadline().cancel();
-            released.add(one.waiting());
+        List<Waiting> released = new ArrayList<>(entries.size());
+        for (Entry entry : entries.values()) {
+            entry.deadline().cancel();
+            released.add(entry.waiting());
         }
-        kept.clear();
+        entries.clear();
         bytes = 0;
         return released;
     }

@@ -15,39 +15,39 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Memory of the writes that a replica has taken lately, so that it gives the same answer to the same write however often it is asked.
+ * Records a replica's recent writes, so that a retried write gets the same reply as its first attempt.
  *
- * <p>Say a write was held, seen, and overwritten since. Who sends it again must not learn that it has lost: it would be stamped anew, and bury
- * what has come after it. And say a greater cell came only after the write had begun: then the two were concurrent, and the write may
- * count as done before it and overwritten at once.
+ * <p>If a write was stored, read and then overwritten, its retry must not be reported as superseded: it would be
+ * restamped and overwrite the later value. Likewise, if a newer cell arrived only after the write started, the two were
+ * concurrent, and the write can count as applied and immediately overwritten.
  *
- * <p>A ring of the last arrivals, chained by the key's hash. What a key holds only grows, so going back from the latest arrival, the first that
- * is below a write's version ends the search. It costs a write a few stores into arrays; it is chained and searched only for one that meets a
- * greater cell. It grows as far as a few seconds of arrivals need, and then forgets the oldest.
+ * <p>Arrivals are stored in a ring buffer, chained by key hash. A key's version only increases, so a backward search
+ * stops at the first arrival below the write's version. Recording costs a few array stores; chains are built lazily for
+ * searches. The buffer grows to hold a few seconds of arrivals, and then overwrites the oldest.
  */
 final class RecentWrites {
 
-    static final int LEAST = 1 << 10;
-    static final int MOST = 1 << 17;
+    static final int MIN_CAPACITY = 1 << 10;
+    static final int MAX_CAPACITY = 1 << 17;
     static final int MAX_RESTAMPED = 1 << 13;
 
-    /** No client goes on with a write for much longer by default. */
-    private static final long WORTH_NANOS = Duration.ofSeconds(4).toNanos();
+    /** Target retention time. By default, no client retries a write for much longer. */
+    private static final long RETENTION_NANOS = Duration.ofSeconds(4).toNanos();
 
-    /** How a cell came; in the low bits of its time. */
-    private static final int WON = 1;
-    /** It was a plain write, made of nothing, and counted. */
+    /** Flag: the cell became the key's current cell. Flags occupy the low bits of the arrival time. */
+    private static final int STORED = 1;
+    /** Flag: the cell is a plain write, which does not depend on the previous value. */
     private static final int PLAIN = 2;
-    /** A greater ballot had been promised before it came. */
+    /** Flag: a higher ballot had been promised before the cell arrived. */
     private static final int UNSETTLED = 4;
 
-    /** Its client had sent it before. So whatever comes with its version is the same write, also the first attempt when that is late. */
-    private static final int AGAIN = 8;
+    /** Flag: the write was a retry, so any arrival with its version, even a late first attempt, is the same write. */
+    private static final int RETRY = 8;
 
-    /** A copy, such as a read repair, that met a greater cell. Only {@link #arrivals} reports it. */
+    /** Flag: a copy, such as a read repair, that met a newer cell. Only {@link #arrivals} reports it. */
     private static final int SUPERSEDED_COPY = 16;
 
-    private static final int FLAGS = WON | PLAIN | UNSETTLED | AGAIN | SUPERSEDED_COPY;
+    private static final int FLAGS = STORED | PLAIN | UNSETTLED | RETRY | SUPERSEDED_COPY;
 
     /** The part of a version that this class stores. */
     record CellId(long timestamp, int nodeHash) {
@@ -64,54 +64,54 @@ final class RecentWrites {
      */
     record Arrivals(Set<CellId> plainWrites, Set<CellId> others) {}
 
-    /** What is known of a write that meets a greater cell. */
-    sealed interface Past {
-        /** It has counted here when it came, or would have had it come when it began. */
-        record Counted(boolean isOvertaken) implements Past {}
+    /** The history of a write that meets a newer cell. */
+    sealed interface WriteStatus {
+        /** The write was acknowledged earlier, or would have been had it arrived when it started. */
+        record Acknowledged(boolean isOvertaken) implements WriteStatus {}
 
-        /** It was stamped anew. */
-        record Restamped(Version version) implements Past {}
+        /** An earlier attempt was restamped with this version. */
+        record Restamped(Version version) implements WriteStatus {}
 
-        /** The greater cell was there before. */
-        record Lost() implements Past {}
+        /** The newer cell takes precedence, so the write cannot be acknowledged. */
+        record Superseded() implements WriteStatus {}
 
-        /** Nobody knows any more. */
-        record Forgotten() implements Past {}
+        /** The recorded history is insufficient to decide. */
+        record Unknown() implements WriteStatus {}
     }
 
-    private static final Past COUNTED = new Past.Counted(false);
-    private static final Past OVERTAKEN = new Past.Counted(true);
-    private static final Past LOST = new Past.Lost();
-    private static final Past FORGOTTEN = new Past.Forgotten();
+    private static final WriteStatus ACKNOWLEDGED = new WriteStatus.Acknowledged(false);
+    private static final WriteStatus OVERTAKEN = new WriteStatus.Acknowledged(true);
+    private static final WriteStatus SUPERSEDED = new WriteStatus.Superseded();
+    private static final WriteStatus UNKNOWN = new WriteStatus.Unknown();
 
-    private record Name(Key key, Version origin) {}
+    private record WriteId(Key key, Version origin) {}
 
     private final Clock clock;
     private final long maxDriftMillis;
-    /** By the place in the ring. */
-    private long[] keys = new long[LEAST];
+    /** Key fingerprints. This and the following parallel arrays form the ring buffer. */
+    private long[] keys = new long[MIN_CAPACITY];
 
-    private long[] timestamps = new long[LEAST];
-    private int[] nodes = new int[LEAST];
-    private long[] times = new long[LEAST];
-    /** The arrival before, of a key of the same hash. */
-    private int[] previous = new int[LEAST];
-    /** By hash, the latest arrival. */
-    private int[] latest = new int[LEAST];
+    private long[] timestamps = new long[MIN_CAPACITY];
+    private int[] nodes = new int[MIN_CAPACITY];
+    private long[] times = new long[MIN_CAPACITY];
+    /** The sequence number of the previous arrival in the same hash bucket. */
+    private int[] previous = new int[MIN_CAPACITY];
+    /** The sequence number of the latest arrival in each hash bucket. */
+    private int[] latest = new int[MIN_CAPACITY];
 
-    /** Counts arrivals; where it wraps around, differences stay right. */
+    /** The next sequence number. Overflow is harmless, because only differences are compared. */
     private int next = 1;
 
     private int size;
-    /** So many of the latest arrivals are in no chain yet. */
+    /** The number of recent arrivals not yet linked into a hash chain. */
     private int unchained;
 
     private long sinceNanos;
-    private final Map<Name, Version> restamped = new LinkedHashMap<>();
-    /** Writes that have counted though they were never held, since a greater one had come after they began. */
-    private final Set<Name> overtaken = new LinkedHashSet<>();
-    /** Those of them that their clients had sent before: as {@link #AGAIN}. */
-    private final Set<Name> overtakenAgain = new LinkedHashSet<>();
+    private final Map<WriteId, Version> restamped = new LinkedHashMap<>();
+    /** Writes that were acknowledged without being stored, because a concurrent write overtook them. */
+    private final Set<WriteId> overtaken = new LinkedHashSet<>();
+    /** Overtaken writes that were retries; see {@link #RETRY}. */
+    private final Set<WriteId> overtakenRetries = new LinkedHashSet<>();
 
     private long forgottenTimestamp;
 
@@ -124,26 +124,32 @@ final class RecentWrites {
     }
 
     /**
-     * A cell has been written, and is held.
+     * Records a cell that became the key's current cell.
      *
-     * @param origin of a plain write; null for what was made of another cell, or may have been
-     * @param isSettled whether no greater ballot had been promised when it came
+     * @param origin the origin of a plain write, or null if the cell may be derived from another cell
+     * @param isSettled whether no higher ballot had been promised when the cell arrived
      */
-    void won(Key key, Version version, @Nullable Origin origin, boolean isSettled, long arrivedNanos) {
-        int again = origin != null && origin.again() ? AGAIN : 0;
-        add(key, version, WON | (isSettled ? 0 : UNSETTLED) | (origin == null ? 0 : PLAIN) | again, arrivedNanos);
+    void recordStored(Key key, Version version, @Nullable Origin origin, boolean isSettled, long arrivedNanos) {
+        int retryFlag = origin != null && origin.isRetry() ? RETRY : 0;
+        add(
+                key,
+                version,
+                STORED | (isSettled ? 0 : UNSETTLED) | (origin == null ? 0 : PLAIN) | retryFlag,
+                arrivedNanos);
         if (origin != null && !origin.version().equals(version)) {
-            noteRestamped(new Name(key, origin.version()), version);
+            recordRestamped(new WriteId(key, origin.version()), version);
         }
     }
 
-    /** A cell is on its way into the store other than by a write: whether it is held then is not said, nor what was before it. */
-    void passing(Key key, Version version) {
+    /**
+     * Records a cell that is stored without a write request, as in anti-entropy. Whether it becomes current is unknown.
+     */
+    void recordDirectWrite(Key key, Version version) {
         add(key, version, 0, clock.monotonicNanos());
     }
 
-    /** Records a copy that met a greater cell. A read that repairs with this copy may still return it. */
-    void supersededCopy(Key key, Version version, long arrivedNanos) {
+    /** Records a copy that met a newer cell. A read that repairs with this copy may still return it. */
+    void recordSupersededCopy(Key key, Version version, long arrivedNanos) {
         add(key, version, SUPERSEDED_COPY, arrivedNanos);
     }
 
@@ -165,35 +171,40 @@ final class RecentWrites {
     }
 
     private void collect(Key key, long timestamp, Set<CellId> plainWrites, Set<CellId> others) {
-        long name = name(key);
-        for (int number = latestOf(name); isKept(number); number = previous[number & (keys.length - 1)]) {
-            int at = number & (keys.length - 1);
-            if (keys[at] == name && timestamps[at] >= timestamp) {
+        long fingerprint = fingerprint(key);
+        for (int sequence = latestOf(fingerprint);
+                isRetained(sequence);
+                sequence = previous[sequence & (keys.length - 1)]) {
+            int at = sequence & (keys.length - 1);
+            if (keys[at] == fingerprint && timestamps[at] >= timestamp) {
                 ((times[at] & PLAIN) != 0 ? plainWrites : others).add(new CellId(timestamps[at], nodes[at]));
             }
         }
     }
 
-    private void noteRestamped(Name write, Version version) {
+    private void recordRestamped(WriteId write, Version version) {
         restamped.remove(write);
         restamped.put(write, version);
-        forgetOldest(restamped.keySet());
+        evictOldest(restamped.keySet());
     }
 
-    /** A late attempt of the same write cannot tell when it began, so it would be told otherwise. */
-    private Past overtaken(Key key, Version version, Origin origin) {
-        Set<Name> noted = origin.again() ? overtakenAgain : overtaken;
-        noted.add(new Name(key, version));
-        forgetOldest(noted);
+    /**
+     * Records an overtaken write. A delayed attempt has no accurate start time, and would otherwise get a different
+     * reply.
+     */
+    private WriteStatus overtaken(Key key, Version version, Origin origin) {
+        Set<WriteId> writes = origin.isRetry() ? overtakenRetries : overtaken;
+        writes.add(new WriteId(key, version));
+        evictOldest(writes);
         if (!origin.version().equals(version)) {
-            noteRestamped(new Name(key, origin.version()), version);
+            recordRestamped(new WriteId(key, origin.version()), version);
         }
         return OVERTAKEN;
     }
 
-    private static void forgetOldest(Set<Name> names) {
-        if (names.size() > MAX_RESTAMPED) {
-            Iterator<Name> oldest = names.iterator();
+    private static void evictOldest(Set<WriteId> ids) {
+        if (ids.size() > MAX_RESTAMPED) {
+            Iterator<WriteId> oldest = ids.iterator();
             oldest.next();
             oldest.remove();
         }
@@ -201,10 +212,10 @@ final class RecentWrites {
 
     private void add(Key key, Version version, int flags, long arrivedNanos) {
         if (size == keys.length) {
-            makeRoom(arrivedNanos);
+            growOrEvict(arrivedNanos);
         }
         int at = next & (keys.length - 1);
-        keys[at] = name(key);
+        keys[at] = fingerprint(key);
         timestamps[at] = version.timestamp();
         nodes[at] = version.node().hashCode();
         times[at] = (arrivedNanos & ~FLAGS) | flags;
@@ -213,10 +224,10 @@ final class RecentWrites {
         unchained = Math.min(unchained + 1, size);
     }
 
-    /** Returns the latest arrival in the chain of a name. */
-    private int latestOf(long name) {
+    /** Updates the hash chains, and returns the sequence number of the latest arrival in a fingerprint's bucket. */
+    private int latestOf(long fingerprint) {
         if (unchained == size) {
-            // What is in there may be so old that its numbers have come round again.
+            // Reset the buckets: their sequence numbers may be old enough to have wrapped around.
             Arrays.fill(latest, next - size - 1);
         }
         for (; unchained > 0; unchained--) {
@@ -225,12 +236,12 @@ final class RecentWrites {
             previous[at] = latest[bucket];
             latest[bucket] = next - unchained;
         }
-        return latest[bucket(name)];
+        return latest[bucket(fingerprint)];
     }
 
-    private void makeRoom(long nowNanos) {
+    private void growOrEvict(long nowNanos) {
         long oldest = times[(next - size) & (keys.length - 1)] & ~FLAGS;
-        if (nowNanos - oldest < WORTH_NANOS && keys.length < MOST) {
+        if (nowNanos - oldest < RETENTION_NANOS && keys.length < MAX_CAPACITY) {
             grow();
         } else {
             sinceNanos = oldest;
@@ -240,20 +251,20 @@ final class RecentWrites {
     }
 
     private void grow() {
-        int former = keys.length;
+        int oldCapacity = keys.length;
         long[] oldKeys = keys;
         long[] oldTimestamps = timestamps;
         int[] oldNodes = nodes;
         long[] oldTimes = times;
-        keys = new long[2 * former];
-        timestamps = new long[2 * former];
-        nodes = new int[2 * former];
-        times = new long[2 * former];
-        previous = new int[2 * former];
-        latest = new int[2 * former];
-        for (int number = next - size; number != next; number++) {
-            int from = number & (former - 1);
-            int to = number & (2 * former - 1);
+        keys = new long[2 * oldCapacity];
+        timestamps = new long[2 * oldCapacity];
+        nodes = new int[2 * oldCapacity];
+        times = new long[2 * oldCapacity];
+        previous = new int[2 * oldCapacity];
+        latest = new int[2 * oldCapacity];
+        for (int sequence = next - size; sequence != next; sequence++) {
+            int from = sequence & (oldCapacity - 1);
+            int to = sequence & (2 * oldCapacity - 1);
             keys[to] = oldKeys[from];
             timestamps[to] = oldTimestamps[from];
             nodes[to] = oldNodes[from];
@@ -262,97 +273,108 @@ final class RecentWrites {
         unchained = size;
     }
 
-    /** Names of two keys differ, but for one pair in a few hundred billion. */
-    private static long name(Key key) {
+    /** Returns a key's fingerprint. About one pair of keys in a few hundred billion collides. */
+    private static long fingerprint(Key key) {
         return (long) key.hashCode() << 32 | (long) key.slot() << 16 | (key.bytes().length & 0xFFFF);
     }
 
-    private int bucket(long name) {
-        return (int) ((name * 0x9E3779B97F4A7C15L) >>> 40) & (keys.length - 1);
+    private int bucket(long fingerprint) {
+        return (int) ((fingerprint * 0x9E3779B97F4A7C15L) >>> 40) & (keys.length - 1);
     }
 
-    private boolean isKept(int number) {
-        int age = next - number;
+    private boolean isRetained(int sequence) {
+        int age = next - sequence;
         return age > 0 && age <= size;
     }
 
-    /** Whether a write has counted here, when it came first, though a greater ballot has been promised since. */
-    boolean hasCounted(Key key, Version version) {
-        long name = name(key);
-        for (int number = latestOf(name); isKept(number); number = previous[number & (keys.length - 1)]) {
-            int at = number & (keys.length - 1);
-            if (isWriteOf(at, name) && isOf(at, version)) {
-                return (times[at] & (WON | UNSETTLED)) == WON;
+    /** Returns whether this replica has already acknowledged a write, even if it has promised a higher ballot since. */
+    boolean wasAcknowledged(Key key, Version version) {
+        long fingerprint = fingerprint(key);
+        for (int sequence = latestOf(fingerprint);
+                isRetained(sequence);
+                sequence = previous[sequence & (keys.length - 1)]) {
+            int at = sequence & (keys.length - 1);
+            if (isWriteOf(at, fingerprint) && hasVersion(at, version)) {
+                return (times[at] & (STORED | UNSETTLED)) == STORED;
             }
         }
         return false;
     }
 
-    private boolean isWriteOf(int at, long name) {
-        return keys[at] == name && (times[at] & SUPERSEDED_COPY) == 0;
+    private boolean isWriteOf(int at, long fingerprint) {
+        return keys[at] == fingerprint && (times[at] & SUPERSEDED_COPY) == 0;
     }
 
-    private boolean isOf(int at, Version version) {
+    private boolean hasVersion(int at, Version version) {
         return timestamps[at] == version.timestamp()
                 && nodes[at] == version.node().hashCode();
     }
 
     /**
-     * What became of a write that now meets a greater cell.
+     * Looks up the history of a write that meets a newer cell.
      *
-     * @param version that it has by now
+     * @param version the write's current version, after any restamp
      */
-    Past past(Key key, Version version, Origin origin) {
-        Version anew = origin.again() && !restamped.isEmpty() ? restamped.get(new Name(key, origin.version())) : null;
-        if (anew != null && anew.isAfter(version)) {
-            return new Past.Restamped(anew);
+    WriteStatus statusOf(Key key, Version version, Origin origin) {
+        Version newVersion =
+                origin.isRetry() && !restamped.isEmpty() ? restamped.get(new WriteId(key, origin.version())) : null;
+        if (newVersion != null && newVersion.isAfter(version)) {
+            return new WriteStatus.Restamped(newVersion);
         }
-        Name write = new Name(key, version);
-        if (overtakenAgain.contains(write) || (origin.again() && overtaken.contains(write))) {
+        WriteId write = new WriteId(key, version);
+        if (overtakenRetries.contains(write) || (origin.isRetry() && overtaken.contains(write))) {
             return OVERTAKEN;
         }
-        long name = name(key);
+        long fingerprint = fingerprint(key);
         boolean isOvertaken = false;
         boolean wasBefore = false;
         boolean isKnown = true;
-        for (int number = latestOf(name); isKept(number); number = previous[number & (keys.length - 1)]) {
-            int at = number & (keys.length - 1);
-            if (!isWriteOf(at, name)) {
+        for (int sequence = latestOf(fingerprint);
+                isRetained(sequence);
+                sequence = previous[sequence & (keys.length - 1)]) {
+            int at = sequence & (keys.length - 1);
+            if (!isWriteOf(at, fingerprint)) {
                 continue;
             }
             long time = times[at];
-            boolean hasWon = (time & WON) != 0;
-            // One that comes for the first time is another write of this version: a node's clock was set back over a
-            // restart.
-            if (hasWon && (origin.again() || (time & AGAIN) != 0) && isOf(at, version)) {
-                return (time & UNSETTLED) == 0 ? COUNTED : LOST;
+            boolean wasStored = (time & STORED) != 0;
+            // Without a retry, an equal version is a different write: a node's clock went back across a restart.
+            if (wasStored && (origin.isRetry() || (time & RETRY) != 0) && hasVersion(at, version)) {
+                return (time & UNSETTLED) == 0 ? ACKNOWLEDGED : SUPERSEDED;
             }
             if (Long.compareUnsigned(timestamps[at], version.timestamp()) >= 0) {
-                // The last that is found so is the next in order, and the one that has overwritten it.
-                isOvertaken = (time & (WON | PLAIN | UNSETTLED)) == (WON | PLAIN);
+                // The last match of this backward search is the write's direct successor, which overwrote it.
+                isOvertaken = (time & (STORED | PLAIN | UNSETTLED)) == (STORED | PLAIN);
                 wasBefore |= (time & ~FLAGS) - origin.sinceNanos() <= 0;
-                isKnown &= hasWon;
-            } else if (hasWon) {
-                return isKnown && isOvertaken && !wasBefore ? overtaken(key, version, origin) : lost(isKnown, origin);
+                isKnown &= wasStored;
+            } else if (wasStored) {
+                return isKnown && isOvertaken && !wasBefore
+                        ? overtaken(key, version, origin)
+                        : supersededOrUnknown(isKnown, origin);
             }
         }
         if (!reachesBackTo(origin.version())) {
-            return lost(false, origin);
+            return supersededOrUnknown(false, origin);
         }
-        return isKnown && isOvertaken && !wasBefore ? overtaken(key, version, origin) : lost(isKnown, origin);
+        return isKnown && isOvertaken && !wasBefore
+                ? overtaken(key, version, origin)
+                : supersededOrUnknown(isKnown, origin);
     }
 
-    private static Past lost(boolean isKnown, Origin origin) {
-        return isKnown || !origin.again() ? LOST : FORGOTTEN;
+    private static WriteStatus supersededOrUnknown(boolean isKnown, Origin origin) {
+        return isKnown || !origin.isRetry() ? SUPERSEDED : UNKNOWN;
     }
 
-    /** Whether all that has come since this version was chosen is remembered, and all that was held before is below it. */
+    /**
+     * Returns whether the buffer has every arrival since {@code version} was issued, and all earlier cells are below
+     * it.
+     */
     private boolean reachesBackTo(Version version) {
         long millisAgo = (clock.monotonicNanos() - sinceNanos) / 1_000_000;
         return version.wallMillis() - maxDriftMillis > clock.wallMillis() - millisAgo;
     }
 
-    /** Arrivals that are remembered. */
+    /** Returns the number of recorded arrivals. */
     int size() {
         return size;
     }

@@ -1,14 +1,14 @@
 package io.murmur.quorum.replica;
 
+import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.Hints;
-import io.murmur.cluster.Promises;
+import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.PromiseOutcome;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.Storage.WriteOutcome;
-import io.murmur.cluster.Uses;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.CacheSettings;
@@ -36,16 +36,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An owner's side: writes and reads on behalf of coordinators, its own node's and others'; and a stand-in's, which keeps hints. Answers a
- * write only when the storage has said that it is durable (invariant 1), and refuses by name what it must not do.
+ * Serves the reads and writes of local and remote coordinators, and stores hints when this node is a fallback node.
+ * Acknowledges a write only once the storage reports it durable (invariant 1).
  *
- * <p>It serves only who sees the partition as it does itself: a request carries the epoch {@link Ring#since since} which its coordinator
- * has known the partition to be so. One of an older epoch is refused, since its quorums need not meet those of today (invariant 7). One of
- * a newer epoch waits for that ring, which is asked of the sender.
+ * <p>Each request carries the epoch of its partition's {@linkplain Ring#ownershipEpoch last ownership change}. A
+ * request with an older epoch is rejected, because its quorum need not intersect current quorums (invariant 7). A
+ * request with a newer epoch is parked while that ring is fetched from the sender.
  *
- * <p>To atomic operations it is an acceptor of CASPaxos (Rystsov 2018) whose accepted state is the cell that it holds: {@link CasAcceptor} has
- * what it has promised. What is promised and what is settled is judged when a request comes, and the storage's log keeps that order: a
- * promise is answered with what is held once all writes that came before it have taken effect.
+ * <p>For atomic operations, the replica is a CASPaxos acceptor (Rystsov 2018): the stored cell is its accepted state,
+ * and {@link CasAcceptor} holds its promises. Promises are checked when a request arrives, and the commit log preserves
+ * that order: a promise returns the cell after all earlier writes have taken effect.
  */
 public final class Replica {
 
@@ -58,7 +58,7 @@ public final class Replica {
     private final RingSource ring;
     private final Hints hints;
     private final ParkedRequests parked;
-    private final CasAcceptor ballots;
+    private final CasAcceptor acceptor;
     private final RecentWrites recentWrites;
     private final QuorumSettings settings;
     private final QuorumCounters counters;
@@ -82,80 +82,82 @@ public final class Replica {
         this.parked = new ParkedRequests(environment.timers(), counters);
         this.decisionPause = new DecisionPause(storage, environment.timers(), this::serveParked);
         this.hybridClock = hybridClock;
-        this.ballots = new CasAcceptor(hybridClock, storage, greatestTimestamp, greatestPromise);
+        this.acceptor = new CasAcceptor(hybridClock, storage, greatestTimestamp, greatestPromise);
         this.recentWrites = new RecentWrites(clock, settings.maxClockDrift(), greatestTimestamp);
         this.settings = settings;
         this.counters = counters;
     }
 
     /**
-     * Does what is asked and answers once, unless the deadline has passed: nobody waits for the answer then.
+     * Serves a request and replies at most once. Drops the request if its deadline has passed.
      *
-     * @param from whose coordinator asks
+     * @param from the coordinator's node
      */
     public void handle(NodeId from, PeerRequest request, Consumer<PeerReply> reply) {
         handle(from, request, clock.monotonicNanos(), reply);
     }
 
-    /** The same for one of many requests that have come just now. */
+    /** Serves a request with a given arrival time, so that a batch reads the clock only once. */
     void handle(NodeId from, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply) {
-        long leftNanos = request.deadlineNanos() - arrivedNanos;
-        if (leftNanos <= 0) {
+        long remainingNanos = request.deadlineNanos() - arrivedNanos;
+        if (remainingNanos <= 0) {
             counters.countExpiredRequest();
             return;
         }
-        // Read once, and what it admits is handed to the storage before this returns. So when a later task on this
-        // thread finds a newer
-        // ring, every write that was accepted by an older one has been called, and Storage.settled covers it: whoever
-        // catches up from here
-        // misses none (see RingSteps).
-        Ring now = ring.current();
+        // Read the ring once, and pass an admitted write to the storage before returning. When a later task on this
+        // thread sees a newer ring, Storage.afterPendingWrites then covers every write admitted under an older one, so
+        // a node that bootstraps from this one misses none (see RingSteps).
+        Ring currentRing = ring.current();
         String name = ClearMark.cacheOf(request.key().cache());
         // The coordinator may have received the ring with a new database before this node.
         CacheSettings cache = settings.caches().getOrUnusedDatabase(name);
         if (ClearMark.isKey(request.key()) && cache == null) {
-            cache = settings.caches().getToClear(name);
+            cache = settings.caches().getIncludingClosed(name);
         }
-        long since = now.since(now.partitionOf(request.key().slot()));
-        boolean isOfNewerRing = cache != null && request.epoch() > since;
+        long partitionEpoch =
+                currentRing.ownershipEpoch(currentRing.partitionOf(request.key().slot()));
+        boolean isOfNewerRing = cache != null && request.epoch() > partitionEpoch;
         if (isOfNewerRing) {
-            ring.newerAt(from);
+            ring.fetchNewerFrom(from);
         }
         if (isOfNewerRing || decisionPause.delays(request)) {
-            if (!parked.park(new ParkedRequests.Waiting(from, request, reply), leftNanos)) {
-                counters.countReplicaRefusal();
-                Failure full = new Failure.Overloaded(
-                        "too much waits for " + (isOfNewerRing ? "the ring of epoch " + request.epoch() : "a backup"));
-                reply.accept(new PeerReply.Refused(request.id(), now.epoch(), full));
+            if (!parked.park(new ParkedRequests.Waiting(from, request, reply), remainingNanos)) {
+                counters.countReplicaRejection();
+                Failure full = new Failure.Overloaded("too many requests are waiting for "
+                        + (isOfNewerRing ? "ring epoch " + request.epoch() : "a backup"));
+                reply.accept(new PeerReply.Refused(request.id(), currentRing.epoch(), full));
             }
             return;
         }
-        Failure refusal = refusal(request, now, since, cache);
-        if (refusal != null || cache == null) {
-            counters.countReplicaRefusal();
-            Failure why = refusal != null
-                    ? refusal
+        Failure rejection = rejection(request, currentRing, partitionEpoch, cache);
+        if (rejection != null || cache == null) {
+            counters.countReplicaRejection();
+            Failure reason = rejection != null
+                    ? rejection
                     : QuorumFailures.unknownCache(request.key().cache());
-            reply.accept(new PeerReply.Refused(request.id(), now.epoch(), why));
+            reply.accept(new PeerReply.Refused(request.id(), currentRing.epoch(), reason));
             return;
         }
         long id = request.id();
-        long epoch = now.epoch();
-        boolean hasCaughtUp = hasCaughtUp(now, now.partitionOf(request.key().slot()), cache.replicas());
+        long epoch = currentRing.epoch();
+        boolean hasCaughtUp =
+                hasCaughtUp(currentRing, currentRing.partitionOf(request.key().slot()), cache.replicas());
         switch (request) {
             case PeerRequest.Write write -> {
                 Version version = write.cell().version();
                 hybridClock.observe(version);
                 boolean isClear = ClearMark.isKey(write.key());
-                Version promised = isClear ? notCleared(write, arrivedNanos) : ballots.outbidding(write.key(), version);
-                boolean mayBeMissed = ballots.mayHaveGone(write.key(), version);
+                Version promised = isClear
+                        ? versionBlockingClear(write, arrivedNanos)
+                        : acceptor.preemptingBallot(write.key(), version);
+                boolean mayBeMissed = acceptor.mayHaveRetiredPromise(write.key(), version);
                 if (promised != null || ClearMark.isEviction(write.key(), version)) {
-                    ballots.writing(write.key(), version);
+                    acceptor.beforeWrite(write.key(), version);
                 }
-                ballots.came(write.key(), version);
+                acceptor.recordArrival(write.key(), version);
                 storage.write(write.key(), write.cell(), isClear ? Durability.FSYNC : cache.durability(), outcome -> {
                     if (outcome instanceof WriteOutcome.Refused refused && refused.fault() == StorageFault.DISK_FULL) {
-                        orHeldAlready(
+                        succeedIfAlreadyStored(
                                 write,
                                 refused,
                                 held -> reply.accept(written(epoch, write, held, promised, mayBeMissed, arrivedNanos)));
@@ -166,41 +168,47 @@ public final class Replica {
             }
             case PeerRequest.Hint hint -> {
                 hybridClock.observe(hint.cell().version());
-                hints.keep(hint.target(), hint.key(), hint.cell(), kept -> reply.accept(kept(id, epoch, kept)));
+                hints.store(
+                        hint.target(),
+                        hint.key(),
+                        hint.cell(),
+                        isStored -> reply.accept(hintReply(id, epoch, isStored)));
             }
             case PeerRequest.Read read ->
                 read(
                         read.key(),
-                        read.isUse(),
-                        outcome -> reply.accept(cell(id, epoch, read.key(), shown(outcome, hasCaughtUp))));
+                        read.countsAsAccess(),
+                        outcome ->
+                                reply.accept(cell(id, epoch, read.key(), hideIfPossiblyPurged(outcome, hasCaughtUp))));
             case PeerRequest.ReadDigest read ->
                 read(
                         read.key(),
-                        read.isUse(),
-                        outcome -> reply.accept(digest(id, epoch, read.key(), shown(outcome, hasCaughtUp))));
+                        read.countsAsAccess(),
+                        outcome -> reply.accept(
+                                digest(id, epoch, read.key(), hideIfPossiblyPurged(outcome, hasCaughtUp))));
             case PeerRequest.Prepare prepare -> prepare(prepare, epoch, hasCaughtUp, reply);
             case PeerRequest.Accept accept -> accept(accept, epoch, arrivedNanos, reply);
         }
     }
 
     /** Returns this replica's promises, for code that writes cells to the storage without going through it. */
-    public Promises promises() {
-        return new Promises() {
+    public PaxosPromises promises() {
+        return new PaxosPromises() {
             @Override
             public long timestamp() {
-                return ballots.timestamp();
+                return acceptor.timestamp();
             }
 
             @Override
-            public void raiseFloor(int firstSlot, int lastSlot, long timestamp, Consumer<Boolean> then) {
-                ballots.raiseFloor(firstSlot, lastSlot, timestamp, then);
+            public void raiseFloor(int firstSlot, int lastSlot, long timestamp, Consumer<Boolean> callback) {
+                acceptor.raiseFloor(firstSlot, lastSlot, timestamp, callback);
             }
 
             @Override
-            public void writing(Key key, Version version) {
-                ballots.writing(key, version);
-                ballots.came(key, version);
-                recentWrites.passing(key, version);
+            public void beforeWrite(Key key, Version version) {
+                acceptor.beforeWrite(key, version);
+                acceptor.recordArrival(key, version);
+                recentWrites.recordDirectWrite(key, version);
             }
         };
     }
@@ -209,63 +217,66 @@ public final class Replica {
         return decisionPause;
     }
 
-    /** See {@link Storage#readAtOnce}. */
-    public ReadOutcome.@Nullable Found readAtOnce(Key key, boolean isUse) {
-        Uses.Used before = isUse ? null : storage.uses().of(key);
-        ReadOutcome.Found found = storage.readAtOnce(key);
+    /** See {@link Storage#readFromMemory}. */
+    public ReadOutcome.@Nullable Found readFromMemory(Key key, boolean countsAsAccess) {
+        AccessCounters.AccessCount before =
+                countsAsAccess ? null : storage.uses().of(key);
+        ReadOutcome.Found found = storage.readFromMemory(key);
         if (before != null) {
             storage.uses().set(before);
         }
         return found;
     }
 
-    /** Returns whether an atomic operation under way may miss a cell that is held. */
+    /** Returns whether an atomic operation in flight may miss a stored cell. */
     public boolean isUnsettled(Key key, Cell held) {
-        return ballots.standing(key, held) == PeerReply.Standing.UNSETTLED;
+        return acceptor.settledState(key, held) == PeerReply.SettledState.UNSETTLED;
     }
 
-    private void read(Key key, boolean isUse, Consumer<ReadOutcome> then) {
-        if (isUse) {
-            storage.read(key, then);
+    private void read(Key key, boolean countsAsAccess, Consumer<ReadOutcome> callback) {
+        if (countsAsAccess) {
+            storage.read(key, callback);
             return;
         }
-        Uses.Used before = storage.uses().of(key);
+        AccessCounters.AccessCount before = storage.uses().of(key);
         storage.read(key, outcome -> {
             storage.uses().set(before);
-            then.accept(outcome);
+            callback.accept(outcome);
         });
     }
 
     /**
-     * What has come here that a clear is not above, and that may have been there before it began; null when it is above all. To be above in the next
-     * round, however fast more comes, it is told to go as far ahead as it has been under way.
+     * Returns the version that a clear must exceed to cover all earlier writes, or null if it already does. Adds the
+     * clear's elapsed time as a margin, so that its next round wins even under continuous writes.
      */
-    private @Nullable Version notCleared(PeerRequest.Write clear, long arrivedNanos) {
+    private @Nullable Version versionBlockingClear(PeerRequest.Write clear, long arrivedNanos) {
         if (ClearMark.isEviction(clear.key(), clear.cell().version())) {
             return null;
         }
-        Version greatest = ballots.above(clear.key(), clear.cell().version());
+        Version greatest = acceptor.versionAboveMark(clear.key(), clear.cell().version());
         if (greatest == null || clear.origin() == null) {
             return greatest;
         }
-        long underWayMillis = (arrivedNanos - clear.origin().sinceNanos()) / 1_000_000;
-        return greatest.later(Math.clamp(underWayMillis, 0, hybridClock.mostApartMillis() / 8));
+        long transitMillis = (arrivedNanos - clear.origin().sinceNanos()) / 1_000_000;
+        return greatest.later(Math.clamp(transitMillis, 0, hybridClock.maxSkewMillis() / 8));
     }
 
     private void prepare(PeerRequest.Prepare prepare, long epoch, boolean hasCaughtUp, Consumer<PeerReply> reply) {
         Key key = prepare.key();
         hybridClock.observe(prepare.ballot());
-        ballots.came(key, prepare.ballot());
-        Version greater = ballots.prepare(key, prepare.ballot(), prepare.id());
-        if (greater != null) {
+        acceptor.recordArrival(key, prepare.ballot());
+        Version conflicting = acceptor.prepare(key, prepare.ballot(), prepare.id());
+        if (conflicting != null) {
             counters.countRejectedBallot();
-            reply.accept(new PeerReply.BallotRejected(prepare.id(), epoch, greater));
+            reply.accept(new PeerReply.BallotRejected(prepare.id(), epoch, conflicting));
             return;
         }
         storage.promise(prepare.ballot().timestamp(), outcome -> {
             switch (outcome) {
-                case PromiseOutcome.Kept ignored ->
-                    storage.read(key, found -> reply.accept(promised(prepare, epoch, shown(found, hasCaughtUp))));
+                case PromiseOutcome.Recorded ignored ->
+                    storage.read(
+                            key,
+                            found -> reply.accept(promised(prepare, epoch, hideIfPossiblyPurged(found, hasCaughtUp))));
                 case PromiseOutcome.Refused refused ->
                     reply.accept(new PeerReply.Refused(
                             prepare.id(), epoch, failure(refused.fault(), refused.detail(), Failure.Effect.NONE)));
@@ -276,17 +287,18 @@ public final class Replica {
     private PeerReply promised(PeerRequest.Prepare prepare, long epoch, ReadOutcome outcome) {
         return switch (outcome) {
             case ReadOutcome.Found found -> {
-                List<PeerReply.Done> done = new ArrayList<>();
+                List<PeerReply.AppliedOperation> done = new ArrayList<>();
                 List<Version> forgotten = new ArrayList<>();
                 if (found.cell() != null) {
-                    ballots.recall(prepare.key(), found.cell().version(), prepare.operations(), done, forgotten);
+                    acceptor.findOperations(
+                            prepare.key(), found.cell().version(), prepare.operations(), done, forgotten);
                 }
                 yield new PeerReply.Promised(
                         prepare.id(),
                         epoch,
                         found.cell(),
-                        ballots.standing(prepare.key(), found.cell()) == PeerReply.Standing.SETTLED,
-                        ballots.links(prepare.key(), prepare.since()),
+                        acceptor.settledState(prepare.key(), found.cell()) == PeerReply.SettledState.SETTLED,
+                        acceptor.links(prepare.key(), prepare.since()),
                         done,
                         forgotten,
                         history(prepare, found.cell()));
@@ -299,20 +311,20 @@ public final class Replica {
 
     private PeerReply.History history(PeerRequest.Prepare prepare, @Nullable Cell held) {
         Key key = prepare.key();
-        long forgotten = Math.max(recentWrites.forgottenTimestamp(), ballots.floor(key.slot()));
+        long forgotten = Math.max(recentWrites.forgottenTimestamp(), acceptor.floor(key.slot()));
         List<Version> retried = new ArrayList<>();
         for (Origin operation : prepare.operations()) {
-            if (operation.again() && CasAcceptor.lowestBallot(operation.version()) > forgotten) {
+            if (operation.isRetry() && CasAcceptor.lowestBallot(operation.version()) > forgotten) {
                 retried.add(operation.version());
             }
         }
         if (retried.isEmpty()) {
             return PeerReply.History.NONE;
         }
-        long since = CasAcceptor.lowestBallot(Collections.min(retried));
-        RecentWrites.Arrivals arrivals = recentWrites.arrivals(key, clearMarkOf(key), since);
-        KeyHistory history =
-                new KeyHistory(held == null ? null : held.version(), arrivals, ballots.linksSince(key, since));
+        long sinceTimestamp = CasAcceptor.lowestBallot(Collections.min(retried));
+        RecentWrites.Arrivals arrivals = recentWrites.arrivals(key, clearMarkOf(key), sinceTimestamp);
+        KeyHistory history = new KeyHistory(
+                held == null ? null : held.version(), arrivals, acceptor.linksSince(key, sinceTimestamp));
         return history.report(retried, prepare.ballot());
     }
 
@@ -320,29 +332,29 @@ public final class Replica {
         Version version = accept.cell().version();
         hybridClock.observe(version);
         Version next = accept.next();
-        ballots.came(accept.key(), next == null ? version : next);
-        // Whoever is told that it was outbid takes it that the cell is not here and never was. When the request has
-        // come before, and was let
-        // through, that is not so: then the answer to that one has to do.
-        Consumer<PeerReply> told = ballots.wasLetThrough(accept.key(), version)
-                ? answer -> {
-                    if (!(answer instanceof PeerReply.BallotRejected)) {
-                        reply.accept(answer);
+        acceptor.recordArrival(accept.key(), next == null ? version : next);
+        // A ballot rejection implies that the cell was never stored here. That is false for a duplicate of an accepted
+        // request, so suppress the rejection and rely on the first reply.
+        Consumer<PeerReply> filteredReply = acceptor.wasAccepted(accept.key(), version)
+                ? response -> {
+                    if (!(response instanceof PeerReply.BallotRejected)) {
+                        reply.accept(response);
                     }
                 }
                 : reply;
-        Version greater = ballots.knowsOtherwise(accept.key(), accept.links().get(0))
-                ? version
-                : ballots.accept(accept.key(), version, next, accept.id());
-        ballots.link(accept.key(), accept.links(), greater == null ? version : null);
-        if (greater != null) {
+        Version conflicting =
+                acceptor.repeatsOperation(accept.key(), accept.links().get(0))
+                        ? version
+                        : acceptor.accept(accept.key(), version, next, accept.id());
+        acceptor.link(accept.key(), accept.links(), conflicting == null ? version : null);
+        if (conflicting != null) {
             counters.countRejectedBallot();
-            told.accept(new PeerReply.BallotRejected(accept.id(), epoch, greater));
+            filteredReply.accept(new PeerReply.BallotRejected(accept.id(), epoch, conflicting));
             return;
         }
-        AcceptedCell acceptance = new AcceptedCell(accept, epoch, arrivedNanos, told);
+        PendingAccept acceptance = new PendingAccept(accept, epoch, arrivedNanos, filteredReply);
         if (next == null) {
-            acceptance.promised(new PromiseOutcome.Kept());
+            acceptance.promised(new PromiseOutcome.Recorded());
         } else {
             hybridClock.observe(next);
             storage.promise(next.timestamp(), acceptance::promised);
@@ -350,63 +362,68 @@ public final class Replica {
         storage.write(accept.key(), accept.cell(), Durability.FSYNC, acceptance::written);
     }
 
-    /** Serves or refuses what has waited for a newer ring or for the end of a pause, unless it has to wait longer. */
+    /** Retries all parked requests after a ring change or the end of a pause. A request may be parked again. */
     public void serveParked() {
         for (ParkedRequests.Waiting waiting : parked.release()) {
             handle(waiting.from(), waiting.request(), waiting.reply());
         }
     }
 
-    private @Nullable Failure refusal(PeerRequest request, Ring now, long since, @Nullable CacheSettings cache) {
+    private @Nullable Failure rejection(
+            PeerRequest request, Ring currentRing, long partitionEpoch, @Nullable CacheSettings cache) {
         if (cache == null) {
             return QuorumFailures.unknownCache(request.key().cache());
         }
-        if (request.epoch() != since || !isForThisNode(request, now, cache)) {
-            return new Failure.StaleRing(now.epoch(), Failure.Effect.NONE);
+        if (request.epoch() != partitionEpoch || !isForThisNode(request, currentRing, cache)) {
+            return new Failure.StaleRing(currentRing.epoch(), Failure.Effect.NONE);
         }
         return switch (request) {
-            case PeerRequest.Write write -> drift(write.cell().version());
-            case PeerRequest.Hint hint -> drift(hint.cell().version());
+            case PeerRequest.Write write -> checkClockDrift(write.cell().version());
+            case PeerRequest.Hint hint -> checkClockDrift(hint.cell().version());
             case PeerRequest.Read ignored -> null;
             case PeerRequest.ReadDigest ignored -> null;
-            case PeerRequest.Prepare prepare -> drift(prepare.ballot());
+            case PeerRequest.Prepare prepare -> checkClockDrift(prepare.ballot());
             case PeerRequest.Accept accept ->
-                drift(accept.next() == null ? accept.cell().version() : accept.next());
+                checkClockDrift(accept.next() == null ? accept.cell().version() : accept.next());
         };
     }
 
     /**
-     * Owners are asked for their own copies. For an owner only who is none stands in: a hint on an owner would count one node twice, and
-     * one for this node itself would never be handed over.
+     * Returns whether this node is a valid target: a non-replica for a hint, and a replica for any other request. A
+     * hint on a replica would count one node twice, and a hint for this node itself would never be delivered.
      */
-    private boolean isForThisNode(PeerRequest request, Ring now, CacheSettings cache) {
-        int partition = now.partitionOf(request.key().slot());
-        boolean owns = now.isOwner(self, partition, cache.replicas());
+    private boolean isForThisNode(PeerRequest request, Ring currentRing, CacheSettings cache) {
+        int partition = currentRing.partitionOf(request.key().slot());
+        boolean owns = currentRing.isOwner(self, partition, cache.replicas());
         return request instanceof PeerRequest.Hint hint
-                ? !owns && now.isOwner(hint.target(), partition, cache.replicas())
+                ? !owns && currentRing.isOwner(hint.target(), partition, cache.replicas())
                 : owns;
     }
 
-    private @Nullable Failure drift(Version version) {
+    private @Nullable Failure checkClockDrift(Version version) {
         long tooFarAhead = hybridClock.millisTooFarAhead(version);
         return tooFarAhead > 0 ? new Failure.ClockDrift(tooFarAhead, Failure.Effect.NONE) : null;
     }
 
     /**
-     * A full disk takes nothing, but the cell may be there: reads repair other owners' stale copies, and need to know only that this one is not
-     * stale. What can be read is durable.
+     * Treats a write to a full disk as successful if the same or a newer cell is already stored. A read repair only
+     * needs to know that this replica is not stale, and any readable cell is durable.
      */
-    private void orHeldAlready(PeerRequest.Write write, WriteOutcome outcome, Consumer<WriteOutcome> then) {
+    private void succeedIfAlreadyStored(
+            PeerRequest.Write write, WriteOutcome outcome, Consumer<WriteOutcome> callback) {
         storage.read(write.key(), read -> {
             Cell held = read instanceof ReadOutcome.Found found ? found.cell() : null;
-            then.accept(held != null && Cell.compare(held, write.cell()) >= 0 ? new WriteOutcome.Held(held) : outcome);
+            callback.accept(
+                    held != null && Cell.compare(held, write.cell()) >= 0 ? new WriteOutcome.Stored(held) : outcome);
         });
     }
 
     /**
-     * @param promised a greater ballot that had been promised when it came, or null
-     * @param mayBeMissed whether one may have been promised before, whose promise has gone since: by an operation of that ballot
-     * @param arrivedNanos when it came
+     * Builds the reply to a write from the storage's outcome.
+     *
+     * @param promised a higher ballot that had been promised when the write arrived, or null
+     * @param mayBeMissed whether a higher ballot may have been promised and retired before the write arrived
+     * @param arrivedNanos the arrival time, on the monotonic clock
      */
     private PeerReply written(
             long epoch,
@@ -417,29 +434,29 @@ public final class Replica {
             long arrivedNanos) {
         long id = write.id();
         return switch (outcome) {
-            case WriteOutcome.Held held -> {
+            case WriteOutcome.Stored held -> {
                 Version version = held.cell().version();
-                ballots.held(write.key(), version);
+                acceptor.onStored(write.key(), version);
                 if (Cell.compare(held.cell(), write.cell()) == 0) {
-                    if (promised == null || recentWrites.hasCounted(write.key(), version)) {
-                        recentWrites.won(write.key(), version, write.origin(), true, arrivedNanos);
+                    if (promised == null || recentWrites.wasAcknowledged(write.key(), version)) {
+                        recentWrites.recordStored(write.key(), version, write.origin(), true, arrivedNanos);
                         yield new PeerReply.WriteReply(id, epoch, null);
                     }
-                    recentWrites.won(write.key(), version, write.origin(), false, arrivedNanos);
+                    recentWrites.recordStored(write.key(), version, write.origin(), false, arrivedNanos);
                     yield new PeerReply.BallotRejected(id, epoch, promised);
                 }
                 if (write.origin() == null) {
-                    recentWrites.supersededCopy(write.key(), write.cell().version(), arrivedNanos);
+                    recentWrites.recordSupersededCopy(write.key(), write.cell().version(), arrivedNanos);
                 }
-                // What stands for the forgotten dead is held by nobody.
-                boolean mayHideIt = promised != null || mayBeMissed || version.isOfNobody();
-                // Two clients have chosen the same version: what is remembered is of the other's write.
-                boolean isAnothers = version.equals(write.cell().version());
-                PeerReply recalled = isAnothers ? null : recalled(write, epoch, mayHideIt);
-                if (recalled != null) {
-                    yield recalled;
+                // The tombstone that represents a purge boundary is synthetic: no replica stores it.
+                boolean mayBeUnsettled = promised != null || mayBeMissed || version.isSynthetic();
+                // Two clients chose the same version, so the recorded history belongs to the other write.
+                boolean isVersionCollision = version.equals(write.cell().version());
+                PeerReply replyFromHistory = isVersionCollision ? null : replyFromHistory(write, epoch, mayBeUnsettled);
+                if (replyFromHistory != null) {
+                    yield replyFromHistory;
                 }
-                yield mayHideIt
+                yield mayBeUnsettled
                         ? new PeerReply.BallotRejected(
                                 id, epoch, promised != null && promised.isAfter(version) ? promised : version)
                         : new PeerReply.WriteReply(id, epoch, version);
@@ -450,67 +467,71 @@ public final class Replica {
     }
 
     /**
-     * What is to be said of a write that meets a greater cell, when it has been here before or began before that one came; null when it has
-     * lost.
+     * Returns the reply to a write that meets a newer cell but may be a retry or concurrent with that cell. Returns
+     * null if the write is simply superseded.
      *
-     * @param mayHideIt whether an atomic operation may have missed it
+     * @param mayBeUnsettled whether an atomic operation may have missed the write
      */
-    private @Nullable PeerReply recalled(PeerRequest.Write write, long epoch, boolean mayHideIt) {
+    private @Nullable PeerReply replyFromHistory(PeerRequest.Write write, long epoch, boolean mayBeUnsettled) {
         Origin origin = write.origin();
         if (origin == null) {
             return null;
         }
-        return switch (recentWrites.past(write.key(), write.cell().version(), origin)) {
-            case RecentWrites.Past.Counted counted ->
-                counted.isOvertaken() && mayHideIt ? null : new PeerReply.WriteReply(write.id(), epoch, null);
-            case RecentWrites.Past.Restamped anew -> new PeerReply.Recalled(write.id(), epoch, anew.version());
-            case RecentWrites.Past.Forgotten ignored -> new PeerReply.Recalled(write.id(), epoch, null);
-            case RecentWrites.Past.Lost ignored ->
+        return switch (recentWrites.statusOf(write.key(), write.cell().version(), origin)) {
+            case RecentWrites.WriteStatus.Acknowledged counted ->
+                counted.isOvertaken() && mayBeUnsettled ? null : new PeerReply.WriteReply(write.id(), epoch, null);
+            case RecentWrites.WriteStatus.Restamped restamped ->
+                new PeerReply.DuplicateWrite(write.id(), epoch, restamped.version());
+            case RecentWrites.WriteStatus.Unknown ignored -> new PeerReply.DuplicateWrite(write.id(), epoch, null);
+            case RecentWrites.WriteStatus.Superseded ignored ->
                 wasCleared(write, origin) ? new PeerReply.WriteReply(write.id(), epoch, null) : null;
         };
     }
 
-    /** Whether a clear has come after the write had begun: then the write may count as done before that, and cleared at once. */
+    /**
+     * Returns whether a clear arrived after the write started. If so, the write counts as applied and immediately
+     * cleared.
+     */
     private boolean wasCleared(PeerRequest.Write write, Origin origin) {
         if (ClearMark.isKey(write.key())) {
             return false;
         }
-        return recentWrites.past(clearMarkOf(write.key()), write.cell().version(), origin)
-                instanceof RecentWrites.Past.Counted;
+        return recentWrites.statusOf(clearMarkOf(write.key()), write.cell().version(), origin)
+                instanceof RecentWrites.WriteStatus.Acknowledged;
     }
 
     private Key clearMarkOf(Key key) {
-        Ring now = ring.current();
-        int first = now.firstSlot(now.partitionOf(key.slot()));
-        return ClearMark.key(key.cache(), first, first + now.slotsPerPartition() - 1);
+        Ring currentRing = ring.current();
+        int first = currentRing.firstSlot(currentRing.partitionOf(key.slot()));
+        return ClearMark.key(key.cache(), first, first + currentRing.slotsPerPartition() - 1);
     }
 
-    private PeerReply kept(long id, long epoch, boolean kept) {
-        if (kept) {
+    private PeerReply hintReply(long id, long epoch, boolean isStored) {
+        if (isStored) {
             counters.countStoredHint();
             return new PeerReply.HintStored(id, epoch);
         }
-        counters.countRefusedHint();
-        return new PeerReply.Refused(id, epoch, new Failure.Overloaded("a stand-in's hints"));
+        counters.countRejectedHint();
+        return new PeerReply.Refused(id, epoch, new Failure.Overloaded("a fallback node could not store the hint"));
     }
 
-    private boolean hasCaughtUp(Ring now, int partition, int replicas) {
-        Transition transition = now.transition();
-        return now.owners(partition, replicas).contains(self)
+    private boolean hasCaughtUp(Ring currentRing, int partition, int replicas) {
+        Transition transition = currentRing.transition();
+        return currentRing.owners(partition, replicas).contains(self)
                 || (transition != null && transition.synced().contains(self));
     }
 
     /**
-     * Who is to become an owner may have been one before, and hold what was deleted since; and the owners may have forgotten the deletion
-     * (invariant 5), so that nobody would say that it is older. Until it has caught up, it shows nothing that is as old as that. Nothing is
-     * missed by it: whatever was acknowledged, the owners have.
+     * Hides old cells while this node is bootstrapping the partition. It may still hold deleted cells from an earlier
+     * ownership, whose tombstones the current owners have purged (invariant 5). Hiding them loses nothing, because the
+     * current owners have every acknowledged write.
      */
-    private ReadOutcome shown(ReadOutcome outcome, boolean hasCaughtUp) {
+    private ReadOutcome hideIfPossiblyPurged(ReadOutcome outcome, boolean hasCaughtUp) {
         if (hasCaughtUp || !(outcome instanceof ReadOutcome.Found found) || found.cell() == null) {
             return outcome;
         }
         long oldMillis = clock.wallMillis()
-                - settings.forgottenAfter()
+                - settings.minPurgeAge()
                         .minus(settings.maxClockDrift().multipliedBy(2))
                         .toMillis();
         return found.cell().version().wallMillis() > oldMillis ? outcome : ReadOutcome.Found.NOTHING;
@@ -519,7 +540,7 @@ public final class Replica {
     private PeerReply cell(long id, long epoch, Key key, ReadOutcome outcome) {
         return switch (outcome) {
             case ReadOutcome.Found found ->
-                new PeerReply.ReadReply(id, epoch, found.cell(), ballots.standing(key, found.cell()));
+                new PeerReply.ReadReply(id, epoch, found.cell(), acceptor.settledState(key, found.cell()));
             case ReadOutcome.Refused refused ->
                 new PeerReply.Refused(id, epoch, failure(refused.fault(), refused.detail(), Failure.Effect.NONE));
         };
@@ -530,7 +551,7 @@ public final class Replica {
             case ReadOutcome.Found found -> {
                 Cell cell = found.cell();
                 yield new PeerReply.DigestReply(
-                        id, epoch, cell == null ? null : Digest.of(cell), ballots.standing(key, cell));
+                        id, epoch, cell == null ? null : Digest.of(cell), acceptor.settledState(key, cell));
             }
             case ReadOutcome.Refused refused ->
                 new PeerReply.Refused(id, epoch, failure(refused.fault(), refused.detail(), Failure.Effect.NONE));
@@ -539,13 +560,13 @@ public final class Replica {
 
     private static Failure failure(StorageFault fault, String detail, Failure.Effect effect) {
         return switch (fault) {
-            case OVERLOADED -> new Failure.Overloaded("a replica's storage: " + detail);
+            case OVERLOADED -> new Failure.Overloaded("replica storage: " + detail);
             case DISK_FULL, DAMAGED, STOPPED -> new Failure.StorageFailed(detail, effect);
         };
     }
 
-    /** Answers an accept request once both its cell and the promise of the next ballot are durable. */
-    private final class AcceptedCell {
+    /** Replies to an accept request once both its cell and the promise of the next ballot are durable. */
+    private final class PendingAccept {
         private final PeerRequest.Accept accept;
         private final long epoch;
         private final long arrivedNanos;
@@ -553,8 +574,8 @@ public final class Replica {
         private @Nullable PromiseOutcome promised;
         private @Nullable WriteOutcome written;
 
-        /** @param arrivedNanos when the request came, on the monotonic clock */
-        AcceptedCell(PeerRequest.Accept accept, long epoch, long arrivedNanos, Consumer<PeerReply> reply) {
+        /** @param arrivedNanos the arrival time, on the monotonic clock */
+        PendingAccept(PeerRequest.Accept accept, long epoch, long arrivedNanos, Consumer<PeerReply> reply) {
             this.accept = accept;
             this.epoch = epoch;
             this.arrivedNanos = arrivedNanos;
@@ -563,36 +584,36 @@ public final class Replica {
 
         void promised(PromiseOutcome outcome) {
             promised = outcome;
-            answer();
+            replyIfReady();
         }
 
         void written(WriteOutcome outcome) {
             written = outcome;
-            if (outcome instanceof WriteOutcome.Held held) {
+            if (outcome instanceof WriteOutcome.Stored held) {
                 Version version = held.cell().version();
-                ballots.held(accept.key(), version);
+                acceptor.onStored(accept.key(), version);
                 if (version.equals(accept.cell().version())) {
-                    recentWrites.won(accept.key(), version, null, true, arrivedNanos);
+                    recentWrites.recordStored(accept.key(), version, null, true, arrivedNanos);
                 }
             }
-            answer();
+            replyIfReady();
         }
 
-        private void answer() {
+        private void replyIfReady() {
             if (promised != null && written != null) {
-                if (isForGood(written)) {
+                if (isConclusive(written)) {
                     reply.accept(accepted(promised, written));
                 }
             }
         }
 
         /**
-         * Unless a greater cell that came later is held, which may have been made of this one: then nothing is told, and the coordinator
-         * is in doubt.
+         * Returns false if the stored cell may have arrived later and be derived from this proposal. No reply is sent
+         * then, which leaves the coordinator in doubt.
          */
-        private boolean isForGood(WriteOutcome write) {
-            return !(write instanceof WriteOutcome.Held held)
-                    || !held.mayBeLater()
+        private boolean isConclusive(WriteOutcome write) {
+            return !(write instanceof WriteOutcome.Stored held)
+                    || !held.mayHaveBeenVisible()
                     || Cell.compare(held.cell(), accept.cell()) == 0;
         }
 
@@ -602,12 +623,12 @@ public final class Replica {
                 case WriteOutcome.Refused refused ->
                     new PeerReply.Refused(
                             id, epoch, failure(refused.fault(), refused.detail(), Failure.Effect.UNKNOWN));
-                case WriteOutcome.Held held
+                case WriteOutcome.Stored held
                 when Cell.compare(held.cell(), accept.cell()) != 0 ->
                     new PeerReply.BallotRejected(id, epoch, held.cell().version());
-                case WriteOutcome.Held ignored ->
+                case WriteOutcome.Stored ignored ->
                     switch (promise) {
-                        case PromiseOutcome.Kept kept -> new PeerReply.Accepted(id, epoch);
+                        case PromiseOutcome.Recorded stored -> new PeerReply.Accepted(id, epoch);
                         case PromiseOutcome.Refused refused ->
                             new PeerReply.Refused(
                                     id, epoch, failure(refused.fault(), refused.detail(), Failure.Effect.UNKNOWN));

@@ -4,48 +4,49 @@ import io.murmur.model.Slots;
 import java.util.Arrays;
 
 /**
- * Greatest timestamp that has come for each slot, unsigned. Timestamps are entered many at a time: a slot's is seldom in the processor's cache, and in one loop it waits for all of them at once.
+ * Tracks the highest unsigned timestamp of each slot. Updates are buffered and applied in one loop, so that their CPU
+ * cache misses overlap.
  */
 final class SlotMaximums {
 
-    private static final int TOGETHER = 64;
+    private static final int BATCH_SIZE = 64;
 
     private final long[] bySlot = new long[Slots.COUNT];
-    private final int[] waitingSlots = new int[TOGETHER];
-    private final long[] waitingTimestamps = new long[TOGETHER];
+    private final int[] waitingSlots = new int[BATCH_SIZE];
+    private final long[] waitingTimestamps = new long[BATCH_SIZE];
     private int waiting;
 
-    /** @param least of all slots */
-    SlotMaximums(long least) {
-        Arrays.fill(bySlot, least);
+    /** @param initial the initial timestamp of every slot */
+    SlotMaximums(long initial) {
+        Arrays.fill(bySlot, initial);
     }
 
     void add(int slot, long timestamp) {
         waitingSlots[waiting] = slot;
         waitingTimestamps[waiting] = timestamp;
-        if (++waiting == TOGETHER) {
-            enter();
+        if (++waiting == BATCH_SIZE) {
+            flush();
         }
     }
 
-    /** Returns the greatest of the slots {@code firstSlot..lastSlot}. */
+    /** Returns the highest timestamp in the inclusive slot range. */
     long of(int firstSlot, int lastSlot) {
-        enter();
+        flush();
         long greatest = 0;
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
-            greatest = greater(greatest, bySlot[slot]);
+            greatest = unsignedMax(greatest, bySlot[slot]);
         }
         return greatest;
     }
 
-    private void enter() {
-        for (int place = 0; place < waiting; place++) {
-            bySlot[waitingSlots[place]] = greater(bySlot[waitingSlots[place]], waitingTimestamps[place]);
+    private void flush() {
+        for (int index = 0; index < waiting; index++) {
+            bySlot[waitingSlots[index]] = unsignedMax(bySlot[waitingSlots[index]], waitingTimestamps[index]);
         }
         waiting = 0;
     }
 
-    private static long greater(long one, long other) {
+    private static long unsignedMax(long one, long other) {
         return Long.compareUnsigned(one, other) > 0 ? one : other;
     }
 }

@@ -14,28 +14,29 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An owner's side of a {@code WriteBatch}: the {@link Replica} serves each write as if it had come alone, and the replies that say no more than that it is held become one bit
- * each. The bits leave with the last reply, or at the end of the thread's turn: no write waits for a slower one.
+ * Serves a {@code WriteBatch} on the replica side. The {@link Replica} handles each write individually, and each plain
+ * acknowledgement is reduced to one bit. The bit mask is sent with the last reply or at the end of the event-loop
+ * iteration, so no write waits for a slower one.
  */
 public final class WriteAcknowledgements implements Consumer<PeerReply> {
     private final QuorumEnvironment environment;
     private final long id;
     private final Consumer<Message.Reply> send;
-    private int unanswered;
+    private int outstanding;
     private long stored;
-    private @Nullable Timer endOfTurn;
+    private @Nullable Timer flushTimer;
 
     private WriteAcknowledgements(QuorumEnvironment environment, StoreWrites request, Consumer<Message.Reply> send) {
         this.environment = environment;
         this.id = request.id();
         this.send = send;
-        this.unanswered = request.writes().size();
+        this.outstanding = request.writes().size();
     }
 
     /**
-     * Serves writes, all of which are this shard's.
+     * Serves a batch of writes. All its keys must belong to this shard.
      *
-     * @param send takes the replies for the coordinator
+     * @param send sends a reply to the coordinator
      */
     public static void serve(
             QuorumEnvironment environment,
@@ -52,23 +53,23 @@ public final class WriteAcknowledgements implements Consumer<PeerReply> {
 
     @Override
     public void accept(PeerReply reply) {
-        unanswered--;
+        outstanding--;
         if (reply instanceof PeerReply.WriteReply written && written.superseding() == null) {
             stored |= 1L << PeerCalls.partOf(reply.id());
         } else {
             send.accept(reply);
         }
-        if (unanswered == 0) {
-            sendBits();
-        } else if (stored != 0 && endOfTurn == null) {
-            endOfTurn = environment.timers().after(Duration.ZERO, this::sendBits);
+        if (outstanding == 0) {
+            flush();
+        } else if (stored != 0 && flushTimer == null) {
+            flushTimer = environment.timers().after(Duration.ZERO, this::flush);
         }
     }
 
-    private void sendBits() {
-        if (endOfTurn != null) {
-            endOfTurn.cancel();
-            endOfTurn = null;
+    private void flush() {
+        if (flushTimer != null) {
+            flushTimer.cancel();
+            flushTimer = null;
         }
         long bits = stored;
         stored = 0;

@@ -1,8 +1,8 @@
 /**
  * Transactions over several keys of one slot, built from single-key atomic operations. {@link
- * io.murmur.quorum.transaction.GroupChanges} describes and runs the protocol, and a {@link
- * io.murmur.cluster.atomic.GroupFunction} says what a transaction does. {@link
- * io.murmur.quorum.transaction.SavedValue} resolves the locks in a backup.
+ * io.murmur.quorum.transaction.TransactionCoordinator} describes and runs the protocol, and a {@link
+ * io.murmur.cluster.atomic.TransactionFunction} says what a transaction does. {@link
+ * io.murmur.quorum.transaction.BackupValueResolver} resolves the locks in a backup.
  */
 @NullMarked
 package io.murmur.quorum.transaction;

@@ -10,42 +10,42 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Result of clearing a cache, put together from those of its parts: it is cleared when every part is. When some are and others are not, the outcome
- * is unknown. Used by one thread.
+ * Combines the partial results of clearing a cache. The clear succeeds if every part does; after a partial success its
+ * outcome is unknown. Not thread-safe.
  */
 public final class ClearResult {
 
-    private final Consumer<Result> then;
-    private int missing;
-    private @Nullable Written least;
+    private final Consumer<Result> callback;
+    private int pendingParts;
+    private @Nullable Written weakest;
     private @Nullable Failure failure;
     private boolean mayHaveChanged;
 
     /**
-     * @param parts that are to be added; with none there is nothing to clear, and nobody is told
-     * @param then told once, with the last part
+     * @param parts the number of results to expect; if 0, the callback is never called
+     * @param callback receives the combined result after the last part
      */
-    public ClearResult(int parts, Consumer<Result> then) {
-        this.missing = parts;
-        this.then = then;
+    public ClearResult(int parts, Consumer<Result> callback) {
+        this.pendingParts = parts;
+        this.callback = callback;
     }
 
     /** Adds a part's result: {@link Written} or {@link Failed}. */
     public void add(Result part) {
         if (part instanceof Written written) {
             mayHaveChanged = true;
-            least = least == null ? written : least(least, written);
+            weakest = weakest == null ? written : weakest(weakest, written);
         } else if (part instanceof Failed failed) {
             mayHaveChanged |= failed.failure().effect() == Failure.Effect.UNKNOWN;
             failure = failure == null || failure.effect() == Failure.Effect.NONE ? failed.failure() : failure;
         }
-        if (--missing == 0) {
-            then.accept(result());
+        if (--pendingParts == 0) {
+            callback.accept(result());
         }
     }
 
-    /** All that is older than the least of the versions is gone. */
-    private static Written least(Written one, Written other) {
+    /** Combines two results. Uses the lower version, because only cells below it are cleared everywhere. */
+    private static Written weakest(Written one, Written other) {
         Version version = one.version().isAfter(other.version()) ? other.version() : one.version();
         return new Written(
                 version,
@@ -56,15 +56,15 @@ public final class ClearResult {
 
     private Result result() {
         if (failure == null) {
-            return least == null ? new Failed(new Failure.BadRequest("nothing was cleared")) : least;
+            return weakest == null ? new Failed(new Failure.BadRequest("nothing was cleared")) : weakest;
         }
         boolean isKnown = !mayHaveChanged || failure.effect() == Failure.Effect.UNKNOWN;
-        return new Failed(isKnown ? failure : inPart(failure));
+        return new Failed(isKnown ? failure : partialFailure(failure));
     }
 
-    private static Failure inPart(Failure failure) {
-        return failure instanceof Failure.Unavailable few
-                ? new Failure.Timeout(few.alive(), few.required(), Failure.Effect.UNKNOWN)
+    private static Failure partialFailure(Failure failure) {
+        return failure instanceof Failure.Unavailable unavailable
+                ? new Failure.Timeout(unavailable.alive(), unavailable.required(), Failure.Effect.UNKNOWN)
                 : QuorumFailures.withUnknownEffect(failure, new Failure.Timeout(0, 1, Failure.Effect.UNKNOWN));
     }
 }

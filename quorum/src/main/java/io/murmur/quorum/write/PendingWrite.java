@@ -14,12 +14,12 @@ import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Origin;
-import io.murmur.protocol.Trace.Ask;
+import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.LateAcknowledgements;
-import io.murmur.quorum.call.Pending;
+import io.murmur.quorum.call.PendingOperation;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.FallbackNodes;
@@ -31,76 +31,72 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One put or delete on its way (Dynamo section 4.5): the cell goes to all owners at once, and the call is done when the level's number
- * of them have it durable.
+ * One put or delete in flight (Dynamo section 4.5). Sends the cell to all replicas in parallel, and completes when it
+ * is durable on as many as the level requires.
+ * <h2>Restamping</h2>
  *
- * <h2>Why a write may be stamped twice</h2>
+ * <p>The higher version wins, and versions come from clocks that differ. A write that starts after another was
+ * acknowledged could thus get a lower version and be silently lost. To prevent this, a replica with a newer cell
+ * reports that cell's version instead of acknowledging. Any two majorities intersect, so a write cannot reach a quorum
+ * while a higher acknowledged version exists. The coordinator then advances its clock past that version,
+ * <i>restamps</i> the write with a new version, and starts another round. At majority levels, clocks therefore order
+ * only concurrent writes (invariants 2 and 6).
  *
- * <p>The greater version wins, and versions come from clocks that differ. A write that began after another was acknowledged could carry
- * the smaller version, be acknowledged, and never be seen: lost. So an owner that holds a greater cell than the one written says so, and
- * that answer is no acknowledgement. Two majorities of the owners share an owner; so while a greater acknowledged version exists, a
- * majority of plain acknowledgements cannot come together, and the coordinator learns of that version. It then moves its clock past it,
- * stamps the write anew, and begins another round. Hence, at levels that are majorities, clocks decide only between writes that were
- * concurrent (invariants 2 and 6).
+ * <p>A replica with a newer cell counts as failed for its round. The next round starts when the level cannot be met
+ * without it, or after a short delay, so most contended writes need only one round.
  *
- * <p>Only the last round counts. Were the call ended by late acknowledgements of an earlier one, the last round's cell, with its greater
- * version, could still be travelling and later bury a write that began after this call was acknowledged.
+ * <p>Only the last round counts. If late acknowledgements of an earlier round completed the write, the restamped cell
+ * could still be in flight and overwrite a write that starts afterwards.
+ * <h2>Client retries</h2>
  *
- * <h2>Why a write may be sent twice</h2>
+ * <p>A client that gets no reply resends its write through another node, with the original version. Replicas repeat
+ * their first reply ({@code RecentWrites}), even if the write has been overwritten since. If it was restamped, they
+ * report the second version and this write adopts it: a third version could overwrite values written by clients that
+ * saw the second. For the same reason, a node does not restamp a write that it has held for long, as during a stall.
+ * <h2>Ring changes</h2>
  *
- * <p>A client that hears nothing sends its write again by way of another node, with the version that it had first. Owners then answer as they
- * did when it came first ({@code RecentWrites}), though it has been overwritten since. Where it had been stamped anew, they say so, and this
- * call goes on with that version: a third one could bury what others have written after they had seen the second. For the same reason a node
- * does not stamp anew a client's write that it has had for a while, as when it was frozen: the client may have gone on elsewhere.
+ * <p>Replicas serve only requests with the partition's current epoch ({@link Replica}). When that epoch changes,
+ * another round sends the same cell to the new replicas. Writes are idempotent and only the last round counts, so all
+ * acknowledgements belong to one plan. If only a replica has the newer ring, this node fetches it, and the write waits
+ * until its deadline.
+ * <h2>Hinted handoff</h2>
  *
- * <h2>While the ring changes</h2>
+ * <p>This node stores one hint with the last round's cell for each replica that is down, reports a transient failure or
+ * misses the deadline (Dynamo section 4.6). {@link LateAcknowledgements} waits for replicas that are merely slower than
+ * the quorum. A replica with a newer cell needs no hint. A write that was never sent leaves no hints, because it must
+ * not take effect.
  *
- * <p>Owners serve only who sees the partition as they do ({@link Replica}). When this node's ring moves on, or an owner refuses by a ring
- * that this node has as well, the same cell goes out in a further round to the owners of now: a write may be repeated at will, and as
- * always only the last round counts, so that its acknowledgements are all of one placement. When only the owner knows the newer ring,
- * it is asked for it, and the call waits as long as it may.
- *
- * <p>A superseded owner counts as lost for its round, and a new round begins when the level cannot be reached without it, or after a
- * little patience: under contention most writes are done without a second round.
- *
- * <h2>Who misses the write</h2>
- *
- * <p>An owner that is believed dead when the last round is sent, or that has not acknowledged it by the deadline, or could not, is brought
- * the cell later: this node keeps a hint for it (Dynamo section 4.6), once, of the last round's cell. Owners that are merely slower than
- * the level needed are waited for by {@link LateAcknowledgements}. An owner that holds a greater cell misses nothing. A write of which
- * nothing was sent leaves no hint, since it is not to happen.
- *
- * <p>Such hints count for nothing, but at the level ANY, which one durable hint is enough for: then they are kept at once for the owners
- * that are dead, and for one that is silent when half of the time is gone.
- *
+ * <p>These hints count only at level ANY, where one durable hint is enough. At that level they are stored immediately
+ * for replicas that are down, and for one unresponsive replica after half of the timeout.
  * <h2>Sloppy quorums</h2>
  *
- * <p>When the caller says so, other nodes keep the hints ({@link FallbackNodes}): for an owner that is dead or refuses, or is still silent when
- * half of the time is gone, one that is not an owner is sent the cell, and once it keeps it durably it counts in the owner's place. It does
- * not know of greater cells, so a sloppy write need not be above the writes before it, and no read meets it by arithmetic.
+ * <p>If the caller allows it, {@link FallbackNodes} store the hints for replicas that are down, reject the write or
+ * have not replied after half of the timeout. A durable hint then counts as the replica's acknowledgement. A fallback
+ * node cannot report newer cells, so a sloppy write may be ordered before earlier writes, and need not intersect any
+ * read quorum.
  */
-final class PendingWrite implements Pending {
+final class PendingWrite implements PendingOperation {
 
-    /** By one ring. */
+    /** Maximum number of rounds per ring. */
     private static final int MAX_ROUNDS = 16;
 
-    /** How long a superseded round may go on in the hope of the other owners: this share of the time that is left. */
-    private static final int PATIENCE_SHARE = 32;
+    /** A superseded round waits for the other replicas for the remaining time divided by this number. */
+    private static final int RESTAMP_DELAY_DIVISOR = 32;
 
-    /** When hints count: how long an owner may be silent before one is kept for it, as a share of the time that is left. */
-    private static final int SILENCE_SHARE = 2;
+    /** When hints count, an unresponsive replica gets one after the remaining time divided by this number. */
+    private static final int HINT_DELAY_DIVISOR = 2;
 
-    /** So long other clients wait at least before they send a write again, under another version. */
-    private static final long MIN_PATIENCE_NANOS = 1_000_000_000;
+    /** Minimum time before a client that assigns no versions retries a write. Such a retry gets a new version. */
+    private static final long UNVERSIONED_RETRY_NANOS = 1_000_000_000;
 
-    /** So long a clear is stamped anew at most. */
+    /** Maximum time during which a clear may be restamped. */
     private static final long MAX_CLEAR_NANOS = 1_500_000_000;
 
-    /** The Java client gives each attempt a third of the time that is left. */
-    private static final int CLEAR_SHARE = 4;
+    /** A clear is restamped for at most a quarter of its timeout, because the Java client retries after a third. */
+    private static final int CLEAR_RESTAMP_DIVISOR = 4;
 
     private final CallContext context;
-    private final TraceRecorder track;
+    private final TraceRecorder trace;
     private final Origin origin;
     private final boolean isSloppy;
     private final WriteCall call;
@@ -109,98 +105,100 @@ final class PendingWrite implements Pending {
     private int rounds;
     private boolean hasEnded;
     private @Nullable Timer deadline;
-    private @Nullable Timer patience;
-    private @Nullable Timer silence;
+    private @Nullable Timer nextRoundTimer;
+    private @Nullable Timer hintTimer;
 
-    /** @param placement by the ring of now, which may be a later one than the call's */
+    /** @param plan the plan for the current ring, which may be newer than the plan in {@code call} */
     PendingWrite(
             CallContext context,
-            TraceRecorder track,
+            TraceRecorder trace,
             WriteCall call,
             Origin origin,
-            ReplicaPlan placement,
+            ReplicaPlan plan,
             boolean isSloppy) {
         this.context = context;
-        this.track = track;
+        this.trace = trace;
         this.call = call;
         this.origin = origin;
-        this.isSloppy = isSloppy && !track.level().equals(Level.ANY);
-        this.round = new WriteRound(placement, call.content().of(origin.version()));
+        this.isSloppy = isSloppy && !trace.level().equals(Level.ANY);
+        this.round = new WriteRound(plan, call.content().of(origin.version()));
     }
 
-    /** Returns whether a client may send it again. */
-    private boolean isRepeatable() {
-        return call.given() != null;
-    }
-
-    @Override
-    public TraceRecorder track() {
-        return track;
+    /** Returns whether the client may retry this write with the same version. */
+    private boolean isRetryable() {
+        return call.clientOrigin() != null;
     }
 
     @Override
-    public ReplicaPlan placement() {
-        return round.placement;
+    public TraceRecorder trace() {
+        return trace;
     }
 
-    /** Returns whether a round is the last one, and the call has yet to be answered. */
-    private boolean isIn(WriteRound one) {
-        return !hasEnded && round == one;
+    @Override
+    public ReplicaPlan plan() {
+        return round.plan;
     }
 
-    /** Returns whether a durable hint is enough. */
+    /** Returns whether the write is still in flight and this is its current round. */
+    private boolean isCurrentRound(WriteRound candidate) {
+        return !hasEnded && round == candidate;
+    }
+
+    /** Returns whether one durable hint satisfies the level. */
     private boolean doHintsCount() {
-        return track.level().equals(Level.ANY);
+        return trace.level().equals(Level.ANY);
     }
 
     void start() {
-        if (round.tally.isHopeless() && !doHintsCount()) {
-            if (round.whenOwnersMayBeBack(this::startAgain) != null) {
+        if (round.responses.cannotSucceed() && !doHintsCount()) {
+            if (round.scheduleLivenessRetry(this::restart) != null) {
                 return;
             }
-            round.noteAbsent();
+            round.recordUnreachable();
             end(new Failed(round.unavailable()));
             return;
         }
-        round.noteAbsent();
+        round.recordUnreachable();
         long now = context.now();
-        long leftNanos = track.deadlineNanos() - now;
-        // Its version is of a moment ago, and would bury what its client has written since it gave up.
-        boolean isHeldUp = !isRepeatable()
-                && !ClearMark.isKey(track.key())
-                && now - track.startedNanos() > CallTimes.UNNAMED_NANOS;
-        if (leftNanos <= 0 || isHeldUp) {
-            end(new Failed(new Failure.Timeout(0, round.tally.required(), Effect.NONE)));
+        long remainingNanos = trace.deadlineNanos() - now;
+        // A delayed write gets a fresh version, which would overwrite anything its client wrote after timing out.
+        boolean isTooDelayed = !isRetryable()
+                && !ClearMark.isKey(trace.key())
+                && now - trace.startedNanos() > CallTimes.MAX_START_DELAY_NANOS;
+        if (remainingNanos <= 0 || isTooDelayed) {
+            end(new Failed(new Failure.Timeout(0, round.responses.required(), Effect.NONE)));
             return;
         }
-        awaitOutcome();
+        scheduleResendOrExpiry();
         send();
         if (!hasEnded && (doHintsCount() || isSloppy)) {
-            silence = context.timers()
-                    .after(Duration.ofNanos(CallTimes.shareOf(leftNanos, SILENCE_SHARE)), this::noteSilence);
+            hintTimer = context.timers()
+                    .after(
+                            Duration.ofNanos(CallTimes.fractionOfRemaining(remainingNanos, HINT_DELAY_DIVISOR)),
+                            this::hintUnresponsive);
         }
     }
 
     /**
-     * Goes on with a write that has been sent to all its owners in a {@link WriteBatch}.
+     * Continues a write that a {@link WriteBatch} has already sent to all replicas.
      *
-     * @param holders those that have acknowledged it, who are too few
+     * @param holders the replicas that have acknowledged so far, which do not meet the level yet
      */
-    void goOn(long id, int holders) {
-        round = new WriteRound(round.placement, round.cell, round.placement.all());
+    void resumeFromBatch(long id, int holders) {
+        round = new WriteRound(round.plan, round.cell, round.plan.all());
         round.sentInBatch(id, holders);
         rounds++;
-        context.calls().await(id, this);
-        awaitOutcome();
+        context.calls().register(id, this);
+        scheduleResendOrExpiry();
     }
 
-    /** Nothing has been sent yet, so it is a new call but for its deadline. */
-    private void startAgain() {
-        ReplicaPlan now = context.plans().placement(track.key(), round.placement.replicas());
-        if (!now.equals(round.placement)) {
-            track.beginAgain(Reason.RING_CHANGE, now);
+    /** Restarts a write that has not been sent yet, keeping its deadline. */
+    private void restart() {
+        ReplicaPlan currentPlan = context.plans().plan(trace.key(), round.plan.replicas());
+        if (!currentPlan.equals(round.plan)) {
+            trace.startNextAttempt(Reason.RING_CHANGE, currentPlan);
         }
-        new PendingWrite(context, track, call, call.origin(context.hybridClock()), now, isSloppy).start();
+        new PendingWrite(context, trace, call, call.origin(context.hybridClock()), currentPlan, isSloppy).start();
     }
 
     private void send() {
@@ -208,116 +206,116 @@ final class PendingWrite implements Pending {
         round.send();
     }
 
-    /** Rather than wait until the time is over, silent owners are taken for absent where hints count. */
-    private void noteSilence() {
+    /** Falls back to hints for unresponsive replicas instead of waiting for the deadline. */
+    private void hintUnresponsive() {
         if (!hasEnded) {
-            round.noteSilence();
+            round.hintUnresponsive();
         }
     }
 
     @Override
-    public void receive(long replyId, int place, PeerReply reply) {
+    public void receive(long replyId, int index, PeerReply reply) {
         if (!hasEnded && replyId == round.id()) {
-            round.receive(place, reply);
+            round.receive(index, reply);
             advance();
         }
     }
 
     @Override
-    public void receiveFromStandIn(long replyId, NodeId standIn, PeerReply reply) {
+    public void receiveFromFallback(long replyId, NodeId fallbackNode, PeerReply reply) {
         if (!hasEnded && replyId == round.id()) {
-            round.receiveFromStandIn(standIn, reply);
+            round.receiveFromFallback(fallbackNode, reply);
         }
     }
 
-    /** Ends the call, or begins another round, when it is time for it. */
+    /** Completes the write or starts another round, if the replies so far require it. */
     private void advance() {
         if (hasEnded) {
             return;
         }
-        ResponseTracker tally = round.tally;
-        if (tally.isMet()) {
-            done(tally.counted(), Math.min(round.standInsCounted(), tally.counted()));
-        } else if (doHintsCount() && round.isAnyHintKept()) {
-            done(tally.counted() + 1, 1);
-        } else if (round.isHopeless()) {
-            if (context.plans().isOutdated(round.placement)) {
-                routeAgain();
+        ResponseTracker responses = round.responses;
+        if (responses.isMet()) {
+            succeed(responses.counted(), Math.min(round.hintedAcks(), responses.counted()));
+        } else if (doHintsCount() && round.isAnyHintStored()) {
+            succeed(responses.counted() + 1, 1);
+        } else if (round.cannotSucceed()) {
+            if (context.plans().isOutdated(round.plan)) {
+                reroute();
             } else if (round.restamped() != null && rounds < MAX_ROUNDS) {
-                goOnWith(round.restamped(), round.placement);
-            } else if (round.superseding() != null && rounds < MAX_ROUNDS && !round.mayHaveCounted()) {
-                // Who has yet to answer may know that it was done: to stamp it anew then would bury what came after it.
-                if (!round.mayTurnOutCounted()) {
-                    restamp(round.superseding(), round.placement);
+                adoptVersion(round.restamped(), round.plan);
+            } else if (round.superseding() != null && rounds < MAX_ROUNDS && !round.mayHaveSucceeded()) {
+                // An outstanding reply may show that the write already succeeded. Restamping would then overwrite later
+                // writes.
+                if (!round.cannotRuleOutSuccess()) {
+                    restamp(round.superseding(), round.plan);
                 }
-            } else if (!round.isRingYetToCome()) {
+            } else if (!round.isAwaitingNewerRing()) {
                 end(new Failed(round.failure()));
             }
-        } else if (round.superseding() != null && patience == null) {
-            long leftNanos = track.deadlineNanos() - context.now();
-            patience = context.timers()
-                    .after(Duration.ofNanos(CallTimes.shareOf(leftNanos, PATIENCE_SHARE)), this::loseHope);
+        } else if (round.superseding() != null && nextRoundTimer == null) {
+            long remainingNanos = trace.deadlineNanos() - context.now();
+            nextRoundTimer = context.timers()
+                    .after(
+                            Duration.ofNanos(CallTimes.fractionOfRemaining(remainingNanos, RESTAMP_DELAY_DIVISOR)),
+                            this::onRestampTimeout);
         }
     }
 
-    private void done(int acknowledged, int byStandIns) {
+    private void succeed(int acknowledged, int hintedAcks) {
         context.counters().countWrite();
-        context.counters().countStandIns(byStandIns);
-        end(new Written(round.cell.version(), acknowledged, round.tally.required(), byStandIns));
+        context.counters().countHintedAcks(hintedAcks);
+        end(new Written(round.cell.version(), acknowledged, round.responses.required(), hintedAcks));
     }
 
     /**
-     * The owners that have not answered are taking too long to wait for, while one is known to hold a greater cell. Not for a write that has been
-     * sent before: with the silent ones it may have counted, and been overwritten since.
+     * Restamps a superseded write whose remaining replies take too long. Skips client retries, which may already have
+     * succeeded on the outstanding replicas and been overwritten since.
      */
-    private void loseHope() {
-        patience = null;
+    private void onRestampTimeout() {
+        nextRoundTimer = null;
         Version superseding = round.superseding();
         if (!hasEnded
                 && superseding != null
                 && rounds < MAX_ROUNDS
                 && round.restamped() == null
-                && !round.isAnyForgetful()
-                && !origin.again()) {
-            restamp(superseding, round.placement);
+                && !round.isAnyHistoryUnknown()
+                && !origin.isRetry()) {
+            restamp(superseding, round.plan);
         }
     }
 
     /**
-     * So long it is stamped anew after it has begun here: less than its caller waits before it asks elsewhere. A clear takes longer than other writes, and
-     * callers know that.
+     * Returns how long after its start the write may be restamped: less than its client waits before retrying
+     * elsewhere. Clients wait longer for a clear.
      */
-    private long stampedAnewForNanos() {
-        if (ClearMark.isKey(track.key())) {
-            return Math.min(MAX_CLEAR_NANOS, (track.deadlineNanos() - track.startedNanos()) / CLEAR_SHARE);
+    private long restampWindowNanos() {
+        if (ClearMark.isKey(trace.key())) {
+            return Math.min(MAX_CLEAR_NANOS, (trace.deadlineNanos() - trace.startedNanos()) / CLEAR_RESTAMP_DIVISOR);
         }
-        return isRepeatable() ? CallTimes.MIN_WAIT_NANOS : MIN_PATIENCE_NANOS;
+        return isRetryable() ? CallTimes.MIN_CLIENT_RETRY_NANOS : UNVERSIONED_RETRY_NANOS;
     }
 
-    private void restamp(Version greater, ReplicaPlan placement) {
-        long tooFarAhead = context.hybridClock().millisTooFarAhead(greater);
+    private void restamp(Version higher, ReplicaPlan plan) {
+        long tooFarAhead = context.hybridClock().millisTooFarAhead(higher);
         if (tooFarAhead > 0) {
             end(new Failed(new Failure.ClockDrift(tooFarAhead, Effect.UNKNOWN)));
             return;
         }
         long now = context.now();
-        // After this node has stood still, answers may come before the timer that ends the call.
-        boolean isOverdue = now - track.deadlineNanos() >= 0;
-        if (isOverdue || now - track.startedNanos() > stampedAnewForNanos()) {
+        // After a stall, replies can be processed before the deadline timer.
+        boolean isOverdue = now - trace.deadlineNanos() >= 0;
+        if (isOverdue || now - trace.startedNanos() > restampWindowNanos()) {
             end(new Failed(round.timeout()));
             return;
         }
         context.counters().countRestamp();
-        context.hybridClock().observe(greater);
-        nextRound(
-                Reason.RESTAMP,
-                placement,
-                call.content().of(context.hybridClock().stamp()));
+        context.hybridClock().observe(higher);
+        nextRound(Reason.RESTAMP, plan, call.content().of(context.hybridClock().stamp()));
     }
 
-    /** Another coordinator has been here before. */
-    private void goOnWith(Version version, ReplicaPlan placement) {
-        nextRound(Reason.RESTAMP, placement, call.content().of(version));
+    /** Starts a round with the version that another coordinator restamped this write with. */
+    private void adoptVersion(Version version, ReplicaPlan plan) {
+        nextRound(Reason.RESTAMP, plan, call.content().of(version));
     }
 
     @Override
@@ -325,44 +323,44 @@ final class PendingWrite implements Pending {
         if (hasEnded) {
             return;
         }
-        if (context.plans().isOutdated(round.placement)) {
-            routeAgain();
+        if (context.plans().isOutdated(round.plan)) {
+            reroute();
         } else {
             advance();
         }
     }
 
-    private void routeAgain() {
+    private void reroute() {
         context.counters().countReroute();
-        ReplicaPlan now = context.plans().placement(track.key(), round.placement.replicas());
-        // Rounds are bounded against writes that supersede one another without end; the ring's changes come to an end.
+        ReplicaPlan currentPlan = context.plans().plan(trace.key(), round.plan.replicas());
+        // The round limit stops writes from superseding each other forever. Ring changes are finite, so reset it.
         rounds = 0;
         if (round.restamped() != null) {
-            goOnWith(round.restamped(), now);
+            adoptVersion(round.restamped(), currentPlan);
         } else if (round.superseding() != null) {
-            restamp(round.superseding(), now);
+            restamp(round.superseding(), currentPlan);
         } else {
-            nextRound(Reason.RING_CHANGE, now, round.cell);
+            nextRound(Reason.RING_CHANGE, currentPlan, round.cell);
         }
     }
 
-    private void nextRound(Reason why, ReplicaPlan placement, Cell cell) {
+    private void nextRound(Reason reason, ReplicaPlan plan, Cell cell) {
         cancelPatience();
         round.close();
-        track.beginAgain(why, placement);
-        sendToTheLiving(placement, cell);
+        trace.startNextAttempt(reason, plan);
+        sendToLiveReplicas(plan, cell);
     }
 
-    private void sendToTheLiving(ReplicaPlan placement, Cell cell) {
-        round = new WriteRound(placement, cell);
-        boolean isPossible = !round.tally.isHopeless() || doHintsCount();
+    private void sendToLiveReplicas(ReplicaPlan plan, Cell cell) {
+        round = new WriteRound(plan, cell);
+        boolean isPossible = !round.responses.cannotSucceed() || doHintsCount();
         if (!isPossible) {
-            patience = round.whenOwnersMayBeBack(this::lookForOwnersAgain);
-            if (patience != null) {
+            nextRoundTimer = round.scheduleLivenessRetry(this::recheckLiveness);
+            if (nextRoundTimer != null) {
                 return;
             }
         }
-        round.noteAbsent();
+        round.recordUnreachable();
         if (isPossible) {
             send();
         } else {
@@ -370,49 +368,52 @@ final class PendingWrite implements Pending {
         }
     }
 
-    private void lookForOwnersAgain() {
-        patience = null;
+    private void recheckLiveness() {
+        nextRoundTimer = null;
         if (hasEnded) {
             return;
         }
-        if (context.plans().isOutdated(round.placement)) {
-            routeAgain();
+        if (context.plans().isOutdated(round.plan)) {
+            reroute();
         } else {
-            sendToTheLiving(round.placement, round.cell);
+            sendToLiveReplicas(round.plan, round.cell);
         }
     }
 
-    private void awaitOutcome() {
-        deadline = context.times().awaitOutcome(track, this::sendAgain, this::expire);
+    private void scheduleResendOrExpiry() {
+        deadline = context.times().scheduleResendOrExpiry(trace, this::resend, this::expire);
     }
 
-    /** To those who have not answered, under the same id: answers that are on their way count. In a new round when others are back. */
-    private void sendAgain() {
+    /**
+     * Resends outstanding requests with the same id, so that replies in flight still count. Starts a new round instead
+     * if a replica has recovered.
+     */
+    private void resend() {
         if (hasEnded) {
             return;
         }
-        awaitOutcome();
-        if (!round.isSent() || patience != null) {
+        scheduleResendOrExpiry();
+        if (!round.isSent() || nextRoundTimer != null) {
             return;
         }
-        if (round.areOthersBack()) {
-            nextRound(Reason.REPLACEMENT, round.placement, round.cell);
+        if (round.hasReplicaRecovered()) {
+            nextRound(Reason.REPLACEMENT, round.plan, round.cell);
         } else {
-            round.sendAgain();
+            round.resend();
         }
     }
 
     private void expire() {
         if (!hasEnded) {
-            track.timedOut(Ask.WRITE, Ask.HINT);
-            end(new Failed(round.tally.isHopeless() ? round.failure() : round.timeout()), true);
+            trace.timedOut(Action.WRITE, Action.HINT);
+            end(new Failed(round.responses.cannotSucceed() ? round.failure() : round.timeout()), true);
         }
     }
 
     private void cancelPatience() {
-        if (patience != null) {
-            patience.cancel();
-            patience = null;
+        if (nextRoundTimer != null) {
+            nextRoundTimer.cancel();
+            nextRoundTimer = null;
         }
     }
 
@@ -420,12 +421,12 @@ final class PendingWrite implements Pending {
         end(result, false);
     }
 
-    /** @param isExpired whether nobody is waited for any longer */
+    /** @param isExpired whether the deadline has passed, so that late acknowledgements are not awaited */
     private void end(Result result, boolean isExpired) {
         hasEnded = true;
         cancelPatience();
-        if (silence != null) {
-            silence.cancel();
+        if (hintTimer != null) {
+            hintTimer.cancel();
         }
         if (deadline != null) {
             deadline.cancel();
@@ -433,90 +434,93 @@ final class PendingWrite implements Pending {
         if (result instanceof Failed) {
             context.counters().countFailedWrite();
         }
-        round.leave(isExpired);
-        track.end(result);
+        round.finish(isExpired);
+        trace.end(result);
     }
 
     /**
-     * One round of the write: one cell, sent to the replicas of one ring and to their stand-ins, and the replies so far.
-     * Only the last round counts. Sets of replicas are bit masks over their places in the plan.
+     * One round of the write: one cell, sent to the replicas of one ring and their fallback nodes, and the replies so
+     * far. Only the last round counts. Sets of replicas are bit masks of indexes in the plan.
      */
     private final class WriteRound {
 
-        private final ReplicaPlan placement;
+        private final ReplicaPlan plan;
         private final Cell cell;
-        private final ResponseTracker tally;
-        private final QuorumRule requirement;
-        /** The owners that are believed alive. */
+        private final ResponseTracker responses;
+        private final QuorumRule rule;
+        /** Replicas considered alive at the start of the round. */
         private final int alive;
 
-        /** Who stands in for whom; null when nobody may. */
-        private final @Nullable FallbackNodes standIns;
+        /** Null unless the write is sloppy. */
+        private final @Nullable FallbackNodes fallbackNodes;
 
         private long id;
         private boolean isSent;
-        /** The owners that hold the cell or a greater one. */
+        /** Replicas that hold the cell or a newer one. */
         private int holders;
-        /** The owners that refused the cell and are to be brought it later. */
-        private int refusing;
-        /** The owners that the cell is not to be brought to. */
-        private int spared;
-        /** The owners for whom this node was told to keep a hint. */
+        /** Replicas that rejected the cell with a transient failure and need a hint. */
+        private int rejecting;
+        /** Replicas that rejected the cell permanently and must not get a hint. */
+        private int excludedFromHints;
+        /** Replicas for which a local hint has been requested. */
         private int hinted;
-        /** The owners that a stand-in holds the cell for. */
-        private int stoodInFor;
-        /** The owners whose stand-in has yet to say so. */
-        private int standInsAwaited;
-        /** At the level ANY, hints that are durable, and those that may become so. */
-        private int hintsKept;
+        /** Replicas whose fallback node has stored the cell. */
+        private int storedOnFallback;
+        /** Replicas whose fallback node has not replied yet. */
+        private int awaitingFallback;
+        /** The number of durable hints at level ANY. */
+        private int hintsStored;
 
         private int hintsAwaited;
-        /** The newest ring by which an owner has refused. */
-        private long refusedByEpoch;
+        /** The highest epoch in a stale-ring rejection. */
+        private long rejectionEpoch;
 
         private @Nullable Version superseding;
         private @Nullable Version restamped;
-        /** The owners that do not know any more whether they have held it before what they hold now. */
-        private int forgetful;
+        /** Replicas that no longer know whether they stored this write before their current cell. */
+        private int historyUnknown;
 
-        private @Nullable Failure refusal;
+        private @Nullable Failure rejection;
 
-        WriteRound(ReplicaPlan placement, Cell cell) {
-            this(placement, cell, context.plans().alive(placement));
+        WriteRound(ReplicaPlan plan, Cell cell) {
+            this(plan, cell, context.plans().alive(plan));
         }
 
-        WriteRound(ReplicaPlan placement, Cell cell, int alive) {
-            this.placement = placement;
+        WriteRound(ReplicaPlan plan, Cell cell, int alive) {
+            this.plan = plan;
             this.cell = cell;
-            this.requirement = placement.requirement(track.level());
+            this.rule = plan.rule(trace.level());
             this.alive = alive;
-            this.standIns = isSloppy ? new FallbackNodes(placement, track.level(), context.plans()::isAlive) : null;
-            this.tally = new ResponseTracker(placement, requirement, possible());
+            this.fallbackNodes = isSloppy ? new FallbackNodes(plan, trace.level(), context.plans()::isAlive) : null;
+            this.responses = new ResponseTracker(plan, rule, possible());
         }
 
-        /** Records that a batch has sent this round to all replicas, and that the replicas in {@code acknowledged} hold it. */
+        /**
+         * Records that a batch has sent this round to all replicas, and that the replicas in {@code acknowledged} hold
+         * it.
+         */
         void sentInBatch(long requestId, int acknowledged) {
             id = requestId;
             isSent = true;
             holders = acknowledged;
             for (int left = acknowledged; left != 0; left &= left - 1) {
-                tally.acknowledge(Integer.numberOfTrailingZeros(left));
+                responses.acknowledge(Integer.numberOfTrailingZeros(left));
             }
         }
 
-        /** The owners that are alive and those that somebody stands in for. */
+        /** Chooses fallback nodes, and returns the replicas that are alive or have one. */
         private int possible() {
             int possible = alive;
-            for (int place = 0; standIns != null && place < placement.size(); place++) {
-                int bit = 1 << place;
-                if ((alive & bit) == 0 && requirement.gains(0, place, placement) && standIns.choose(place) != null) {
+            for (int index = 0; fallbackNodes != null && index < plan.size(); index++) {
+                int bit = 1 << index;
+                if ((alive & bit) == 0 && rule.helps(0, index, plan) && fallbackNodes.choose(index) != null) {
                     possible |= bit;
                 }
             }
             return possible;
         }
 
-        /** Returns the id of its requests, 0 before they are sent. */
+        /** Returns the request id of this round, or 0 before it is sent. */
         long id() {
             return id;
         }
@@ -525,189 +529,192 @@ final class PendingWrite implements Pending {
             return isSent;
         }
 
-        /** Returns what an owner holds that is greater than the cell; null when none is known. */
+        /** Returns the highest version that replicas reported above this round's cell, or null. */
         @Nullable
         Version superseding() {
             return superseding;
         }
 
-        /** Returns what the write has been stamped anew with by another coordinator; null when none is known. */
+        /** Returns the version that another coordinator restamped this write with, or null if none is known. */
         @Nullable
         Version restamped() {
             return restamped;
         }
 
-        boolean isAnyForgetful() {
-            return forgetful != 0;
+        boolean isAnyHistoryUnknown() {
+            return historyUnknown != 0;
         }
 
-        boolean isAnyHintKept() {
-            return hintsKept > 0;
+        boolean isAnyHintStored() {
+            return hintsStored > 0;
         }
 
-        /** Returns how many stand-ins hold the cell in place of owners that do not. */
-        int standInsCounted() {
-            return Integer.bitCount(stoodInFor & ~holders);
+        /** Returns the number of replicas for which only a fallback node holds the cell. */
+        int hintedAcks() {
+            return Integer.bitCount(storedOnFallback & ~holders);
         }
 
-        /** Returns whether the level cannot be reached any more, whoever may still answer. */
-        boolean isHopeless() {
-            return tally.isHopeless() && hintsAwaited == 0;
+        /** Returns whether no outstanding reply or hint can satisfy the level. */
+        boolean cannotSucceed() {
+            return responses.cannotSucceed() && hintsAwaited == 0;
         }
 
-        /** Whether it is up to owners that have forgotten it: then it may have been done, and overwritten. */
-        boolean mayHaveCounted() {
-            return forgetful != 0 && requirement.isMetBy(tally.acknowledged() | forgetful, placement);
+        /**
+         * Returns whether an earlier attempt may have reached a quorum, counting the replicas that have lost its
+         * history.
+         */
+        boolean mayHaveSucceeded() {
+            return historyUnknown != 0 && rule.isMetBy(responses.acknowledged() | historyUnknown, plan);
         }
 
-        /** Whether that may turn out, since some owners have yet to answer. */
-        boolean mayTurnOutCounted() {
-            return forgetful != 0 && requirement.isMetBy(tally.possible() | forgetful, placement);
+        /** Returns whether outstanding replies can still make {@link #mayHaveSucceeded} true. */
+        boolean cannotRuleOutSuccess() {
+            return historyUnknown != 0 && rule.isMetBy(responses.possible() | historyUnknown, plan);
         }
 
-        /** Whether an owner has refused by a ring that has yet to come here. */
-        boolean isRingYetToCome() {
-            return context.plans().isYetToCome(refusedByEpoch);
+        /** Returns whether a replica rejected the write because of a ring that this node does not have yet. */
+        boolean isAwaitingNewerRing() {
+            return context.plans().isFutureEpoch(rejectionEpoch);
         }
 
-        /** Whether owners have come back since it was sent. */
-        boolean areOthersBack() {
-            return (context.plans().alive(placement) & ~alive) != 0;
+        /** Returns whether a replica has recovered since this round started. */
+        boolean hasReplicaRecovered() {
+            return (context.plans().alive(plan) & ~alive) != 0;
         }
 
         @Nullable
-        Timer whenOwnersMayBeBack(Runnable again) {
-            return context.plans().whenOwnersMayBeBack(track.deadlineNanos(), placement, alive, again);
+        Timer scheduleLivenessRetry(Runnable retry) {
+            return context.plans().scheduleLivenessRetry(trace.deadlineNanos(), plan, alive, retry);
         }
 
-        void noteAbsent() {
-            track.foundAway(placement, placement.all() & ~alive);
+        void recordUnreachable() {
+            trace.recordUnreachable(plan, plan.all() & ~alive);
         }
 
-        // ---- what is sent
+        // ---- sending
 
         void send() {
             isSent = true;
             id = context.calls().open(PendingWrite.this);
-            ask(alive & ~placement.own(), track.reason());
-            // The own copy last: it may answer at once, and that may end the round or begin the next.
-            ask(placement.own(), track.reason());
-            if (doHintsCount() && isIn(this)) {
-                hintAndCount(placement.all() & ~alive);
+            sendTo(alive & ~plan.localMask(), trace.reason());
+            // The local replica comes last: it may reply synchronously, which may end this round or start the next.
+            sendTo(plan.localMask(), trace.reason());
+            if (doHintsCount() && isCurrentRound(this)) {
+                hintAndCount(plan.all() & ~alive);
                 advance();
             }
-            for (int place = 0; standIns != null && place < placement.size() && isIn(this); place++) {
-                if ((alive & (1 << place)) == 0 && standIns.of(place) != null) {
-                    askStandIn(place);
+            for (int index = 0; fallbackNodes != null && index < plan.size() && isCurrentRound(this); index++) {
+                if ((alive & (1 << index)) == 0 && fallbackNodes.of(index) != null) {
+                    sendToFallback(index);
                 }
             }
         }
 
-        /** To those who have not answered, under the same id. */
-        void sendAgain() {
-            ask(alive & ~holders & ~refusing & ~placement.own(), Reason.REPLACEMENT);
+        /** Resends outstanding requests with the same id. */
+        void resend() {
+            sendTo(alive & ~holders & ~rejecting & ~plan.localMask(), Reason.REPLACEMENT);
         }
 
-        private void ask(int owners, Reason why) {
+        private void sendTo(int replicas, Reason reason) {
             PeerRequest.Write request =
-                    new PeerRequest.Write(id, placement.epoch(), track.deadlineNanos(), track.key(), cell, origin);
-            for (int place = 0; place < placement.size(); place++) {
-                if ((owners & (1 << place)) != 0) {
-                    context.requests().ask(track, placement, place, request, why);
+                    new PeerRequest.Write(id, plan.epoch(), trace.deadlineNanos(), trace.key(), cell, origin);
+            for (int index = 0; index < plan.size(); index++) {
+                if ((replicas & (1 << index)) != 0) {
+                    context.requests().send(trace, plan, index, request, reason);
                 }
             }
         }
 
-        private void askStandIn(int place) {
-            NodeId standIn = standIns == null ? null : standIns.of(place);
-            if (standIn == null) {
+        private void sendToFallback(int index) {
+            NodeId fallbackNode = fallbackNodes == null ? null : fallbackNodes.of(index);
+            if (fallbackNode == null) {
                 return;
             }
-            NodeId owner = placement.node(place);
-            standInsAwaited |= 1 << place;
-            if (standIn.equals(context.environment().self())) {
-                hinted |= 1 << place;
-                context.requests().hint(track, owner, cell, kept -> standInAnswered(place, kept));
+            NodeId replica = plan.node(index);
+            awaitingFallback |= 1 << index;
+            if (fallbackNode.equals(context.environment().self())) {
+                hinted |= 1 << index;
+                context.requests().storeHint(trace, replica, cell, isStored -> onFallbackResult(index, isStored));
             } else {
                 context.requests()
-                        .askStandIn(
-                                track,
-                                standIn,
+                        .sendToFallback(
+                                trace,
+                                fallbackNode,
                                 new PeerRequest.Hint(
-                                        id, placement.epoch(), track.deadlineNanos(), owner, track.key(), cell));
+                                        id, plan.epoch(), trace.deadlineNanos(), replica, trace.key(), cell));
             }
         }
 
         /**
-         * Asks a stand-in, or another than before, to keep the cell for absent owners.
+         * Sends the cell to a new fallback node for each replica in {@code absent}.
          *
-         * @return whether for all of them somebody was asked
+         * @return whether a fallback node was found for each of them
          */
-        private boolean callIn(int absent) {
+        private boolean useFallbacks(int absent) {
             boolean all = true;
-            // What is told at once may begin the next round.
-            for (int place = 0; place < placement.size() && isIn(this); place++) {
-                if ((absent & (1 << place)) != 0) {
-                    boolean called = standIns != null
-                            && requirement.gains(0, place, placement)
-                            && standIns.choose(place) != null;
-                    all &= called;
-                    if (called) {
-                        askStandIn(place);
+            // A synchronous reply may start the next round.
+            for (int index = 0; index < plan.size() && isCurrentRound(this); index++) {
+                if ((absent & (1 << index)) != 0) {
+                    boolean hasFallback =
+                            fallbackNodes != null && rule.helps(0, index, plan) && fallbackNodes.choose(index) != null;
+                    all &= hasFallback;
+                    if (hasFallback) {
+                        sendToFallback(index);
                     }
                 }
             }
             return all;
         }
 
-        /** Keeps hints that count: at the level ANY. */
+        /** Stores local hints that count towards level ANY. */
         private void hintAndCount(int absent) {
-            int places = absent & ~hinted & ~placement.own();
-            hinted |= places;
-            hintsAwaited += Integer.bitCount(places);
-            for (int place = 0; place < placement.size(); place++) {
-                if ((places & (1 << place)) != 0) {
-                    context.requests().hint(track, placement.node(place), cell, this::hintIsKept);
+            int indexes = absent & ~hinted & ~plan.localMask();
+            hinted |= indexes;
+            hintsAwaited += Integer.bitCount(indexes);
+            for (int index = 0; index < plan.size(); index++) {
+                if ((indexes & (1 << index)) != 0) {
+                    context.requests().storeHint(trace, plan.node(index), cell, this::onHintResult);
                 }
             }
         }
 
-        private void hintIsKept(boolean kept) {
-            // One of a former round is a hint of a cell that is not the one to be acknowledged.
-            if (isIn(this)) {
+        private void onHintResult(boolean isStored) {
+            // Ignore hints of an earlier round, which may hold a different cell.
+            if (isCurrentRound(this)) {
                 hintsAwaited--;
-                hintsKept += kept ? 1 : 0;
+                hintsStored += isStored ? 1 : 0;
                 advance();
             }
         }
 
-        /** Takes silent owners for absent. */
-        void noteSilence() {
-            int silent = placement.all() & ~holders & ~hinted & ~spared;
+        /** Treats unresponsive replicas as down. */
+        void hintUnresponsive() {
+            int outstanding = plan.all() & ~holders & ~hinted & ~excludedFromHints;
             if (isSloppy) {
-                callIn(silent & alive & ~refusing & ~standInsAwaited & ~stoodInFor);
-            } else if ((silent & ~placement.own()) != 0) {
-                hintAndCount(Integer.lowestOneBit(silent & ~placement.own()));
+                useFallbacks(outstanding & alive & ~rejecting & ~awaitingFallback & ~storedOnFallback);
+            } else if ((outstanding & ~plan.localMask()) != 0) {
+                hintAndCount(Integer.lowestOneBit(outstanding & ~plan.localMask()));
             }
         }
 
-        // ---- what is answered
+        // ---- replies
 
-        void receive(int place, PeerReply reply) {
+        void receive(int index, PeerReply reply) {
             switch (reply) {
                 case PeerReply.WriteReply written -> {
-                    Version greater = written.superseding();
-                    if (greater == null) {
-                        holders |= 1 << place;
-                        tally.acknowledge(place);
+                    Version higher = written.superseding();
+                    if (higher == null) {
+                        holders |= 1 << index;
+                        responses.acknowledge(index);
                     } else {
-                        superseded(place, greater);
+                        superseded(index, higher);
                     }
                 }
-                // It is held, but an atomic operation may not have seen it: so it is to be stamped above that one.
-                case PeerReply.BallotRejected outbid -> superseded(place, outbid.version());
-                case PeerReply.Recalled recalled -> recalled(place, recalled.version());
-                case PeerReply.Refused refused -> refused(place, refused);
+                // The cell is stored, but an atomic operation may have missed it, so it must be restamped above the
+                // ballot.
+                case PeerReply.BallotRejected preempted -> superseded(index, preempted.version());
+                case PeerReply.DuplicateWrite recalled -> recalled(index, recalled.version());
+                case PeerReply.Refused rejected -> rejected(index, rejected);
                 case PeerReply.HintStored ignored -> {}
                 case PeerReply.ReadReply ignored -> {}
                 case PeerReply.DigestReply ignored -> {}
@@ -716,112 +723,114 @@ final class PendingWrite implements Pending {
             }
         }
 
-        private void superseded(int place, Version greater) {
-            holders |= 1 << place;
-            tally.lose(place);
-            if (superseding == null || greater.isAfter(superseding)) {
-                superseding = greater;
+        private void superseded(int index, Version higher) {
+            holders |= 1 << index;
+            responses.markFailed(index);
+            if (superseding == null || higher.isAfter(superseding)) {
+                superseding = higher;
             }
         }
 
-        private void recalled(int place, @Nullable Version version) {
-            holders |= 1 << place;
-            tally.lose(place);
+        private void recalled(int index, @Nullable Version version) {
+            holders |= 1 << index;
+            responses.markFailed(index);
             if (version == null) {
-                forgetful |= 1 << place;
+                historyUnknown |= 1 << index;
             } else if (restamped == null || version.isAfter(restamped)) {
                 restamped = version;
             }
         }
 
-        private void refused(int place, PeerReply.Refused reply) {
-            int bit = 1 << place;
-            noteRefusal(reply);
-            if (!QuorumFailures.mayBeTakenLater(reply.failure())) {
-                spared |= bit;
-                tally.lose(place);
+        private void rejected(int index, PeerReply.Refused reply) {
+            int bit = 1 << index;
+            recordRejection(reply);
+            if (!QuorumFailures.shouldHint(reply.failure())) {
+                excludedFromHints |= bit;
+                responses.markFailed(index);
                 return;
             }
-            boolean isFirst = (refusing & bit) == 0;
-            refusing |= bit;
-            // By another ring the owner may be no owner: then it is for the next round to find out who is.
-            boolean mayBeStoodInFor = isSloppy && !(reply.failure() instanceof Failure.StaleRing);
-            if (((stoodInFor | standInsAwaited) & bit) == 0 && !(isFirst && mayBeStoodInFor && callIn(bit))) {
-                tally.lose(place);
+            boolean isFirst = (rejecting & bit) == 0;
+            rejecting |= bit;
+            // In a newer ring the node may not be a replica. The next round finds the right replicas.
+            boolean mayUseFallback = isSloppy && !(reply.failure() instanceof Failure.StaleRing);
+            if (((storedOnFallback | awaitingFallback) & bit) == 0
+                    && !(isFirst && mayUseFallback && useFallbacks(bit))) {
+                responses.markFailed(index);
             }
             if (doHintsCount()) {
                 hintAndCount(bit);
             }
         }
 
-        private void noteRefusal(PeerReply.Refused reply) {
+        private void recordRejection(PeerReply.Refused reply) {
             if (reply.failure() instanceof Failure.StaleRing) {
-                refusedByEpoch = Math.max(refusedByEpoch, reply.epoch());
+                rejectionEpoch = Math.max(rejectionEpoch, reply.epoch());
             }
-            refusal = QuorumFailures.telling(refusal, reply.failure());
+            rejection = QuorumFailures.mostRelevant(rejection, reply.failure());
         }
 
-        void receiveFromStandIn(NodeId standIn, PeerReply reply) {
-            int place = standIns == null ? -1 : standIns.placeOf(standIn);
-            if (place >= 0) {
-                if (reply instanceof PeerReply.Refused refused) {
-                    noteRefusal(refused);
+        void receiveFromFallback(NodeId fallbackNode, PeerReply reply) {
+            int index = fallbackNodes == null ? -1 : fallbackNodes.indexOf(fallbackNode);
+            if (index >= 0) {
+                if (reply instanceof PeerReply.Refused rejected) {
+                    recordRejection(rejected);
                 }
-                standInAnswered(place, reply instanceof PeerReply.HintStored);
+                onFallbackResult(index, reply instanceof PeerReply.HintStored);
             }
         }
 
-        private void standInAnswered(int place, boolean kept) {
-            int bit = 1 << place;
-            if (!isIn(this) || (standInsAwaited & bit) == 0) {
+        private void onFallbackResult(int index, boolean isStored) {
+            int bit = 1 << index;
+            if (!isCurrentRound(this) || (awaitingFallback & bit) == 0) {
                 return;
             }
-            standInsAwaited &= ~bit;
-            if (kept) {
-                stoodInFor |= bit;
-                tally.acknowledge(place);
-            } else if (!callIn(bit) && (alive & ~refusing & bit) == 0) {
-                tally.lose(place);
+            awaitingFallback &= ~bit;
+            if (isStored) {
+                storedOnFallback |= bit;
+                responses.acknowledge(index);
+            } else if (!useFallbacks(bit) && (alive & ~rejecting & bit) == 0) {
+                responses.markFailed(index);
             }
             advance();
         }
 
-        // ---- how it ends
+        // ---- completion
 
         Failure unavailable() {
-            int possible = tally.possible();
-            return new Failure.Unavailable(
-                    requirement.counted(possible, placement), requirement.required(possible, placement));
+            int possible = responses.possible();
+            return new Failure.Unavailable(rule.counted(possible, plan), rule.required(possible, plan));
         }
 
         Failure timeout() {
-            return new Failure.Timeout(tally.counted(), tally.required(), Effect.UNKNOWN);
+            return new Failure.Timeout(responses.counted(), responses.required(), Effect.UNKNOWN);
         }
 
-        /** Why the level cannot be reached: an owner's own word, with what is known of the whole write. */
+        /** Returns a replica's rejection or else a timeout, in both cases with an unknown effect. */
         Failure failure() {
-            return QuorumFailures.withUnknownEffect(refusal, timeout());
+            return QuorumFailures.withUnknownEffect(rejection, timeout());
         }
 
-        /** Waits for its answers no longer. */
+        /** Stops receiving replies to this round. */
         void close() {
             context.calls().close(id);
         }
 
         /**
-         * Ends with the write: hints are kept for owners that miss the cell, at once or when they do not answer in time.
+         * Ends the last round. Stores hints for replicas that lack the cell, now or when they miss the deadline.
          *
-         * @param isExpired whether that time is over
+         * @param isExpired whether the deadline has already passed
          */
-        void leave(boolean isExpired) {
-            int missing = isSent ? placement.all() & ~holders & ~spared & ~stoodInFor & ~hinted & ~placement.own() : 0;
-            int silent = isExpired ? 0 : missing & ((alive & ~refusing) | standInsAwaited);
-            if (silent == 0) {
+        void finish(boolean isExpired) {
+            int missing = isSent
+                    ? plan.all() & ~holders & ~excludedFromHints & ~storedOnFallback & ~hinted & ~plan.localMask()
+                    : 0;
+            int outstanding = isExpired ? 0 : missing & ((alive & ~rejecting) | awaitingFallback);
+            if (outstanding == 0) {
                 close();
             } else {
-                context.lateAcknowledgements().await(id, track, placement, cell, silent, standIns);
+                context.lateAcknowledgements().await(id, trace, plan, cell, outstanding, fallbackNodes);
             }
-            context.requests().hint(track, placement, missing & ~silent, cell);
+            context.requests().storeHint(trace, plan, missing & ~outstanding, cell);
         }
     }
 }

@@ -12,18 +12,22 @@ import io.murmur.quorum.paxos.CasCall;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A put or a delete at the level SERIAL: an atomic operation that does not look at what the key holds.
+ * Runs a put or delete at level SERIAL as an atomic operation that ignores the current value.
  *
- * @param stamped its version if nothing had to be written, since there was nothing to delete
+ * @param defaultVersion the version to report if nothing was written, because a delete found no cell
  */
-record SerialWrite(QuorumCounters counters, TraceRecorder track, Version stamped) implements CasCall.Told<Boolean> {
+record SerialWrite(QuorumCounters counters, TraceRecorder trace, Version defaultVersion)
+        implements CasCall.Callback<Boolean> {
 
-    /** Puts what the cell has, or removes; of another version. */
+    /**
+     * Returns a function that writes the cell's value, or deletes the key for a tombstone. The cell's version is
+     * ignored.
+     */
     static ChangeFunction<Boolean> of(Cell cell) {
-        return new Blind(cell);
+        return new BlindWrite(cell);
     }
 
-    private record Blind(Cell cell) implements ChangeFunction<Boolean> {
+    private record BlindWrite(Cell cell) implements ChangeFunction<Boolean> {
         @Override
         public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
             return switch (cell) {
@@ -33,25 +37,25 @@ record SerialWrite(QuorumCounters counters, TraceRecorder track, Version stamped
         }
 
         @Override
-        public byte @Nullable [] kept(Boolean answer) {
+        public byte @Nullable [] encodeResult(Boolean answer) {
             return null;
         }
 
         @Override
-        public Boolean recalled(byte @Nullable [] kept) {
+        public Boolean decodeResult(byte @Nullable [] kept) {
             return true;
         }
     }
 
     @Override
-    public void done(Boolean answer, @Nullable Version version, int holders, int required) {
+    public void onSuccess(Boolean answer, @Nullable Version version, int holders, int required) {
         counters.countWrite();
-        track.end(new Written(version == null ? stamped : version, holders, required, 0));
+        trace.end(new Written(version == null ? defaultVersion : version, holders, required, 0));
     }
 
     @Override
-    public void failed(Failure failure) {
+    public void onFailure(Failure failure) {
         counters.countFailedWrite();
-        track.end(new Failed(failure));
+        trace.end(new Failed(failure));
     }
 }

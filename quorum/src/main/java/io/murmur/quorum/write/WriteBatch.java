@@ -11,7 +11,7 @@ import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.Origin;
-import io.murmur.quorum.call.BatchPlaces;
+import io.murmur.quorum.call.BatchMasks;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.LateAcknowledgements;
 import io.murmur.quorum.call.TraceRecorder;
@@ -25,28 +25,32 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes that go to each of their owners in one message. Nearly always all owners take them, and soon: then each is answered when its level is met, without a timer or a track of
- * its own. Any other goes on as a {@link PendingWrite}, or among the {@link LateAcknowledgements} when it has been answered, just as if it had been sent alone. Sets of writes are
- * bits by their place (decision 0046).
+ * Sends several writes in one message per replica (decision 0046). Normally all replicas acknowledge quickly, and each
+ * write completes when its level is met, without its own timer or trace. Otherwise the write is detached and continues
+ * as a {@link PendingWrite}, or in {@link LateAcknowledgements} if it has already completed. Sets of writes are bit
+ * masks of their indexes in the batch.
  */
-final class WriteBatch implements PeerCalls.Asker {
-    /** So long writes stay in a batch at most. */
+final class WriteBatch implements PeerCalls.ReplyHandler {
+    /** Maximum time that a write stays in a batch. */
     static final long MAX_NANOS = Duration.ofMillis(50).toNanos();
 
-    /** With one more write, and what each has beside key and value, a message is still short: others do not overtake it. */
+    /**
+     * Size at which a batch is full. Even with one more write and all overhead, it stays a small message, which others
+     * cannot overtake.
+     */
     private static final int FULL_BYTES = 40 << 10;
 
     private final CallContext context;
     private final Replica replica;
     private final long id;
     private final List<Write> writes = new ArrayList<>();
-    private final List<Owner> owners = new ArrayList<>();
+    private final List<Target> targets = new ArrayList<>();
     private int bytes;
 
-    /** Those that have neither gone on by themselves nor been acknowledged by all their owners. */
-    private long kept;
+    /** Writes that are neither detached nor acknowledged by all their replicas. */
+    private long attached;
 
-    /** Those whose callers have been answered from here. */
+    /** Writes that this batch has completed. */
     private long answered;
 
     private @Nullable Timer timer;
@@ -56,7 +60,7 @@ final class WriteBatch implements PeerCalls.Asker {
         final Origin origin;
         final PeerRequest.Write request;
 
-        /** The owners that have acknowledged it, by their places in its placement. */
+        /** The replicas that have acknowledged, as a bit mask of indexes in the write's plan. */
         int holders;
 
         Write(long id, WriteCall call, Origin origin) {
@@ -64,7 +68,7 @@ final class WriteBatch implements PeerCalls.Asker {
             this.origin = origin;
             this.request = new PeerRequest.Write(
                     id,
-                    call.placement().epoch(),
+                    call.plan().epoch(),
                     call.deadlineNanos(),
                     call.key(),
                     call.content().of(origin.version()),
@@ -72,15 +76,15 @@ final class WriteBatch implements PeerCalls.Asker {
         }
     }
 
-    private static final class Owner {
+    private static final class Target {
         final NodeId node;
 
-        /** The writes that are for it. */
-        long asked;
+        /** The writes addressed to this replica. */
+        long writeMask;
 
-        long answeredNanos;
+        long repliedNanos;
 
-        Owner(NodeId node) {
+        Target(NodeId node) {
             this.node = node;
         }
     }
@@ -95,7 +99,7 @@ final class WriteBatch implements PeerCalls.Asker {
         return writes.size() == PeerCalls.MAX_PARTS || bytes >= FULL_BYTES;
     }
 
-    boolean has(Key key) {
+    boolean contains(Key key) {
         for (Write write : writes) {
             if (write.call.key().equals(key)) {
                 return true;
@@ -107,60 +111,61 @@ final class WriteBatch implements PeerCalls.Asker {
     void add(WriteCall call) {
         long bit = 1L << writes.size();
         Write write = new Write(PeerCalls.partId(id, writes.size()), call, call.origin(context.hybridClock()));
-        context.begun();
+        context.requestStarted();
         writes.add(write);
-        kept |= bit;
+        attached |= bit;
         bytes += call.bytes();
-        for (NodeId node : call.placement().owners()) {
-            Owner owner = owner(node);
-            if (owner == null) {
-                owner = new Owner(node);
-                owners.add(owner);
+        for (NodeId node : call.plan().owners()) {
+            Target target = target(node);
+            if (target == null) {
+                target = new Target(node);
+                targets.add(target);
             }
-            owner.asked |= bit;
+            target.writeMask |= bit;
         }
     }
 
-    private @Nullable Owner owner(NodeId node) {
-        for (Owner owner : owners) {
-            if (owner.node.equals(node)) {
-                return owner;
+    private @Nullable Target target(NodeId node) {
+        for (Target target : targets) {
+            if (target.node.equals(node)) {
+                return target;
             }
         }
         return null;
     }
 
-    // ---- what is sent
+    // ---- sending
 
     void send() {
         long now = context.now();
-        long stayNanos = Long.MAX_VALUE;
+        long detachDelayNanos = Long.MAX_VALUE;
         long longestNanos = 0;
         for (Write write : writes) {
-            long leftNanos = write.call.deadlineNanos() - now;
-            stayNanos = Math.min(stayNanos, Math.min(leftNanos, write.call.startedNanos() + MAX_NANOS - now));
-            longestNanos = Math.max(longestNanos, leftNanos);
+            long remainingNanos = write.call.deadlineNanos() - now;
+            detachDelayNanos =
+                    Math.min(detachDelayNanos, Math.min(remainingNanos, write.call.startedNanos() + MAX_NANOS - now));
+            longestNanos = Math.max(longestNanos, remainingNanos);
         }
-        if (stayNanos <= 0) {
-            // This node has been held up, and it is for each to find out whether it may still be sent.
-            BatchPlaces.forEach(kept, place -> {
-                Write write = writes.get(place);
-                alone(write, write.call.track(context)).start();
+        if (detachDelayNanos <= 0) {
+            // This node has stalled, so each write must check whether it may still be sent.
+            BatchMasks.forEach(attached, index -> {
+                Write write = writes.get(index);
+                toPendingWrite(write, write.call.startTrace(context)).start();
             });
             return;
         }
-        context.calls().await(id, this);
-        timer = context.timers().after(Duration.ofNanos(stayNanos), this::releaseAll);
+        context.calls().register(id, this);
+        timer = context.timers().after(Duration.ofNanos(detachDelayNanos), this::detachAll);
         NodeId self = context.environment().self();
-        // The own copy last: it may answer at once, and that may begin a write's next round.
-        Owner own = owner(self);
-        if (own != null) {
-            owners.remove(own);
-            owners.add(own);
+        // The local replica comes last: it may reply synchronously, which may start a write's next round.
+        Target local = target(self);
+        if (local != null) {
+            targets.remove(local);
+            targets.add(local);
         }
-        for (Owner owner : owners) {
-            StoreWrites request = requestFor(owner, now + longestNanos);
-            if (owner.node.equals(self)) {
+        for (Target target : targets) {
+            StoreWrites request = requestFor(target, now + longestNanos);
+            if (target.node.equals(self)) {
                 WriteAcknowledgements.serve(
                         context.environment(),
                         replica,
@@ -168,140 +173,143 @@ final class WriteBatch implements PeerCalls.Asker {
                         request,
                         reply -> context.calls().receive(self, reply));
             } else {
-                context.environment().network().send(owner.node, request);
+                context.environment().network().send(target.node, request);
             }
         }
     }
 
-    private StoreWrites requestFor(Owner owner, long deadlineNanos) {
-        List<PeerRequest.Write> requests = new ArrayList<>(Long.bitCount(owner.asked));
-        for (long left = owner.asked; left != 0; left &= left - 1) {
+    private StoreWrites requestFor(Target target, long deadlineNanos) {
+        List<PeerRequest.Write> requests = new ArrayList<>(Long.bitCount(target.writeMask));
+        for (long left = target.writeMask; left != 0; left &= left - 1) {
             requests.add(writes.get(Long.numberOfTrailingZeros(left)).request);
         }
         return new StoreWrites(id, context.environment().ring().current().epoch(), deadlineNanos, requests);
     }
 
-    // ---- what is answered
+    // ---- replies
 
     @Override
-    public void answered(NodeId from, Message.Reply reply) {
-        Owner owner = owner(from);
-        if (owner == null) {
+    public void onReply(NodeId from, Message.Reply reply) {
+        Target target = target(from);
+        if (target == null) {
             return;
         }
         if (reply instanceof WritesStored all) {
-            acknowledge(owner, all);
+            acknowledge(target, all);
         } else if (reply instanceof PeerReply.Refused all && all.id() == id) {
-            BatchPlaces.forEach(
-                    owner.asked,
-                    place -> handOver(
+            BatchMasks.forEach(
+                    target.writeMask,
+                    index -> forward(
                             from,
-                            place,
-                            new PeerReply.Refused(PeerCalls.partId(id, place), all.epoch(), all.failure())));
+                            index,
+                            new PeerReply.Refused(PeerCalls.partId(id, index), all.epoch(), all.failure())));
         } else if (reply.id() != id) {
-            BatchPlaces.forEach(
-                    owner.asked & kept & 1L << PeerCalls.partOf(reply.id()), place -> handOver(from, place, reply));
+            BatchMasks.forEach(
+                    target.writeMask & attached & 1L << PeerCalls.partOf(reply.id()),
+                    index -> forward(from, index, reply));
         }
         closeIfEmpty();
     }
 
-    private void acknowledge(Owner owner, WritesStored reply) {
+    private void acknowledge(Target target, WritesStored reply) {
         long now = context.now();
-        owner.answeredNanos = now;
-        BatchPlaces.forEach(reply.stored() & owner.asked, place -> {
-            long bit = 1L << place;
-            Write write = writes.get(place);
-            // Who asks why a call was slow needs its track.
+        target.repliedNanos = now;
+        BatchMasks.forEach(reply.stored() & target.writeMask, index -> {
+            long bit = 1L << index;
+            Write write = writes.get(index);
+            // A slow write needs a trace for the slow request log.
             boolean isSlow = (answered & bit) == 0 && context.slowCalls().isSlow(now - write.call.startedNanos());
-            if ((kept & bit) == 0 || isSlow) {
-                handOver(owner.node, place, reply.replyTo(place));
+            if ((attached & bit) == 0 || isSlow) {
+                forward(target.node, index, reply.replyTo(index));
             } else {
-                count(owner.node, write, bit);
+                count(target.node, write, bit);
             }
         });
     }
 
     private void count(NodeId holder, Write write, long bit) {
-        ReplicaPlan placement = write.call.placement();
-        write.holders |= 1 << placement.placeOf(holder);
-        if (write.holders == placement.all()) {
-            kept &= ~bit;
+        ReplicaPlan plan = write.call.plan();
+        write.holders |= 1 << plan.indexOf(holder);
+        if (write.holders == plan.all()) {
+            attached &= ~bit;
         }
         if ((answered & bit) != 0) {
             return;
         }
-        QuorumRule rule = placement.requirement(write.call.level());
-        if (rule.isMetBy(write.holders, placement)) {
+        QuorumRule rule = plan.rule(write.call.level());
+        if (rule.isMetBy(write.holders, plan)) {
             answered |= bit;
             context.counters().countWrite();
-            context.ended();
+            context.requestEnded();
             Written written = new Written(
                     write.request.cell().version(),
-                    rule.counted(write.holders, placement),
-                    rule.required(write.holders, placement),
+                    rule.counted(write.holders, plan),
+                    rule.required(write.holders, plan),
                     0);
-            write.call.caller().answer(written, null);
+            write.call.caller().complete(written, null);
         }
     }
 
     private void closeIfEmpty() {
-        if (kept == 0 && timer != null) {
+        if (attached == 0 && timer != null) {
             timer.cancel();
             context.calls().close(id);
         }
     }
 
-    // ---- what goes on alone
+    // ---- detaching writes
 
-    /** Brings a reply to a write that goes on by itself, from now on at the latest. */
-    private void handOver(NodeId from, int place, Message.Reply reply) {
-        release(place);
+    /** Detaches a write if necessary, and forwards a reply to it. */
+    private void forward(NodeId from, int index, Message.Reply reply) {
+        detach(index);
         context.calls().receive(from, reply);
     }
 
-    /** Has all writes go on by themselves. {@link PeerCalls} brings them what owners still say to the batch. */
-    void releaseAll() {
-        BatchPlaces.forEach(kept, this::release);
+    /** Detaches all writes. {@link PeerCalls} forwards later replies for the batch to the individual writes. */
+    void detachAll() {
+        BatchMasks.forEach(attached, this::detach);
         closeIfEmpty();
     }
 
-    private void release(int place) {
-        long bit = 1L << place;
-        if ((kept & bit) == 0) {
+    private void detach(int index) {
+        long bit = 1L << index;
+        if ((attached & bit) == 0) {
             return;
         }
-        kept &= ~bit;
-        Write write = writes.get(place);
-        ReplicaPlan placement = write.call.placement();
-        TraceRecorder track = trackOf(write);
+        attached &= ~bit;
+        Write write = writes.get(index);
+        ReplicaPlan plan = write.call.plan();
+        TraceRecorder trace = traceOf(write);
         if ((answered & bit) == 0) {
-            alone(write, track).goOn(write.request.id(), write.holders);
+            toPendingWrite(write, trace).resumeFromBatch(write.request.id(), write.holders);
             return;
         }
-        track.endedInBatch();
-        int silent = placement.all() & ~write.holders & ~placement.own();
-        if (silent != 0) {
+        trace.endedInBatch();
+        int unacknowledged = plan.all() & ~write.holders & ~plan.localMask();
+        if (unacknowledged != 0) {
             context.lateAcknowledgements()
-                    .await(write.request.id(), track, placement, write.request.cell(), silent, null);
+                    .await(write.request.id(), trace, plan, write.request.cell(), unacknowledged, null);
         }
     }
 
-    /** With the version that it has: a later one could bury what has been written since. */
-    private PendingWrite alone(Write write, TraceRecorder track) {
-        context.ended();
-        return new PendingWrite(context, track, write.call, write.origin, write.call.placement(), false);
+    /**
+     * Converts a write to a {@link PendingWrite}. Keeps its version, because a newer one could overwrite later writes.
+     */
+    private PendingWrite toPendingWrite(Write write, TraceRecorder trace) {
+        context.requestEnded();
+        return new PendingWrite(context, trace, write.call, write.origin, write.call.plan(), false);
     }
 
-    /** Returns a track of what has happened to a write so far. Of an owner that has answered in several messages the last one counts. */
-    private TraceRecorder trackOf(Write write) {
-        TraceRecorder track = write.call.track(context);
-        ReplicaPlan placement = write.call.placement();
-        for (Owner owner : owners) {
-            int place = placement.placeOf(owner.node);
-            if (place >= 0) {
-                track.writtenInBatch(owner.node, (write.holders & 1 << place) != 0, owner.answeredNanos);
+    /** Builds a trace of a write's progress so far. Uses the time of each replica's latest reply to the batch. */
+    private TraceRecorder traceOf(Write write) {
+        TraceRecorder trace = write.call.startTrace(context);
+        ReplicaPlan plan = write.call.plan();
+        for (Target target : targets) {
+            int index = plan.indexOf(target.node);
+            if (index >= 0) {
+                trace.writtenInBatch(target.node, (write.holders & 1 << index) != 0, target.repliedNanos);
             }
         }
-        return track;
+        return trace;
     }
 }

@@ -14,23 +14,26 @@ import io.murmur.quorum.plan.ReplicaPlan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A put or a delete that has been checked and has yet to be sent.
+ * A validated put or delete that has not been sent yet.
  *
- * @param startedNanos from when its time counts, on the monotonic clock
- * @param given by a client that may send the write again; null when nobody will
+ * @param startedNanos the start of its timeout, on the monotonic clock
+ * @param clientOrigin the identity of the write across retries, or null if the client supplied none
  */
 record WriteCall(
         Trace.Kind kind,
         Key key,
         Level level,
-        ReplicaPlan placement,
+        ReplicaPlan plan,
         long startedNanos,
         long deadlineNanos,
         Content content,
-        @Nullable Origin given,
+        @Nullable Origin clientOrigin,
         Caller caller) {
 
-    /** The cell to be written, of any version; what was decided once, as the expiry, stays. */
+    /**
+     * Creates the cell for a given version. All other fields, such as the expiry, stay the same when a write is
+     * restamped.
+     */
     @FunctionalInterface
     interface Content {
         Cell of(Version version);
@@ -44,23 +47,23 @@ record WriteCall(
         }
     }
 
-    /** Returns the bytes of its key and its value. */
+    /** Returns the combined size of the key and the value. */
     int bytes() {
         return key.bytes().length + (content instanceof Value value ? value.bytes().length : 0);
     }
 
-    /** Returns its client's origin, or a new one. */
+    /** Returns the client's origin, or creates one with a new version. */
     Origin origin(HybridClock clock) {
-        return given == null ? new Origin(clock.stamp(), startedNanos, false) : given;
+        return clientOrigin == null ? new Origin(clock.stamp(), startedNanos, false) : clientOrigin;
     }
 
-    /** Returns a new track of it, by which it is pending. */
-    TraceRecorder track(CallContext context) {
-        return new TraceRecorder(context, kind, key, level, placement, startedNanos, deadlineNanos, caller);
+    /** Starts a trace, which counts the write as in flight. */
+    TraceRecorder startTrace(CallContext context) {
+        return new TraceRecorder(context, kind, key, level, plan, startedNanos, deadlineNanos, caller);
     }
 
-    /** Sends it by itself. */
+    /** Sends the write without batching. */
     void start(CallContext context, boolean isSloppy) {
-        new PendingWrite(context, track(context), this, origin(context.hybridClock()), placement, isSloppy).start();
+        new PendingWrite(context, startTrace(context), this, origin(context.hybridClock()), plan, isSloppy).start();
     }
 }

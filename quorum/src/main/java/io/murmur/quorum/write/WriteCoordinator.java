@@ -34,15 +34,15 @@ import org.jspecify.annotations.Nullable;
 public final class WriteCoordinator {
 
     /**
-     * A clear is as many writes as there are partitions, which takes a node that has just started longer than one. But it must not come so late that
-     * it takes what its caller has written since.
+     * Timeout of a clear. It needs one write per partition, which is slow on a cold node, but must not run late enough
+     * to remove values that its caller wrote afterwards.
      */
-    private static final long CLEAR_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long CLEAR_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final CallContext context;
     private final Replica replica;
     private final CasCoordinator atomics;
-    private final WriteBatches batches;
+    private final WriteBatcher batches;
     private final long writeTimeoutNanos;
 
     /** @param sendReads sends the open read batches, which a write must not overtake */
@@ -50,15 +50,15 @@ public final class WriteCoordinator {
         this.context = context;
         this.replica = replica;
         this.atomics = atomics;
-        this.batches = new WriteBatches(context, replica, sendReads);
+        this.batches = new WriteBatcher(context, replica, sendReads);
         this.writeTimeoutNanos = context.settings().writeTimeout().toNanos();
     }
 
     /**
      * Writes one value of a request.
      *
-     * @param asked null for the write level of the cache
-     * @param given the identity of the write if its client may retry it, otherwise null
+     * @param requestedLevel null for the write level of the cache
+     * @param clientOrigin the identity of the write if its client may retry it, otherwise null
      */
     public void put(
             ClientRequest request,
@@ -66,35 +66,37 @@ public final class WriteCoordinator {
             Key key,
             byte[] value,
             long timeToLiveMillis,
-            @Nullable Level asked,
+            @Nullable Level requestedLevel,
             boolean sloppy,
-            @Nullable Origin given,
+            @Nullable Origin clientOrigin,
             Caller caller) {
         CacheSettings cache = context.settings().caches().get(key.cache());
-        Failure refusal = context.refusal(key, cache);
-        if (refusal == null) {
-            refusal = context.limits().refusal(key.cache(), value, timeToLiveMillis);
+        Failure rejection = context.rejection(key, cache);
+        if (rejection == null) {
+            rejection = context.limits().rejection(key.cache(), value, timeToLiveMillis);
         }
-        if (refusal != null || cache == null) {
-            caller.reject(key, refusal);
+        if (rejection != null || cache == null) {
+            caller.reject(key, rejection);
             return;
         }
         context.accessListener().onPut(key);
-        // From when the write began, so that it has one expiry however often it is sent.
+        // Count the TTL from the first attempt, so that all retries have the same expiry.
         long expiresAtMillis = CallLimits.expiry(
                 timeToLiveMillis,
                 cache.timeToLive(),
-                given == null ? context.wallMillis() : given.version().wallMillis());
+                clientOrigin == null
+                        ? context.wallMillis()
+                        : clientOrigin.version().wallMillis());
         write(
                 Trace.Kind.PUT,
                 request,
                 sinceNanos,
                 key,
-                asked,
+                requestedLevel,
                 sloppy,
                 cache,
                 new WriteCall.Value(value, expiresAtMillis),
-                given,
+                clientOrigin,
                 writeTimeoutNanos,
                 caller);
     }
@@ -102,9 +104,9 @@ public final class WriteCoordinator {
     /** Writes a tombstone. */
     public void delete(ClientRequest.Delete delete, long sinceNanos, Caller caller) {
         CacheSettings cache = context.settings().caches().get(delete.key().cache());
-        Failure refusal = context.refusal(delete.key(), cache);
-        if (refusal != null || cache == null) {
-            caller.reject(delete.key(), refusal);
+        Failure rejection = context.rejection(delete.key(), cache);
+        if (rejection != null || cache == null) {
+            caller.reject(delete.key(), rejection);
             return;
         }
         write(
@@ -121,18 +123,18 @@ public final class WriteCoordinator {
                 caller);
     }
 
-    /** Writes a mark into each partition whose calls this shard coordinates. */
-    public void clear(ClientRequest.Clear clear, long sinceNanos, Consumer<Result> then) {
-        CacheSettings cache = context.settings().caches().getToClear(clear.cache());
+    /** Writes a clear mark to each partition that this shard coordinates. */
+    public void clear(ClientRequest.Clear clear, long sinceNanos, Consumer<Result> callback) {
+        CacheSettings cache = context.settings().caches().getIncludingClosed(clear.cache());
         if (cache == null) {
-            then.accept(new Failed(QuorumFailures.unknownCache(clear.cache())));
+            callback.accept(new Failed(QuorumFailures.unknownCache(clear.cache())));
             return;
         }
         Ring ring = context.environment().ring().current();
         int[] partitions = IntStream.range(0, ring.partitions())
-                .filter(context.settings()::isOwn)
+                .filter(context.settings()::handlesPartition)
                 .toArray();
-        ClearResult result = new ClearResult(partitions.length, then);
+        ClearResult result = new ClearResult(partitions.length, callback);
         for (int partition : partitions) {
             int first = ring.firstSlot(partition);
             write(
@@ -145,9 +147,9 @@ public final class WriteCoordinator {
                     cache,
                     ClearMark::cell,
                     clear.origin(),
-                    CLEAR_NANOS,
-                    (part, track) -> {
-                        context.slowCalls().addIfSlow(track);
+                    CLEAR_TIMEOUT_NANOS,
+                    (part, trace) -> {
+                        context.slowCalls().addIfSlow(trace);
                         result.add(part);
                     });
         }
@@ -158,52 +160,52 @@ public final class WriteCoordinator {
             ClientRequest request,
             long sinceNanos,
             Key key,
-            @Nullable Level asked,
+            @Nullable Level requestedLevel,
             boolean sloppy,
             CacheSettings cache,
             WriteCall.Content content,
-            @Nullable Origin given,
+            @Nullable Origin clientOrigin,
             long timeoutNanos,
             Caller caller) {
-        ReplicaPlan placement = context.plans().placement(key, cache.replicas());
-        Level level = asked == null ? cache.writeLevel() : asked;
-        Failure refusal = level.equals(Level.SERIAL) && sloppy
-                ? new Failure.BadRequest("level SERIAL is for owners alone; nobody can stand in for them")
-                : context.clockGate().writeRefusal(level, placement);
-        if (refusal == null) {
-            refusal = context.times().observe(given);
+        ReplicaPlan plan = context.plans().plan(key, cache.replicas());
+        Level level = requestedLevel == null ? cache.writeLevel() : requestedLevel;
+        Failure rejection = level.equals(Level.SERIAL) && sloppy
+                ? new Failure.BadRequest("level SERIAL cannot be combined with a sloppy quorum")
+                : context.clockGate().writeRejection(level, plan);
+        if (rejection == null) {
+            rejection = context.times().observe(clientOrigin);
         }
-        if (refusal != null) {
-            caller.reject(key, refusal);
+        if (rejection != null) {
+            caller.reject(key, rejection);
             return;
         }
-        long startedNanos = given == null ? sinceNanos : context.now();
-        long leftNanos =
-                Math.min(context.times().deadline(request.deadlineNanos(), given) - startedNanos, timeoutNanos);
+        long startedNanos = clientOrigin == null ? sinceNanos : context.now();
+        long remainingNanos =
+                Math.min(context.times().deadline(request.deadlineNanos(), clientOrigin) - startedNanos, timeoutNanos);
         WriteCall call = new WriteCall(
                 kind,
                 key,
                 level,
-                placement,
+                plan,
                 startedNanos,
-                startedNanos + leftNanos,
+                startedNanos + remainingNanos,
                 content,
-                context.times().aged(given),
+                context.times().markRetryIfDelayed(clientOrigin),
                 caller);
         if (level.equals(Level.SERIAL)) {
             Cell cell = content.of(call.origin(context.hybridClock()).version());
-            TraceRecorder track = call.track(context);
+            TraceRecorder trace = call.startTrace(context);
             atomics.change(
-                    track,
-                    placement,
+                    trace,
+                    plan,
                     SerialWrite.of(cell),
-                    new SerialWrite(context.counters(), track, cell.version()),
-                    call.given());
+                    new SerialWrite(context.counters(), trace, cell.version()),
+                    call.clientOrigin());
             return;
         }
-        // It is newer than the ballot promised ahead, which would only be refused.
+        // This write is newer than any prepared ballot, so replicas would reject that ballot.
         atomics.dropPreparedBallot(key);
-        if (sloppy || context.needsTrack(request) || !batches.take(call)) {
+        if (sloppy || context.needsTrace(request) || !batches.tryAdd(call)) {
             batches.send();
             call.start(context, sloppy);
         }
@@ -213,13 +215,13 @@ public final class WriteCoordinator {
     public void writeUnacknowledged(Key key, Cell cell, ReplicaPlan plan) {
         QuorumEnvironment environment = context.environment();
         int alive = context.plans().alive(plan);
-        for (int place = 0; place < plan.size(); place++) {
+        for (int index = 0; index < plan.size(); index++) {
             PeerRequest.Write write = new PeerRequest.Write(
                     context.calls().nextId(), plan.epoch(), context.now() + writeTimeoutNanos, key, cell);
-            if (place == plan.self()) {
+            if (index == plan.self()) {
                 replica.handle(environment.self(), write, ignored -> {});
-            } else if ((alive & (1 << place)) != 0) {
-                environment.network().send(plan.node(place), write);
+            } else if ((alive & (1 << index)) != 0) {
+                environment.network().send(plan.node(index), write);
             }
         }
     }
@@ -235,7 +237,7 @@ public final class WriteCoordinator {
     }
 
     /** Dissolves all batches: each write continues individually, with its own trace. */
-    public void releaseBatches() {
-        batches.releaseAll();
+    public void detachBatchedWrites() {
+        batches.detachAll();
     }
 }

@@ -1,11 +1,11 @@
 package io.murmur.quorum.call;
 
-import static io.murmur.quorum.Bench.KEY;
-import static io.murmur.quorum.Bench.SECOND;
-import static io.murmur.quorum.Bench.SELF;
-import static io.murmur.quorum.Bench.THIRD;
-import static io.murmur.quorum.Bench.WALL_MILLIS;
-import static io.murmur.quorum.Bench.live;
+import static io.murmur.quorum.ShardTestBench.KEY;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.SELF;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
+import static io.murmur.quorum.ShardTestBench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
@@ -20,8 +20,8 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Trace;
 import io.murmur.protocol.Trace.Outcome;
-import io.murmur.quorum.Bench;
 import io.murmur.quorum.Layouts;
+import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -29,42 +29,45 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a call says of itself: who was asked, when, why, and when and what each answered. */
+/** Tests request traces and the slow request log. */
 class TraceTest {
 
     private static final Duration MILLI = Duration.ofMillis(1);
     private static final Failure FULL = new Failure.StorageFailed("disk full", Effect.UNKNOWN);
 
-    private final Bench bench = withThreshold(Duration.ofMillis(50));
+    private final ShardTestBench bench = withThreshold(Duration.ofMillis(50));
 
-    private static Bench withThreshold(Duration threshold) {
-        return new Bench(Layouts.ring(3), settings -> Bench.withSlowThreshold(settings, threshold));
+    private static ShardTestBench withThreshold(Duration threshold) {
+        return new ShardTestBench(Layouts.ring(3), settings -> ShardTestBench.withSlowThreshold(settings, threshold));
     }
 
-    /** With five members, of which the first three own every key. */
-    private static Bench withStandIns() {
-        return new Bench(Layouts.owning(1, Layouts.members(5), Layouts.nodes(1, 2, 3)));
+    /** Returns a fixture with three replicas and two fallback nodes. */
+    private static ShardTestBench withFallbackNodes() {
+        return new ShardTestBench(Layouts.owning(1, Layouts.members(5), Layouts.nodes(1, 2, 3)));
     }
 
-    /** Node, what, for whom, why, attempt, from when to when in milliseconds, what it answered. */
-    private static List<String> told(@Nullable Trace trace) {
+    /**
+     * Formats each step as node, request type, hint target, reason, attempt, send and reply time in milliseconds, and
+     * reply.
+     */
+    private static List<String> formatSteps(@Nullable Trace trace) {
         return Objects.requireNonNull(trace).steps().stream()
-                .map(step -> step.node().low() + " " + step.ask()
+                .map(step -> step.node().low() + " " + step.action()
                         + (step.target() == null ? "" : " for " + step.target().low())
-                        + ", " + step.reason() + " " + step.attempt() + ", " + step.askedMicros() / 1000
-                        + (step.answeredMicros() == Trace.Step.NEVER ? "" : " to " + step.answeredMicros() / 1000)
-                        + ", " + step.answer())
+                        + ", " + step.reason() + " " + step.attempt() + ", " + step.sentMicros() / 1000
+                        + (step.respondedMicros() == Trace.Step.NEVER ? "" : " to " + step.respondedMicros() / 1000)
+                        + ", " + step.response())
                 .toList();
     }
 
     @Test
-    void aWriteTellsWhenEachOwnerHadIt() {
+    void recordsAckTimeOfEachReplica() {
         bench.putTraced("value", Level.QUORUM, false);
-        bench.pass(MILLI.multipliedBy(3));
+        bench.advance(MILLI.multipliedBy(3));
         bench.acknowledge(SECOND);
 
         Trace trace = Objects.requireNonNull(bench.trace());
-        assertThat(told(trace))
+        assertThat(formatSteps(trace))
                 .containsExactly(
                         "2 WRITE, LEVEL 1, 0 to 3, HELD",
                         "3 WRITE, LEVEL 1, 0, NONE",
@@ -86,27 +89,27 @@ class TraceTest {
     }
 
     @Test
-    void whoeverDoesNotAskForATraceGetsNone() {
+    void omitsTraceUnlessRequested() {
         bench.get(Level.ONE);
 
         assertThat(bench.trace()).isNull();
     }
 
     @Test
-    void aCallThatIsRefusedBeforeAnybodyIsAskedHasNoTrace() {
-        bench.call(new ClientRequest.Get(1, 1, bench.inFiveSeconds(), Key.of("foreign", "key"), null, true));
+    void rejectedRequestHasNoTrace() {
+        bench.submit(new ClientRequest.Get(1, 1, bench.inFiveSeconds(), Key.of("foreign", "key"), null, true));
 
         assertThat(bench.trace()).isNull();
     }
 
     @Test
-    void aReadTellsOfItsHedge() {
+    void recordsHedgedRequest() {
         bench.getTraced(Level.QUORUM);
-        bench.pass(Duration.ofMillis(50));
-        bench.pass(MILLI);
-        bench.answer(THIRD, null);
+        bench.advance(Duration.ofMillis(50));
+        bench.advance(MILLI);
+        bench.respond(THIRD, null);
 
-        assertThat(told(bench.trace()))
+        assertThat(formatSteps(bench.trace()))
                 .containsExactly(
                         "2 DIGEST, LEVEL 1, 0, NONE",
                         "1 CELL, LEVEL 1, 0 to 0, NOTHING",
@@ -114,16 +117,16 @@ class TraceTest {
     }
 
     @Test
-    void aReadTellsWhatItRepairedBeforeItAnswered() {
+    void recordsBlockingRepair() {
         bench.storage.held.put(KEY, live(WALL_MILLIS + 1, "newer"));
         bench.getTraced(Level.QUORUM);
-        bench.pass(MILLI);
-        bench.answer(SECOND, live(WALL_MILLIS, "older"));
-        bench.pass(MILLI);
+        bench.advance(MILLI);
+        bench.respond(SECOND, live(WALL_MILLIS, "older"));
+        bench.advance(MILLI);
         bench.acknowledge(SECOND);
 
         Trace trace = Objects.requireNonNull(bench.trace());
-        assertThat(told(trace))
+        assertThat(formatSteps(trace))
                 .containsExactly(
                         "2 DIGEST, LEVEL 1, 0 to 1, DIGEST",
                         "1 CELL, LEVEL 1, 0 to 0, CELL",
@@ -131,40 +134,40 @@ class TraceTest {
         assertThat(trace.repairs()).isEqualTo(1);
     }
 
-    /** Two agree, which is enough, and the third is mended all the same. */
+    /** Two matching replicas meet the level, and the third is repaired in the background. */
     @Test
-    void aReadTellsWhatItHasRepairedThatNobodyWaitsFor() {
+    void recordsBackgroundRepair() {
         Cell.Live newer = live(WALL_MILLIS + 1, "newer");
         bench.storage.held.put(KEY, live(WALL_MILLIS, "older"));
         bench.getTraced(Level.QUORUM);
-        bench.answer(SECOND, newer);
-        bench.pass(Duration.ofMillis(50));
-        bench.answer(THIRD, newer);
+        bench.respond(SECOND, newer);
+        bench.advance(Duration.ofMillis(50));
+        bench.respond(THIRD, newer);
 
-        assertThat(told(bench.trace())).endsWith("1 REPAIR, DISAGREEMENT 1, 50, NONE");
+        assertThat(formatSteps(bench.trace())).endsWith("1 REPAIR, DISAGREEMENT 1, 50, NONE");
     }
 
     @Test
-    void aReadTellsWhoRefusedAndWhoTookItsPlace() {
+    void recordsRejectionAndReplacement() {
         bench.getTraced(Level.QUORUM);
-        bench.refuse(SECOND, FULL);
-        bench.answer(THIRD, null);
+        bench.reject(SECOND, FULL);
+        bench.respond(THIRD, null);
 
-        assertThat(told(bench.trace()))
+        assertThat(formatSteps(bench.trace()))
                 .containsExactly(
-                        "2 DIGEST, LEVEL 1, 0 to 0, " + new Trace.Answer.Refused(FULL),
+                        "2 DIGEST, LEVEL 1, 0 to 0, " + new Trace.StepResponse.Refused(FULL),
                         "1 CELL, LEVEL 1, 0 to 0, NOTHING",
                         "3 CELL, REPLACEMENT 1, 0 to 0, NOTHING");
     }
 
     @Test
-    void aFailureTellsWhoWasSilentUntilTheDeadline() {
+    void recordsReplicaTimeout() {
         bench.putTraced("value", Level.ALL, false);
         bench.acknowledge(THIRD);
-        bench.pass(Duration.ofSeconds(2));
+        bench.advance(Duration.ofSeconds(2));
 
         Trace trace = Objects.requireNonNull(bench.trace());
-        assertThat(told(trace))
+        assertThat(formatSteps(trace))
                 .startsWith(
                         "2 WRITE, LEVEL 1, 0, TIMEOUT",
                         "3 WRITE, LEVEL 1, 0 to 0, HELD",
@@ -174,57 +177,57 @@ class TraceTest {
     }
 
     @Test
-    void aFailureTellsWhoWasTakenForAway() {
+    void recordsUnreachableReplicas() {
         bench.dead.addAll(List.of(SECOND, THIRD));
 
         bench.getTraced(Level.QUORUM);
-        bench.passAnAbsence();
+        bench.advancePastGracePeriod();
 
-        assertThat(told(bench.trace())).containsExactly("2 CELL, LEVEL 1, 0, AWAY", "3 CELL, LEVEL 1, 0, AWAY");
+        assertThat(formatSteps(bench.trace())).containsExactly("2 CELL, LEVEL 1, 0, AWAY", "3 CELL, LEVEL 1, 0, AWAY");
     }
 
     @Test
-    void aWriteTellsWhichHintItLeaves() {
+    void recordsStoredHint() {
         bench.dead.add(THIRD);
         bench.putTraced("value", Level.QUORUM, false);
         bench.acknowledge(SECOND);
 
-        assertThat(told(bench.trace()))
+        assertThat(formatSteps(bench.trace()))
                 .startsWith("3 WRITE, LEVEL 1, 0, AWAY")
                 .endsWith("1 HINT for 3, ABSENCE 1, 0 to 0, HELD");
     }
 
     @Test
-    void aWriteTellsThatAHintWasNotKept() {
+    void recordsRejectedHint() {
         bench.dead.add(THIRD);
         bench.hints.isFull = true;
         bench.putTraced("value", Level.QUORUM, false);
         bench.acknowledge(SECOND);
 
-        assertThat(told(bench.trace())).endsWith("1 HINT for 3, ABSENCE 1, 0 to 0, NOT_KEPT");
+        assertThat(formatSteps(bench.trace())).endsWith("1 HINT for 3, ABSENCE 1, 0 to 0, NOT_KEPT");
     }
 
     @Test
-    void aSloppyWriteTellsWhoStoodInForWhom() {
-        Bench sloppy = withStandIns();
+    void recordsFallbackNodesAndTheirTargets() {
+        ShardTestBench sloppy = withFallbackNodes();
         sloppy.dead.addAll(List.of(SECOND, THIRD));
         sloppy.putTraced("value", Level.QUORUM, true);
-        sloppy.pass(MILLI);
+        sloppy.advance(MILLI);
         sloppy.keep(Layouts.node(5));
 
-        assertThat(told(sloppy.trace()))
+        assertThat(formatSteps(sloppy.trace()))
                 .endsWith("4 HINT for 2, ABSENCE 1, 0, NONE", "5 HINT for 3, ABSENCE 1, 0 to 1, HELD");
     }
 
     @Test
-    void aWriteThatIsStampedAnewTellsOfBothAttempts() {
+    void recordsBothAttemptsOfRestampedWrite() {
         bench.putTraced("value", Level.QUORUM, false);
-        bench.supersede(SECOND, Bench.version(WALL_MILLIS + 1, SECOND));
-        bench.supersede(THIRD, Bench.version(WALL_MILLIS + 1, SECOND));
+        bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 1, SECOND));
+        bench.supersede(THIRD, ShardTestBench.version(WALL_MILLIS + 1, SECOND));
         bench.acknowledge(SECOND);
 
         Trace trace = Objects.requireNonNull(bench.trace());
-        assertThat(told(trace))
+        assertThat(formatSteps(trace))
                 .containsExactly(
                         "2 WRITE, LEVEL 1, 0 to 0, GREATER",
                         "3 WRITE, LEVEL 1, 0 to 0, GREATER",
@@ -235,33 +238,32 @@ class TraceTest {
         assertThat(trace.attempts()).isEqualTo(2);
     }
 
-    /** The reply that is repeated must not stand for the silence of the attempt before. */
     @Test
-    void aRepeatedAnswerIsNotTakenForOneToAFormerAttempt() {
+    void duplicateReplyIsNotAttributedToPreviousAttempt() {
         bench.storage.isSlow = true;
         bench.putTraced("value", Level.ALL, false);
-        bench.supersede(SECOND, Bench.version(WALL_MILLIS + 1, SECOND));
-        bench.pass(MILLI.multipliedBy(100));
+        bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 1, SECOND));
+        bench.advance(MILLI.multipliedBy(100));
         Write second = bench.lastTo(THIRD, Write.class);
         for (int i = 0; i < 2; i++) {
             bench.receive(THIRD, new PeerReply.WriteReply(second.id(), 1, null));
         }
 
-        assertThat(told(bench.shard.underway(1).get(0)))
+        assertThat(formatSteps(bench.shard.inFlightTraces(1).get(0)))
                 .contains("3 WRITE, LEVEL 1, 0, NONE")
                 .anyMatch(step -> step.startsWith("3 WRITE, RESTAMP 2, ") && step.endsWith("HELD"));
     }
 
     @Test
-    void aCallThatIsRoutedAgainTellsWhoWasAskedByEitherRing() {
+    void recordsBothAttemptsOfReroutedRequest() {
         List<Member> members = Layouts.members(4);
-        Bench moved = new Bench(Layouts.owning(1, members, Layouts.nodes(1, 2, 3)));
+        ShardTestBench moved = new ShardTestBench(Layouts.owning(1, members, Layouts.nodes(1, 2, 3)));
         moved.getTraced(Level.ALL);
         moved.adopt(Layouts.owning(3, members, Layouts.nodes(1, 2, 4)));
-        moved.answer(SECOND, null);
-        moved.answer(Layouts.node(4), null);
+        moved.respond(SECOND, null);
+        moved.respond(Layouts.node(4), null);
 
-        assertThat(told(moved.trace()))
+        assertThat(formatSteps(moved.trace()))
                 .containsExactly(
                         "2 DIGEST, LEVEL 1, 0, NONE",
                         "3 DIGEST, LEVEL 1, 0, NONE",
@@ -272,14 +274,14 @@ class TraceTest {
     }
 
     @Test
-    void theStepsOfACallThatIsRoutedWithoutEndAreBounded() {
+    void limitsNumberOfSteps() {
         List<Member> members = Layouts.members(4);
-        Bench moved = new Bench(Layouts.owning(1, members, Layouts.nodes(1, 2, 3)));
+        ShardTestBench moved = new ShardTestBench(Layouts.owning(1, members, Layouts.nodes(1, 2, 3)));
         moved.putTraced("value", Level.ALL, true);
         for (int epoch = 2; epoch <= 101; epoch++) {
             moved.adopt(Layouts.owning(epoch, members, Layouts.nodes(1, 2, epoch % 2 == 0 ? 4 : 3)));
         }
-        moved.pass(Duration.ofSeconds(1));
+        moved.advance(Duration.ofSeconds(1));
 
         Trace trace = Objects.requireNonNull(moved.trace());
         assertThat(trace.steps()).hasSize(Trace.MAX_STEPS);
@@ -287,16 +289,16 @@ class TraceTest {
     }
 
     @Test
-    void aSlowCallIsKeptWithTheTimesOfTheReplicasThatNobodyWaitedFor() {
+    void slowLogIncludesLateAcks() {
         bench.put("value", Level.QUORUM);
-        bench.pass(Duration.ofMillis(60));
+        bench.advance(Duration.ofMillis(60));
         bench.acknowledge(SECOND);
-        bench.pass(Duration.ofMillis(20));
+        bench.advance(Duration.ofMillis(20));
         bench.acknowledge(THIRD);
 
-        List<Trace> slow = bench.shard.slow();
+        List<Trace> slow = bench.shard.slowTraces();
         assertThat(slow).hasSize(1);
-        assertThat(told(slow.get(0)))
+        assertThat(formatSteps(slow.get(0)))
                 .containsExactly(
                         "2 WRITE, LEVEL 1, 0 to 60, HELD",
                         "3 WRITE, LEVEL 1, 0 to 80, HELD",
@@ -306,24 +308,24 @@ class TraceTest {
     }
 
     @Test
-    void aCallThatIsFasterThanTheThresholdIsNotSlow() {
+    void slowLogOmitsRequestBelowThreshold() {
         bench.put("value", Level.QUORUM);
-        bench.pass(Duration.ofMillis(49));
+        bench.advance(Duration.ofMillis(49));
         bench.acknowledge(SECOND);
 
-        assertThat(bench.shard.slow()).isEmpty();
+        assertThat(bench.shard.slowTraces()).isEmpty();
         assertThat(bench.shard.statistics().slowCalls()).isZero();
     }
 
     @Test
-    void withAThresholdOfNothingTheLastHundredCallsAreKept() {
-        Bench all = withThreshold(Duration.ZERO);
+    void zeroThresholdLogsLastHundredRequests() {
+        ShardTestBench all = withThreshold(Duration.ZERO);
         for (int i = 0; i < 130; i++) {
             all.get(Level.ONE);
-            all.pass(MILLI);
+            all.advance(MILLI);
         }
 
-        assertThat(all.shard.slow())
+        assertThat(all.shard.slowTraces())
                 .extracting(Trace::startedAtMillis)
                 .containsExactlyElementsOf(IntStream.range(0, 100)
                         .mapToObj(back -> WALL_MILLIS + 129 - back)
@@ -332,55 +334,55 @@ class TraceTest {
     }
 
     @Test
-    void theCallsOnTheirWayAreThereOldestFirstAndNoOthers() {
+    void listsInFlightRequestsOldestFirst() {
         bench.get(Level.ALL);
-        bench.pass(MILLI);
+        bench.advance(MILLI);
         bench.put("value", Level.QUORUM);
-        bench.pass(MILLI);
+        bench.advance(MILLI);
         bench.put("done", Level.ONE);
 
-        List<Trace> underway = bench.shard.underway(5);
-        assertThat(underway).extracting(Trace::kind).containsExactly(Trace.Kind.GET, Trace.Kind.PUT);
-        assertThat(underway).extracting(Trace::micros).containsExactly(2000, 1000);
-        assertThat(underway).extracting(Trace::outcome).containsOnly(new Outcome.Underway());
-        assertThat(bench.shard.underway(1)).extracting(Trace::kind).containsExactly(Trace.Kind.GET);
+        List<Trace> inFlight = bench.shard.inFlightTraces(5);
+        assertThat(inFlight).extracting(Trace::kind).containsExactly(Trace.Kind.GET, Trace.Kind.PUT);
+        assertThat(inFlight).extracting(Trace::micros).containsExactly(2000, 1000);
+        assertThat(inFlight).extracting(Trace::outcome).containsOnly(new Outcome.InFlight());
+        assertThat(bench.shard.inFlightTraces(1)).extracting(Trace::kind).containsExactly(Trace.Kind.GET);
     }
 
-    /** A read that repairs is the same call as the read before. */
+    /** A read and its repair share one trace. */
     @Test
-    void aReadThatRepairsIsOnItsWayOnce() {
+    void listsRepairingReadOnce() {
         bench.storage.held.put(KEY, live(WALL_MILLIS + 1, "newer"));
         bench.get(Level.QUORUM);
-        bench.answer(SECOND, live(WALL_MILLIS, "older"));
+        bench.respond(SECOND, live(WALL_MILLIS, "older"));
 
-        assertThat(bench.shard.underway(5)).hasSize(1);
-        assertThat(told(bench.shard.underway(5).get(0))).endsWith("2 REPAIR, DISAGREEMENT 1, 0, NONE");
+        assertThat(bench.shard.inFlightTraces(5)).hasSize(1);
+        assertThat(formatSteps(bench.shard.inFlightTraces(5).get(0))).endsWith("2 REPAIR, DISAGREEMENT 1, 0, NONE");
     }
 
-    // ---- whose time was up
+    // ---- timeouts
 
     private List<String> slowAfterTheDeadline() {
-        bench.pass(Duration.ofSeconds(5));
-        return told(bench.shard.slow().get(0));
+        bench.advance(Duration.ofSeconds(5));
+        return formatSteps(bench.shard.slowTraces().get(0));
     }
 
     @Test
-    void ofARepairThatNobodyWaitsForItIsNotSaidThatItTimedOut() {
+    void backgroundRepairIsNotMarkedTimedOut() {
         Cell.Live newer = live(WALL_MILLIS + 1, "newer");
         bench.storage.held.put(KEY, live(WALL_MILLIS, "older"));
         bench.get(Level.QUORUM);
-        bench.answer(SECOND, newer);
-        bench.pass(Duration.ofMillis(50));
-        bench.answer(THIRD, newer);
+        bench.respond(SECOND, newer);
+        bench.advance(Duration.ofMillis(50));
+        bench.respond(THIRD, newer);
 
         assertThat(slowAfterTheDeadline()).endsWith("1 REPAIR, DISAGREEMENT 1, 50, NONE");
     }
 
     @Test
-    void ofAFormerAttemptItIsNotSaidThatItTimedOut() {
+    void previousAttemptIsNotMarkedTimedOut() {
         bench.put("value", Level.ALL);
-        bench.supersede(SECOND, Bench.version(WALL_MILLIS + 1, SECOND));
-        bench.pass(MILLI.multipliedBy(100));
+        bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 1, SECOND));
+        bench.advance(MILLI.multipliedBy(100));
         bench.acknowledge(SECOND);
 
         assertThat(slowAfterTheDeadline())
@@ -389,20 +391,20 @@ class TraceTest {
     }
 
     @Test
-    void anAnsweredReadStillWaitsForWhoIsSlow() {
+    void completedReadRecordsTimeoutOfSlowReplica() {
         bench.get(Level.QUORUM);
-        bench.pass(Duration.ofMillis(51));
-        bench.answer(THIRD, null);
+        bench.advance(Duration.ofMillis(51));
+        bench.respond(THIRD, null);
 
         assertThat(slowAfterTheDeadline()).startsWith("2 DIGEST, LEVEL 1, 0, TIMEOUT");
     }
 
     @Test
-    void aReadThatMustRepairFirstWaitsForTheRepairAlone() {
+    void repairingReadMarksOnlyRepairAsTimedOut() {
         bench.storage.held.put(KEY, live(WALL_MILLIS + 1, "newer"));
         bench.get(Level.QUORUM);
-        bench.pass(Duration.ofMillis(51));
-        bench.answer(THIRD, live(WALL_MILLIS, "older"));
+        bench.advance(Duration.ofMillis(51));
+        bench.respond(THIRD, live(WALL_MILLIS, "older"));
 
         assertThat(slowAfterTheDeadline())
                 .startsWith("2 DIGEST, LEVEL 1, 0, NONE")
@@ -410,49 +412,49 @@ class TraceTest {
     }
 
     @Test
-    void anAnsweredWriteStillWaitsForWhoIsSlow() {
+    void completedWriteRecordsTimeoutOfSlowReplica() {
         bench.put("value", Level.QUORUM);
-        bench.pass(Duration.ofMillis(60));
+        bench.advance(Duration.ofMillis(60));
         bench.acknowledge(SECOND);
 
         assertThat(slowAfterTheDeadline()).contains("3 WRITE, LEVEL 1, 0, TIMEOUT");
     }
 
     @Test
-    void whoWasGivenUpEarlyIsNotSaidToHaveTimedOut() {
+    void replicaHintedEarlyIsNotMarkedTimedOut() {
         bench.put("value", Level.QUORUM);
-        bench.pass(Duration.ofMillis(60));
+        bench.advance(Duration.ofMillis(60));
         bench.acknowledge(SECOND);
-        bench.shard.giveUpLateOwners();
+        bench.shard.hintLateReplicas();
 
         assertThat(slowAfterTheDeadline()).contains("3 WRITE, LEVEL 1, 0, NONE");
     }
 
     @Test
-    void ofALongRefusalTheBeginningIsKept() {
+    void truncatesLongRejectionMessage() {
         bench.getTraced(Level.QUORUM);
-        bench.refuse(SECOND, new Failure.StorageFailed("x".repeat(10_000), Effect.UNKNOWN));
-        bench.answer(THIRD, null);
+        bench.reject(SECOND, new Failure.StorageFailed("x".repeat(10_000), Effect.UNKNOWN));
+        bench.respond(THIRD, null);
 
         Failure kept = new Failure.StorageFailed("x".repeat(256), Effect.UNKNOWN);
         assertThat(Objects.requireNonNull(bench.trace()).steps())
-                .extracting(Trace.Step::answer)
-                .contains(new Trace.Answer.Refused(kept));
+                .extracting(Trace.Step::response)
+                .contains(new Trace.StepResponse.Refused(kept));
     }
 
-    /** So that a batch of many keys leaves the other slow calls where they are. */
+    /** A large multi-key request must not displace the other entries of the slow request log. */
     @Test
-    void ofASlowBatchTheSlowestKeyIsKept() {
+    void slowLogRecordsOnlySlowestKeyOfMultiGet() {
         List<Key> keys = List.of(Key.of("cache", "fast"), Key.of("cache", "slow"), Key.of("cache", "also fast"));
-        bench.call(new ClientRequest.GetAll(1, 1, bench.inFiveSeconds(), keys, Level.ALL));
-        bench.pass(Duration.ofMillis(60));
+        bench.submit(new ClientRequest.GetAll(1, 1, bench.inFiveSeconds(), keys, Level.ALL));
+        bench.advance(Duration.ofMillis(60));
         for (int key : List.of(0, 2, 1)) {
-            bench.answer(SECOND, bench.sentTo(SECOND, ReadDigest.class).get(key), null);
-            bench.answer(THIRD, bench.sentTo(THIRD, ReadDigest.class).get(key), null);
-            bench.pass(MILLI);
+            bench.respond(SECOND, bench.sentTo(SECOND, ReadDigest.class).get(key), null);
+            bench.respond(THIRD, bench.sentTo(THIRD, ReadDigest.class).get(key), null);
+            bench.advance(MILLI);
         }
 
-        assertThat(bench.shard.slow()).extracting(Trace::key).containsExactly(keys.get(1));
+        assertThat(bench.shard.slowTraces()).extracting(Trace::key).containsExactly(keys.get(1));
         assertThat(bench.shard.statistics().slowCalls()).isEqualTo(3);
     }
 }

@@ -1,10 +1,10 @@
 package io.murmur.quorum.paxos;
 
-import static io.murmur.quorum.Bench.KEY;
-import static io.murmur.quorum.Bench.SECOND;
-import static io.murmur.quorum.Bench.WALL_MILLIS;
-import static io.murmur.quorum.Bench.bytes;
-import static io.murmur.quorum.Bench.live;
+import static io.murmur.quorum.ShardTestBench.KEY;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
+import static io.murmur.quorum.ShardTestBench.bytes;
+import static io.murmur.quorum.ShardTestBench.live;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,9 +22,9 @@ import io.murmur.protocol.ClientReply.Changed;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
-import io.murmur.quorum.Bench;
 import io.murmur.quorum.Layouts;
-import io.murmur.quorum.paxos.ClientOperation.Answer;
+import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.paxos.ClientOperation.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -34,13 +34,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a client's atomic operations make of what is there, and what the client is told. */
+/** Tests the new value and the reply of each atomic client operation. */
 class ClientOperationTest {
 
     private static final long TTL = 700;
-    private static final Step<Answer> REFUSED_FOR_NOTHING = new Step.Keep<>(new Answer.Told(false, null));
+    private static final Step<Outcome> NOT_APPLIED_TO_ABSENT_KEY = new Step.Keep<>(new Outcome.Completed(false, null));
 
-    private static Step<Answer> step(AtomicOperation operation, Cell.@Nullable Live current) {
+    private static Step<Outcome> step(AtomicOperation operation, Cell.@Nullable Live current) {
         return new ClientOperation(operation, null).apply(current, WALL_MILLIS);
     }
 
@@ -48,91 +48,94 @@ class ClientOperationTest {
         return live(WALL_MILLIS, value);
     }
 
-    private static void assertSame(Step<Answer> step, Step<Answer> expected) {
+    private static void assertSame(Step<Outcome> step, Step<Outcome> expected) {
         assertThat(step).usingRecursiveComparison().withStrictTypeChecking().isEqualTo(expected);
     }
 
-    private static Step<Answer> put(String value, @Nullable String told) {
-        return new Step.Put<>(bytes(value), WALL_MILLIS + TTL, told(true, told));
+    private static Step<Outcome> put(String value, @Nullable String result) {
+        return new Step.Put<>(bytes(value), WALL_MILLIS + TTL, result(true, result));
     }
 
-    private static Step<Answer> refused(String found) {
-        return new Step.Keep<>(told(false, found));
+    private static Step<Outcome> notApplied(String found) {
+        return new Step.Keep<>(result(false, found));
     }
 
-    private static Answer told(boolean applied, @Nullable String value) {
-        return new Answer.Told(applied, value == null ? null : bytes(value));
+    private static Outcome result(boolean applied, @Nullable String value) {
+        return new Outcome.Completed(applied, value == null ? null : bytes(value));
     }
 
     @Test
-    void whatIsAbsentIsPutAndWhatIsThereIsToldInstead() {
+    void putIfAbsentStoresOrReturnsExistingValue() {
         AtomicOperation operation = new AtomicOperation.PutIfAbsent(bytes("new"), TTL);
 
         assertSame(step(operation, null), put("new", null));
-        assertSame(step(operation, held("old")), refused("old"));
-        assertSame(step(operation, held("")), refused(""));
+        assertSame(step(operation, held("old")), notApplied("old"));
+        assertSame(step(operation, held("")), notApplied(""));
     }
 
     @Test
-    void onlyWhatIsThereIsReplaced() {
+    void replaceRequiresExistingValue() {
         AtomicOperation operation = new AtomicOperation.Replace(bytes("new"), TTL);
 
         assertSame(step(operation, held("old")), put("new", null));
-        assertSame(step(operation, null), REFUSED_FOR_NOTHING);
+        assertSame(step(operation, null), NOT_APPLIED_TO_ABSENT_KEY);
     }
 
     @Test
-    void aValueIsSetOnlyInPlaceOfTheExpectedBytes() {
+    void compareAndSetRequiresExactMatch() {
         AtomicOperation operation = new AtomicOperation.CompareAndSet(bytes("old"), bytes("new"), TTL);
 
         assertSame(step(operation, held("old")), put("new", null));
-        assertSame(step(operation, held("OLD")), refused("OLD"));
-        assertSame(step(operation, held("old ")), refused("old "));
-        assertSame(step(operation, null), REFUSED_FOR_NOTHING);
+        assertSame(step(operation, held("OLD")), notApplied("OLD"));
+        assertSame(step(operation, held("old ")), notApplied("old "));
+        assertSame(step(operation, null), NOT_APPLIED_TO_ABSENT_KEY);
     }
 
     @Test
-    void toExpectAnEmptyValueIsNotToExpectNone() {
-        assertSame(step(new AtomicOperation.CompareAndSet(bytes(""), bytes("new"), TTL), null), REFUSED_FOR_NOTHING);
-        assertSame(step(new AtomicOperation.CompareAndRemove(bytes("")), null), REFUSED_FOR_NOTHING);
+    void emptyExpectedValueDoesNotMatchAbsentKey() {
+        assertSame(
+                step(new AtomicOperation.CompareAndSet(bytes(""), bytes("new"), TTL), null), NOT_APPLIED_TO_ABSENT_KEY);
+        assertSame(step(new AtomicOperation.CompareAndRemove(bytes("")), null), NOT_APPLIED_TO_ABSENT_KEY);
     }
 
     @Test
-    void onlyTheExpectedBytesAreRemoved() {
+    void compareAndRemoveRequiresExactMatch() {
         AtomicOperation operation = new AtomicOperation.CompareAndRemove(bytes("old"));
 
-        assertSame(step(operation, held("old")), new Step.Remove<>(told(true, null)));
-        assertSame(step(operation, held("other")), refused("other"));
-        assertSame(step(operation, null), REFUSED_FOR_NOTHING);
+        assertSame(step(operation, held("old")), new Step.Remove<>(result(true, null)));
+        assertSame(step(operation, held("other")), notApplied("other"));
+        assertSame(step(operation, null), NOT_APPLIED_TO_ABSENT_KEY);
     }
 
     @Test
-    void whatWasThereIsToldByWhoPutsOrRemovesInAnyCase() {
+    void getAndPutAndGetAndRemoveReturnPreviousValue() {
         AtomicOperation put = new AtomicOperation.GetAndPut(bytes("new"), TTL);
         AtomicOperation remove = new AtomicOperation.GetAndRemove();
 
         assertSame(step(put, held("old")), put("new", "old"));
         assertSame(step(put, null), put("new", null));
-        assertSame(step(remove, held("old")), new Step.Remove<>(told(true, "old")));
-        assertSame(step(remove, null), new Step.Keep<>(told(true, null)));
+        assertSame(step(remove, held("old")), new Step.Remove<>(result(true, "old")));
+        assertSame(step(remove, null), new Step.Keep<>(result(true, null)));
     }
 
     @Test
-    void aTimeToLiveIsThatOfTheOperationOrElseThatOfTheCache() {
-        assertThat(expiry(ClientRequest.TTL_OF_CACHE, Duration.ofSeconds(9))).isEqualTo(WALL_MILLIS + 9000);
-        assertThat(expiry(ClientRequest.TTL_OF_CACHE, null)).isEqualTo(Cell.NEVER);
+    void operationTtlOverridesCacheDefault() {
+        assertThat(expiry(ClientRequest.TTL_CACHE_DEFAULT, Duration.ofSeconds(9)))
+                .isEqualTo(WALL_MILLIS + 9000);
+        assertThat(expiry(ClientRequest.TTL_CACHE_DEFAULT, null)).isEqualTo(Cell.NEVER);
         assertThat(expiry(ClientRequest.TTL_NONE, Duration.ofSeconds(9))).isEqualTo(Cell.NEVER);
         assertThat(expiry(5, Duration.ofSeconds(9))).isEqualTo(WALL_MILLIS + 5);
     }
 
-    private static long expiry(long timeToLiveMillis, @Nullable Duration ofCache) {
+    private static long expiry(long timeToLiveMillis, @Nullable Duration defaultTtl) {
         AtomicOperation operation = new AtomicOperation.GetAndPut(bytes("new"), timeToLiveMillis);
-        return ((Step.Put<Answer>) new ClientOperation(operation, ofCache).apply(null, WALL_MILLIS)).expiresAtMillis();
+        return ((Step.Put<Outcome>) new ClientOperation(operation, defaultTtl).apply(null, WALL_MILLIS))
+                .expiresAtMillis();
     }
 
-    // Numbers.
+    // Increments.
 
-    private static Step<Answer> plus(long delta, @Nullable String held) {
+    private static Step<Outcome> plus(long delta, @Nullable String held) {
         return step(new AtomicOperation.Increment(delta, TTL), held == null ? null : held(held));
     }
 
@@ -145,18 +148,18 @@ class ClientOperationTest {
         "-9223372036854775807, -1, -9223372036854775808",
         "9223372036854775807, -9223372036854775808, -1"
     })
-    void aNumberGrowsByTheDelta(String held, long delta, String sum) {
-        assertSame(plus(delta, held), new Step.Put<>(bytes(sum), Cell.NEVER, told(true, sum)));
+    void incrementAddsDelta(String held, long delta, String sum) {
+        assertSame(plus(delta, held), new Step.Put<>(bytes(sum), Cell.NEVER, result(true, sum)));
     }
 
     @Test
-    void nothingCountsAsZeroAndOnlyThenTheTimeToLiveIsOfUse() {
-        assertSame(plus(3, null), new Step.Put<>(bytes("3"), WALL_MILLIS + TTL, told(true, "3")));
+    void incrementStartsAtZeroAndSetsTtlOnlyForAbsentKey() {
+        assertSame(plus(3, null), new Step.Put<>(bytes("3"), WALL_MILLIS + TTL, result(true, "3")));
 
         Cell.Live expiring = new Cell.Live(new Version(1, new NodeId(0, 1)), WALL_MILLIS + 42, bytes("7"));
         assertSame(
                 step(new AtomicOperation.Increment(1, TTL), expiring),
-                new Step.Put<>(bytes("8"), WALL_MILLIS + 42, told(true, "8")));
+                new Step.Put<>(bytes("8"), WALL_MILLIS + 42, result(true, "8")));
     }
 
     @ParameterizedTest
@@ -177,8 +180,8 @@ class ClientOperationTest {
                 "٣",
                 "10000000000000000000000"
             })
-    void whatIsNoNumberIsLeftAsItIs(String held) {
-        assertSame(plus(1, held), new Step.Keep<>(new Answer.Wrong("the value is not an integer or out of range")));
+    void incrementRejectsNonInteger(String held) {
+        assertSame(plus(1, held), new Step.Keep<>(new Outcome.Invalid("the value is not an integer or out of range")));
     }
 
     @ParameterizedTest
@@ -188,17 +191,17 @@ class ClientOperationTest {
         "1, 9223372036854775807",
         "-2, -9223372036854775807"
     })
-    void aSumBeyondTheRangeIsNotMade(String held, long delta) {
-        assertSame(plus(delta, held), new Step.Keep<>(new Answer.Wrong("the increment would overflow")));
+    void incrementRejectsOverflow(String held, long delta) {
+        assertSame(plus(delta, held), new Step.Keep<>(new Outcome.Invalid("the increment would overflow")));
     }
 
-    // On a shard that is the only owner.
+    // End to end, on a shard that is the only replica.
 
-    private final Bench bench = new Bench(Layouts.ring(1));
+    private final ShardTestBench bench = new ShardTestBench(Layouts.ring(1));
 
     private ClientReply.Result change(Key key, AtomicOperation operation) {
         bench.replies.clear();
-        bench.call(new ClientRequest.Change(7, 1, bench.inFiveSeconds(), key, operation));
+        bench.submit(new ClientRequest.Change(7, 1, bench.inFiveSeconds(), key, operation));
         assertThat(bench.replies).singleElement().extracting(ClientReply::id).isEqualTo(7L);
         return bench.result();
     }
@@ -208,26 +211,26 @@ class ClientOperationTest {
     }
 
     @Test
-    void aShardCarriesOutOneAfterTheOther() {
+    void shardAppliesOperationsInOrder() {
         Changed first = changed(new AtomicOperation.Increment(5, 0));
         Changed second = changed(new AtomicOperation.Increment(-7, 0));
-        Changed refused = changed(new AtomicOperation.PutIfAbsent(bytes("x"), 0));
+        Changed notApplied = changed(new AtomicOperation.PutIfAbsent(bytes("x"), 0));
         Changed removed = changed(new AtomicOperation.GetAndRemove());
 
         assertThat(List.of(first, second, removed)).allMatch(Changed::applied);
         assertThat(first.value()).isEqualTo(bytes("5"));
         assertThat(second.value()).isEqualTo(bytes("-2"));
-        assertThat(refused.applied()).isFalse();
-        assertThat(refused.value()).isEqualTo(bytes("-2"));
-        assertThat(refused.version()).isEqualTo(second.version());
+        assertThat(notApplied.applied()).isFalse();
+        assertThat(notApplied.value()).isEqualTo(bytes("-2"));
+        assertThat(notApplied.version()).isEqualTo(second.version());
         assertThat(removed.value()).isEqualTo(bytes("-2"));
         assertThat(changed(new AtomicOperation.Replace(bytes("x"), 0)).applied())
                 .isFalse();
     }
 
     @Test
-    void aTraceSaysHowManyOwnersHoldWhatCameOfIt() {
-        bench.call(new ClientRequest.Change(
+    void traceReportsReplicaCount() {
+        bench.submit(new ClientRequest.Change(
                 7, 1, bench.inFiveSeconds(), KEY, new AtomicOperation.Increment(1, 0), true, null));
 
         Trace trace = requireNonNull(bench.trace());
@@ -236,7 +239,7 @@ class ClientOperationTest {
     }
 
     @Test
-    void whatCannotBeIsABadRequestAndChangesNothing() {
+    void invalidOperationChangesNothing() {
         changed(new AtomicOperation.GetAndPut(bytes("text"), 0));
 
         assertThat(badRequest(KEY, new AtomicOperation.Increment(1, 0))).contains("not an integer");
@@ -249,9 +252,9 @@ class ClientOperationTest {
     }
 
     @Test
-    void aValueOverItsLimitIsABadRequest() {
-        Bench narrow =
-                new Bench(Layouts.ring(1), settings -> Bench.withBounds(settings, new Limits(3, 10, 10), 100, 1_000));
+    void rejectsOversizedValue() {
+        ShardTestBench narrow = new ShardTestBench(
+                Layouts.ring(1), settings -> ShardTestBench.withBounds(settings, new Limits(3, 10, 10), 100, 1_000));
         byte[] eleven = "eleven byte".getBytes(StandardCharsets.UTF_8);
 
         for (AtomicOperation operation : List.of(
@@ -260,17 +263,17 @@ class ClientOperationTest {
                 new AtomicOperation.CompareAndSet(bytes("old"), eleven, 0),
                 new AtomicOperation.GetAndPut(eleven, 0))) {
             narrow.replies.clear();
-            narrow.call(new ClientRequest.Change(1, 1, narrow.inFiveSeconds(), KEY, operation));
+            narrow.submit(new ClientRequest.Change(1, 1, narrow.inFiveSeconds(), KEY, operation));
             assertThat(narrow.failure(Failure.BadRequest.class).detail()).contains("11 bytes");
         }
         assertThat(narrow.storage.writes).isZero();
     }
 
     @Test
-    void aCacheWithATimeToLiveGivesItToItsValues() {
+    void appliesDefaultTtlOfCache() {
         Key brief = Key.of("brief", "key");
 
-        change(brief, new AtomicOperation.Increment(1, ClientRequest.TTL_OF_CACHE));
+        change(brief, new AtomicOperation.Increment(1, ClientRequest.TTL_CACHE_DEFAULT));
 
         assertThat(bench.storage.held.get(brief))
                 .isInstanceOfSatisfying(
@@ -279,11 +282,11 @@ class ClientOperationTest {
     }
 
     @Test
-    void theBallotPromisedAheadIsNotTriedAfterAPlainWrite() {
-        Bench three = new Bench(Layouts.ring(3));
+    void doesNotUsePreparedBallotAfterPlainWrite() {
+        ShardTestBench three = new ShardTestBench(Layouts.ring(3));
         for (int change = 0; change < 2; change++) {
             increment(three);
-            three.answer(SECOND, null);
+            three.respond(SECOND, null);
             accept(three);
         }
         assertThat(three.lastTo(SECOND, PeerRequest.Accept.class).next()).isNotNull();
@@ -293,17 +296,17 @@ class ClientOperationTest {
         increment(three);
 
         assertThat(three.lastTo(SECOND, PeerRequest.class)).isInstanceOf(PeerRequest.Prepare.class);
-        three.answer(SECOND, null);
+        three.respond(SECOND, null);
         accept(three);
         assertThat(((Changed) three.result()).value()).isEqualTo(bytes("8"));
     }
 
-    private static void increment(Bench three) {
+    private static void increment(ShardTestBench three) {
         three.replies.clear();
-        three.call(new ClientRequest.Change(7, 1, three.inFiveSeconds(), KEY, new AtomicOperation.Increment(1, 0)));
+        three.submit(new ClientRequest.Change(7, 1, three.inFiveSeconds(), KEY, new AtomicOperation.Increment(1, 0)));
     }
 
-    private static void accept(Bench three) {
+    private static void accept(ShardTestBench three) {
         three.receive(
                 SECOND,
                 new PeerReply.Accepted(

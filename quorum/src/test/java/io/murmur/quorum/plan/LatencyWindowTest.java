@@ -11,13 +11,13 @@ class LatencyWindowTest {
     private final LatencyWindow window = new LatencyWindow();
 
     @Test
-    void aPeerThatHasNotAnsweredIsTriedEarlyAndHedgedLate() {
+    void unmeasuredPeerIsTriedEarlyAndHedgedLate() {
         assertThat(window.meanNanos()).isZero();
         assertThat(window.p99Nanos()).isEqualTo(50_000_000);
     }
 
     @Test
-    void the99thPercentileIsThatOfTheSamplesWithinAQuarter() {
+    void p99IsAccurateWithin25Percent() {
         Random random = new Random(1);
         long[] samples = new long[896];
         for (int i = 0; i < samples.length; i++) {
@@ -31,7 +31,7 @@ class LatencyWindowTest {
     }
 
     @Test
-    void oldSamplesFade() {
+    void oldSamplesDecay() {
         for (int i = 0; i < 2_000; i++) {
             window.record(80_000_000);
         }
@@ -44,7 +44,7 @@ class LatencyWindowTest {
     }
 
     @Test
-    void noSampleIsTooSmallOrTooLarge() {
+    void clampsExtremeSamples() {
         for (int i = 0; i < 64; i++) {
             window.record(-5);
         }

@@ -13,14 +13,16 @@ import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Every level, over every layout of up to three regions with up to three owners each, and every set of owners that may have answered. */
+/**
+ * Tests every level exhaustively, for every set of replicas in layouts of up to three regions with up to three replicas
+ * each.
+ */
 class QuorumRuleTest {
 
-    /** A placement, a level, and what the level means in words of its own. */
-    private record Case(
-            ReplicaPlan placement, Level level, QuorumRule requirement, Map<String, Integer> regions, String local) {
+    /** A plan, a level and the rule under test. */
+    private record Case(ReplicaPlan plan, Level level, QuorumRule rule, Map<String, Integer> regions, String local) {
 
-        /** The level's definition, written down once more and differently. */
+        /** Evaluates the level with an independent reference implementation. */
         boolean isMetBy(Map<String, Integer> answered) {
             int all = sum(regions);
             int got = sum(answered);
@@ -46,21 +48,21 @@ class QuorumRuleTest {
 
         Map<String, Integer> answered(int owners) {
             Map<String, Integer> byRegion = new HashMap<>();
-            for (int place = 0; place < placement.size(); place++) {
-                if ((owners & (1 << place)) != 0) {
-                    byRegion.merge(regionOf(place), 1, Integer::sum);
+            for (int index = 0; index < plan.size(); index++) {
+                if ((owners & (1 << index)) != 0) {
+                    byRegion.merge(regionOf(index), 1, Integer::sum);
                 }
             }
             return byRegion;
         }
 
-        private String regionOf(int place) {
-            for (int region = 0; region < placement.regionCount(); region++) {
-                if ((placement.region(region) & (1 << place)) != 0) {
+        private String regionOf(int index) {
+            for (int region = 0; region < plan.regionCount(); region++) {
+                if ((plan.region(region) & (1 << index)) != 0) {
                     return "r" + region;
                 }
             }
-            throw new AssertionError("in no region: " + place);
+            throw new AssertionError("in no region: " + index);
         }
 
         private static int sum(Map<String, Integer> counts) {
@@ -81,15 +83,15 @@ class QuorumRuleTest {
             for (int b = 0; b <= 3; b++) {
                 for (int c = 0; c <= (b == 0 ? 0 : 2); c++) {
                     Ring ring = Layouts.ring(a, b, c);
-                    ReplicaPlan placement = Layouts.placement(ring, 1);
+                    ReplicaPlan plan = Layouts.plan(ring, 1);
                     Map<String, Integer> regions = new HashMap<>();
-                    for (int region = 0; region < placement.regionCount(); region++) {
-                        regions.put("r" + region, Integer.bitCount(placement.region(region)));
+                    for (int region = 0; region < plan.regionCount(); region++) {
+                        regions.put("r" + region, Integer.bitCount(plan.region(region)));
                     }
                     assertThat(regions).containsEntry("r0", a);
-                    assertThat(placement.size()).isEqualTo(a + b + c);
+                    assertThat(plan.size()).isEqualTo(a + b + c);
                     for (Level level : levels()) {
-                        check.accept(new Case(placement, level, QuorumRule.of(level, placement), regions, "r0"));
+                        check.accept(new Case(plan, level, QuorumRule.of(level, plan), regions, "r0"));
                     }
                 }
             }
@@ -97,31 +99,31 @@ class QuorumRuleTest {
     }
 
     @Test
-    void aSetOfOwnersMeetsALevelExactlyWhenItsDefinitionSaysSo() {
-        forAllCases(one -> {
-            for (int owners = 0; owners <= one.placement.all(); owners++) {
-                assertThat(one.requirement.isMetBy(owners, one.placement))
-                        .as("%s of %s by %s", one.level, one.regions, one.answered(owners))
-                        .isEqualTo(one.isMetBy(one.answered(owners)));
+    void ruleMatchesReference() {
+        forAllCases(testCase -> {
+            for (int owners = 0; owners <= testCase.plan.all(); owners++) {
+                assertThat(testCase.rule.isMetBy(owners, testCase.plan))
+                        .as("%s of %s by %s", testCase.level, testCase.regions, testCase.answered(owners))
+                        .isEqualTo(testCase.isMetBy(testCase.answered(owners)));
             }
         });
     }
 
     @Test
-    void theNearestSetMeetsTheLevelWhereverOneDoesAndNoneSmallerDoes() {
+    void nearestSetIsSufficientAndMinimal() {
         Random random = new Random(1);
-        forAllCases(one -> {
-            for (int candidates = 0; candidates <= one.placement.all(); candidates++) {
-                int[] order = shuffled(one.placement.size(), random);
-                int chosen = one.requirement.nearest(candidates, order, one.placement);
+        forAllCases(testCase -> {
+            for (int candidates = 0; candidates <= testCase.plan.all(); candidates++) {
+                int[] order = shuffled(testCase.plan.size(), random);
+                int chosen = testCase.rule.nearest(candidates, order, testCase.plan);
 
                 assertThat(chosen & ~candidates).isZero();
-                assertThat(one.requirement.isMetBy(chosen, one.placement))
-                        .isEqualTo(one.requirement.isMetBy(candidates, one.placement));
-                if (one.requirement.isMetBy(chosen, one.placement)) {
-                    for (int place = 0; place < one.placement.size(); place++) {
-                        int without = chosen & ~(1 << place);
-                        assertThat(without != chosen && one.requirement.isMetBy(without, one.placement))
+                assertThat(testCase.rule.isMetBy(chosen, testCase.plan))
+                        .isEqualTo(testCase.rule.isMetBy(candidates, testCase.plan));
+                if (testCase.rule.isMetBy(chosen, testCase.plan)) {
+                    for (int index = 0; index < testCase.plan.size(); index++) {
+                        int without = chosen & ~(1 << index);
+                        assertThat(without != chosen && testCase.rule.isMetBy(without, testCase.plan))
                                 .as("one more than needed")
                                 .isFalse();
                     }
@@ -131,24 +133,24 @@ class QuorumRuleTest {
     }
 
     @Test
-    void nearerOwnersAreChosenBeforeFartherOnes() {
-        ReplicaPlan placement = Layouts.placement(Layouts.ring(3), 1);
-        QuorumRule quorum = QuorumRule.of(Level.QUORUM, placement);
+    void prefersNearerReplicas() {
+        ReplicaPlan plan = Layouts.plan(Layouts.ring(3), 1);
+        QuorumRule quorum = QuorumRule.of(Level.QUORUM, plan);
 
-        assertThat(quorum.nearest(0b111, new int[] {2, 0, 1}, placement)).isEqualTo(0b101);
-        assertThat(quorum.nearest(0b011, new int[] {2, 0, 1}, placement)).isEqualTo(0b011);
+        assertThat(quorum.nearest(0b111, new int[] {2, 0, 1}, plan)).isEqualTo(0b101);
+        assertThat(quorum.nearest(0b011, new int[] {2, 0, 1}, plan)).isEqualTo(0b011);
     }
 
     @Test
-    void anyTwoSetsThatMeetMajoritiesHaveAnOwnerInCommon() {
+    void anyTwoQuorumsIntersect() {
         for (int[] regions : new int[][] {{1}, {2}, {3}, {3, 3}, {3, 2, 1}}) {
-            ReplicaPlan placement = Layouts.placement(Layouts.ring(regions), 1);
+            ReplicaPlan plan = Layouts.plan(Layouts.ring(regions), 1);
             for (Level level : List.of(Level.QUORUM, Level.EACH_QUORUM)) {
-                QuorumRule requirement = QuorumRule.of(level, placement);
-                for (int one = 0; one <= placement.all(); one++) {
-                    for (int other = 0; other <= placement.all(); other++) {
-                        if (requirement.isMetBy(one, placement) && requirement.isMetBy(other, placement)) {
-                            assertThat(one & other).isNotZero();
+                QuorumRule rule = QuorumRule.of(level, plan);
+                for (int first = 0; first <= plan.all(); first++) {
+                    for (int other = 0; other <= plan.all(); other++) {
+                        if (rule.isMetBy(first, plan) && rule.isMetBy(other, plan)) {
+                            assertThat(first & other).isNotZero();
                         }
                     }
                 }
@@ -156,30 +158,31 @@ class QuorumRuleTest {
         }
     }
 
-    /** Owners are lost and acknowledge in any order, repeatedly; hopeless means that no set that is left would do. */
+    /** Applies random and repeated acknowledgements and failures. */
     @Test
-    void aTallyIsMetOrHopelessExactlyWhenTheOwnersSay() {
+    void responseTrackerMatchesReference() {
         Random random = new Random(2);
-        forAllCases(one -> {
-            int possible = random.nextInt(one.placement.all() + 1);
-            ResponseTracker tally = new ResponseTracker(one.placement, one.requirement, possible);
+        forAllCases(testCase -> {
+            int possible = random.nextInt(testCase.plan.all() + 1);
+            ResponseTracker responses = new ResponseTracker(testCase.plan, testCase.rule, possible);
             int acknowledged = 0;
-            int lost = one.placement.all() & ~possible;
+            int lost = testCase.plan.all() & ~possible;
             for (int step = 0; step < 12; step++) {
-                int place = random.nextInt(one.placement.size());
-                int bit = 1 << place;
+                int index = random.nextInt(testCase.plan.size());
+                int bit = 1 << index;
                 if (random.nextBoolean()) {
-                    tally.acknowledge(place);
+                    responses.acknowledge(index);
                     acknowledged |= bit;
                     lost &= ~bit;
                 } else {
-                    tally.lose(place);
+                    responses.markFailed(index);
                     lost |= bit & ~acknowledged;
                 }
-                assertThat(tally.acknowledged()).isEqualTo(acknowledged);
-                assertThat(tally.isMet()).isEqualTo(one.isMetBy(one.answered(acknowledged)));
-                assertThat(tally.isHopeless()).isEqualTo(!one.isMetBy(one.answered(one.placement.all() & ~lost)));
-                assertThat(tally.counted()).isLessThanOrEqualTo(Integer.bitCount(acknowledged));
+                assertThat(responses.acknowledged()).isEqualTo(acknowledged);
+                assertThat(responses.isMet()).isEqualTo(testCase.isMetBy(testCase.answered(acknowledged)));
+                assertThat(responses.cannotSucceed())
+                        .isEqualTo(!testCase.isMetBy(testCase.answered(testCase.plan.all() & ~lost)));
+                assertThat(responses.counted()).isLessThanOrEqualTo(Integer.bitCount(acknowledged));
             }
         });
     }

@@ -13,54 +13,54 @@ import org.junit.jupiter.api.Test;
 class ReplicaPlanTest {
 
     @Test
-    void placesAreInTheRingsOrderOfPreference() {
+    void indexesFollowRingPreferenceOrder() {
         Ring ring = Layouts.ring(3, 2);
 
         for (int partition = 0; partition < ring.partitions(); partition++) {
-            ReplicaPlan placement = new ReplicaPlan(ring, partition, 3, node(1));
+            ReplicaPlan plan = new ReplicaPlan(ring, partition, 3, node(1));
 
-            assertThat(placement.owners()).isEqualTo(ring.owners(partition));
-            for (int place = 0; place < placement.size(); place++) {
-                assertThat(placement.placeOf(placement.node(place))).isEqualTo(place);
+            assertThat(plan.owners()).isEqualTo(ring.owners(partition));
+            for (int index = 0; index < plan.size(); index++) {
+                assertThat(plan.indexOf(plan.node(index))).isEqualTo(index);
             }
-            assertThat(placement.node(placement.self())).isEqualTo(node(1));
-            assertThat(placement.placeOf(node(9))).isEqualTo(-1);
-            assertThat(placement.epoch()).isEqualTo(ring.epoch());
+            assertThat(plan.node(plan.self())).isEqualTo(node(1));
+            assertThat(plan.indexOf(node(9))).isEqualTo(-1);
+            assertThat(plan.epoch()).isEqualTo(ring.epoch());
         }
     }
 
     @Test
-    void aCacheWithFewerReplicasHasFewerOwnersInEachRegion() {
-        ReplicaPlan placement = new ReplicaPlan(Layouts.ring(3, 2), 0, 1, node(1));
+    void replicationFactorAppliesPerRegion() {
+        ReplicaPlan plan = new ReplicaPlan(Layouts.ring(3, 2), 0, 1, node(1));
 
-        assertThat(placement.size()).isEqualTo(2);
-        assertThat(regions(placement)).containsExactlyInAnyOrder(0b01, 0b10);
+        assertThat(plan.size()).isEqualTo(2);
+        assertThat(regions(plan)).containsExactlyInAnyOrder(0b01, 0b10);
     }
 
     @Test
-    void everyOwnerIsInOneRegionAndTheCoordinatorsComesFirst() {
+    void regionsAreDisjointAndLocalRegionIsFirst() {
         Ring ring = Layouts.ring(3, 2, 1);
-        ReplicaPlan placement = new ReplicaPlan(ring, 0, 3, node(4));
+        ReplicaPlan plan = new ReplicaPlan(ring, 0, 3, node(4));
 
-        assertThat(regions(placement)).hasSize(3);
-        assertThat(placement.region(0)).isEqualTo(1 << placement.placeOf(node(4)) | 1 << placement.placeOf(node(5)));
+        assertThat(regions(plan)).hasSize(3);
+        assertThat(plan.region(0)).isEqualTo(1 << plan.indexOf(node(4)) | 1 << plan.indexOf(node(5)));
         int union = 0;
-        for (int mask : regions(placement)) {
+        for (int mask : regions(plan)) {
             assertThat(union & mask).isZero();
             union |= mask;
         }
-        assertThat(union).isEqualTo(placement.all());
+        assertThat(union).isEqualTo(plan.all());
     }
 
     @Test
-    void theCoordinatorsZoneIsOneOfItsRegionAlone() {
-        ReplicaPlan placement = new ReplicaPlan(Layouts.zones(), 0, 3, node(1));
+    void localZoneExcludesOtherRegions() {
+        ReplicaPlan plan = new ReplicaPlan(Layouts.zones(), 0, 3, node(1));
 
-        assertThat(placement.localZone()).isEqualTo(1 << placement.placeOf(node(1)) | 1 << placement.placeOf(node(3)));
+        assertThat(plan.localZone()).isEqualTo(1 << plan.indexOf(node(1)) | 1 << plan.indexOf(node(3)));
     }
 
     @Test
-    void whoseRegionHasNoOwnersHasNoneLocally() {
+    void localRegionMayHaveNoReplicas() {
         ReplicaPlan outside = new ReplicaPlan(Layouts.withoutOwnersInFirstRegion(), 0, 3, node(1));
         ReplicaPlan stranger = new ReplicaPlan(Layouts.ring(3), 0, 3, node(9));
 
@@ -71,9 +71,9 @@ class ReplicaPlanTest {
         assertThat(stranger.localZone()).isZero();
     }
 
-    /** Rings follow one another while other partitions move; this one's requests must go on being served. */
+    /** Moves of other partitions advance the ring's epoch, which must not invalidate this partition's requests. */
     @Test
-    void theEpochIsThatSinceWhichThePartitionHasBeenSo() {
+    void epochIsLastOwnershipChangeOfPartition() {
         Ring ring = Layouts.moving(5, Layouts.members(4), Layouts.nodes(1, 2, 3), Layouts.nodes(1, 2, 4));
         Ring later = new Ring(
                 9,
@@ -85,30 +85,30 @@ class ReplicaPlanTest {
                 Collections.nCopies(ring.partitions(), 5L),
                 ring.transition());
 
-        assertThat(Layouts.placement(later, 1).epoch()).isEqualTo(5);
+        assertThat(Layouts.plan(later, 1).epoch()).isEqualTo(5);
     }
 
     @Test
-    void whoIsToBeAnOwnerHasAPlaceBehindTheOwners() {
-        ReplicaPlan placement = Layouts.placement(
+    void incomingOwnersFollowCurrentOwners() {
+        ReplicaPlan plan = Layouts.plan(
                 Layouts.moving(2, Layouts.members(3, 2), Layouts.nodes(1, 2, 4), Layouts.nodes(5, 2, 3)), 5);
 
-        assertThat(placement.owners()).isEqualTo(Layouts.nodes(1, 2, 4, 5, 3));
-        assertThat(placement.self()).isEqualTo(3);
-        assertThat(lists(placement)).containsExactly(0b00111, 0b11010);
-        assertThat(regions(placement)).containsExactly(0b01100, 0b10011);
+        assertThat(plan.owners()).isEqualTo(Layouts.nodes(1, 2, 4, 5, 3));
+        assertThat(plan.self()).isEqualTo(3);
+        assertThat(lists(plan)).containsExactly(0b00111, 0b11010);
+        assertThat(regions(plan)).containsExactly(0b01100, 0b10011);
     }
 
     @Test
-    void ownersThatOnlyChangeTheirOrderAreOneList() {
-        ReplicaPlan placement = Layouts.placement(
-                Layouts.moving(2, Layouts.members(3), Layouts.nodes(1, 2, 3), Layouts.nodes(3, 1, 2)), 1);
+    void reorderedOwnersFormOneList() {
+        ReplicaPlan plan =
+                Layouts.plan(Layouts.moving(2, Layouts.members(3), Layouts.nodes(1, 2, 3), Layouts.nodes(3, 1, 2)), 1);
 
-        assertThat(lists(placement)).containsExactly(0b111);
+        assertThat(lists(plan)).containsExactly(0b111);
     }
 
     @Test
-    void moreOwnersThanFitAMaskAreRefused() {
+    void rejectsMoreReplicasThanFitBitMask() {
         Ring ring = Layouts.ring(32);
 
         assertThatThrownBy(() -> new ReplicaPlan(ring, 0, 32, node(1))).hasMessageContaining("32 owners");

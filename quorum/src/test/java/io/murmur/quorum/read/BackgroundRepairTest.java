@@ -1,10 +1,10 @@
 package io.murmur.quorum.read;
 
-import static io.murmur.quorum.Bench.KEY;
-import static io.murmur.quorum.Bench.SECOND;
-import static io.murmur.quorum.Bench.THIRD;
-import static io.murmur.quorum.Bench.WALL_MILLIS;
-import static io.murmur.quorum.Bench.live;
+import static io.murmur.quorum.ShardTestBench.KEY;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
+import static io.murmur.quorum.ShardTestBench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerRequest.Read;
@@ -14,128 +14,130 @@ import io.murmur.model.Cell;
 import io.murmur.model.Level;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Failure;
-import io.murmur.quorum.Bench;
 import io.murmur.quorum.Layouts;
+import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a read at ONE finds out about the other owners after it has answered, when it is one of the sample. */
+/** Tests the background read repair that follows a sampled read at ONE. */
 class BackgroundRepairTest {
 
     private static final Cell OLD = live(WALL_MILLIS, "old");
     private static final Cell NEW = live(WALL_MILLIS + 5, "new");
 
-    private final Bench bench = sampling(1);
+    private final ShardTestBench bench = sampling(1);
 
-    private static Bench sampling(double share) {
-        return new Bench(Layouts.ring(3), s -> Bench.withHedgeShare(Bench.withBackgroundRepairShare(s, share), 0));
+    private static ShardTestBench sampling(double share) {
+        return new ShardTestBench(
+                Layouts.ring(3),
+                s -> ShardTestBench.withHedgeShare(ShardTestBench.withBackgroundRepairShare(s, share), 0));
     }
 
     @Test
-    void aStaleOwnerIsMendedAfterTheAnswer() {
+    void repairsStaleReplicaAfterReadCompletes() {
         bench.storage.held.put(KEY, NEW);
 
         bench.get(Level.ONE);
 
-        assertThat(bench.value()).as("at once").isEqualTo("new");
+        assertThat(bench.value()).as("result before any repair").isEqualTo("new");
         assertThat(bench.sentTo(SECOND, ReadDigest.class)).hasSize(1);
-        bench.answer(SECOND, OLD);
-        bench.answer(THIRD, NEW);
+        bench.respond(SECOND, OLD);
+        bench.respond(THIRD, NEW);
         assertThat(bench.lastTo(SECOND, Write.class).cell()).isEqualTo(NEW);
         assertThat(bench.sentTo(THIRD, Write.class)).isEmpty();
         assertThat(bench.shard.statistics().backgroundRepairs()).isEqualTo(1);
-        assertThatNothingIsLeft();
+        assertNoPendingWork();
     }
 
     @Test
-    void anOwnerWithoutTheKeyIsMended() {
+    void repairsReplicaThatLacksKey() {
         bench.storage.held.put(KEY, NEW);
         bench.get(Level.ONE);
 
-        bench.answer(SECOND, null);
-        bench.answer(THIRD, NEW);
+        bench.respond(SECOND, null);
+        bench.respond(THIRD, NEW);
 
         assertThat(bench.lastTo(SECOND, Write.class).cell()).isEqualTo(NEW);
     }
 
     @Test
-    void anAnswerThatWasStaleIsMendedAtWhoeverGaveItAndAtThoseLikeIt() {
+    void repairsAllStaleReplicasAfterStaleRead() {
         bench.storage.held.put(KEY, OLD);
         bench.get(Level.ONE);
         assertThat(bench.value()).isEqualTo("old");
-        bench.answer(SECOND, OLD);
+        bench.respond(SECOND, OLD);
 
-        bench.answer(THIRD, NEW);
+        bench.respond(THIRD, NEW);
 
         assertThat(bench.sentTo(THIRD, Read.class)).hasSize(1);
-        bench.answer(THIRD, NEW);
+        bench.respond(THIRD, NEW);
         assertThat(bench.storage.held.get(KEY)).isEqualTo(NEW);
         assertThat(bench.lastTo(SECOND, Write.class).cell()).isEqualTo(NEW);
         assertThat(bench.sentTo(THIRD, Write.class)).isEmpty();
         assertThat(bench.shard.statistics().backgroundRepairs()).isEqualTo(2);
-        assertThatNothingIsLeft();
+        assertNoPendingWork();
     }
 
     @Test
-    void anOwnerThatWasMendedBeforeAGreaterCellCameUpIsMendedAgain() {
+    void repairsReplicaAgainWhenNewerCellAppears() {
         Cell newest = live(WALL_MILLIS + 9, "newest");
         bench.storage.held.put(KEY, NEW);
         bench.get(Level.ONE);
-        bench.answer(SECOND, OLD);
-        bench.answer(THIRD, newest);
-        bench.answer(THIRD, newest);
+        bench.respond(SECOND, OLD);
+        bench.respond(THIRD, newest);
+        bench.respond(THIRD, newest);
 
         assertThat(bench.sentTo(SECOND, Write.class)).extracting(Write::cell).containsExactly(NEW, newest);
         assertThat(bench.storage.held.get(KEY)).isEqualTo(newest);
     }
 
     @Test
-    void whatTheAnsweringOwnerHasNeverHeardOfIsFound() {
+    void repairsLocalReplicaAfterMiss() {
         bench.get(Level.LOCAL_ONE);
         assertThat(bench.value()).isNull();
-        bench.answer(SECOND, null);
-        bench.answer(THIRD, NEW);
-        bench.answer(THIRD, NEW);
+        bench.respond(SECOND, null);
+        bench.respond(THIRD, NEW);
+        bench.respond(THIRD, NEW);
 
         assertThat(bench.storage.held.get(KEY)).isEqualTo(NEW);
         assertThat(bench.lastTo(SECOND, Write.class).cell()).isEqualTo(NEW);
     }
 
     @Test
-    void ownersThatAgreeAreLeftAlone() {
+    void doesNotRepairMatchingReplicas() {
         bench.storage.held.put(KEY, NEW);
         bench.get(new Level.Count(1));
-        bench.answer(SECOND, NEW);
-        bench.answer(THIRD, NEW);
+        bench.respond(SECOND, NEW);
+        bench.respond(THIRD, NEW);
 
         assertThat(bench.sentTo(SECOND, Write.class)).isEmpty();
         assertThat(bench.sentTo(THIRD, Write.class)).isEmpty();
         assertThat(bench.storage.writes).isZero();
-        assertThatNothingIsLeft();
+        assertNoPendingWork();
     }
 
     @Test
-    void deadOwnersAreNotAskedAndSilentOnesAreGivenUpAtTheDeadline() {
+    void skipsDeadReplicasAndStopsWaitingAtDeadline() {
         bench.dead.add(SECOND);
         bench.get(Level.ONE);
         assertThat(bench.sentTo(SECOND, ReadDigest.class)).isEmpty();
         assertThat(bench.sentTo(THIRD, ReadDigest.class)).hasSize(1);
 
-        bench.pass(Duration.ofMillis(500));
+        bench.advance(Duration.ofMillis(500));
 
-        assertThatNothingIsLeft();
+        assertNoPendingWork();
     }
 
     @Test
-    void anOwnerThatRefusesToTellIsLeftAlone() {
+    void doesNotRepairReplicaThatRejectsRead() {
         bench.storage.held.put(KEY, NEW);
         bench.get(Level.ONE);
-        bench.refuse(SECOND, new Failure.Overloaded("there"));
-        bench.answer(THIRD, NEW);
+        bench.reject(SECOND, new Failure.Overloaded("there"));
+        bench.respond(THIRD, NEW);
 
         assertThat(bench.sentTo(SECOND, Write.class)).isEmpty();
-        assertThatNothingIsLeft();
+        assertNoPendingWork();
     }
 
     @Test
@@ -148,8 +150,8 @@ class BackgroundRepairTest {
     }
 
     @Test
-    void theSampleIsTheShareThatWasAskedFor() {
-        Bench some = sampling(0.1);
+    void samplesConfiguredFractionOfReads() {
+        ShardTestBench some = sampling(0.1);
         for (int i = 0; i < 2_000; i++) {
             some.get(Level.ONE);
         }
@@ -158,14 +160,14 @@ class BackgroundRepairTest {
         assertThat(some.replies).hasSize(2_000).allMatch(reply -> reply instanceof ClientReply.One);
         assertThat(sampled).isBetween(150, 250);
         assertThat(sampling(0).shard.statistics().backgroundRepairs()).isZero();
-        Bench none = sampling(0);
+        ShardTestBench none = sampling(0);
         none.get(Level.ONE);
         assertThat(none.sent).isEqualTo(List.of());
     }
 
-    private void assertThatNothingIsLeft() {
+    private void assertNoPendingWork() {
         assertThat(bench.shard.pendingCalls()).isZero();
         assertThat(bench.calls.size()).isZero();
-        assertThat(bench.timersWaiting()).isZero();
+        assertThat(bench.pendingTimers()).isZero();
     }
 }

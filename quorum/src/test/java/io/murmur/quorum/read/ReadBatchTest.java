@@ -1,12 +1,12 @@
 package io.murmur.quorum.read;
 
-import static io.murmur.quorum.Bench.KEY;
-import static io.murmur.quorum.Bench.SECOND;
-import static io.murmur.quorum.Bench.SELF;
-import static io.murmur.quorum.Bench.THIRD;
-import static io.murmur.quorum.Bench.WALL_MILLIS;
-import static io.murmur.quorum.Bench.live;
-import static io.murmur.quorum.Bench.version;
+import static io.murmur.quorum.ShardTestBench.KEY;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.SELF;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
+import static io.murmur.quorum.ShardTestBench.live;
+import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -21,46 +21,46 @@ import io.murmur.model.Level;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
-import io.murmur.quorum.Bench;
+import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Reads at QUORUM of cells that the coordinator has in memory, and what the other owner does with them. */
+/** Tests batched QUORUM reads of in-memory cells, on both the coordinator and the peer replica. */
 class ReadBatchTest {
 
     private static final Cell.Live HELD = live(WALL_MILLIS, "held");
     private static final Cell.Live NEWER = live(WALL_MILLIS + 1, "newer");
     private static final Duration UNTIL_HEDGED = Duration.ofMillis(50);
 
-    private final Bench bench = new Bench();
+    private final ShardTestBench bench = new ShardTestBench();
 
     @BeforeEach
-    void hold() {
+    void storeCellInMemory() {
         bench.storage.isInMemory = true;
         bench.storage.held.put(KEY, HELD);
     }
 
     private CompareDigests read(int times) {
         IntStream.range(0, times).forEach(ignored -> bench.get(Level.QUORUM));
-        bench.pass(Duration.ZERO);
+        bench.advance(Duration.ZERO);
         return bench.lastTo(SECOND, CompareDigests.class);
     }
 
-    private void compared(CompareDigests asked, long same, long others) {
-        bench.receive(SECOND, new DigestsCompared(asked.id(), 1, same, others));
+    private void compared(CompareDigests request, long same, long others) {
+        bench.receive(SECOND, new DigestsCompared(request.id(), 1, same, others));
     }
 
     @Test
-    void theReadsOfOneTurnAreOneMessageAndAreAnsweredByOne() {
-        CompareDigests asked = read(3);
+    void readsOfOneIterationShareRequestAndReply() {
+        CompareDigests request = read(3);
         assertThat(bench.sent).hasSize(1);
-        assertThat(asked.reads()).extracting(CompareDigests.Read::expected).containsOnly(Digest.of(HELD));
+        assertThat(request.reads()).extracting(CompareDigests.Read::expected).containsOnly(Digest.of(HELD));
         assertThat(bench.shard.pendingCalls()).isEqualTo(3);
 
-        compared(asked, 0b111, 0);
+        compared(request, 0b111, 0);
 
         assertThat(bench.replies).hasSize(3);
         assertThat(bench.shard.statistics().reads()).isEqualTo(3);
@@ -69,35 +69,35 @@ class ReadBatchTest {
     }
 
     @Test
-    void moreReadsThanAReplyHasBitsAreSeveralMessages() {
+    void splitsBatchAtMaxReads() {
         read(CompareDigests.MAX_READS + 1);
 
-        List<CompareDigests> asked = bench.sentTo(SECOND, CompareDigests.class);
-        assertThat(asked).extracting(one -> one.reads().size()).containsExactly(CompareDigests.MAX_READS, 1);
-        asked.forEach(one -> compared(one, -1, 0));
+        List<CompareDigests> request = bench.sentTo(SECOND, CompareDigests.class);
+        assertThat(request).extracting(one -> one.reads().size()).containsExactly(CompareDigests.MAX_READS, 1);
+        request.forEach(one -> compared(one, -1, 0));
         assertThat(bench.replies).hasSize(CompareDigests.MAX_READS + 1);
     }
 
     @Test
-    void eachShardOfTheOwnerAnswersItsOwnReadsAndWhatComesTwiceCountsOnce() {
-        CompareDigests asked = read(2);
+    void combinesPartialRepliesAndIgnoresDuplicates() {
+        CompareDigests request = read(2);
 
-        compared(asked, 0b10, 0);
-        compared(asked, 0b10, 0);
+        compared(request, 0b10, 0);
+        compared(request, 0b10, 0);
         assertThat(bench.replies).hasSize(1);
 
-        compared(asked, 0b01, 0);
+        compared(request, 0b01, 0);
         assertThat(bench.replies).hasSize(2);
     }
 
     @Test
-    void aReadThatFindsSomethingElseGoesOnWithTheOwnersOwnReply() {
-        CompareDigests asked = read(1);
+    void mismatchedReadContinuesIndividually() {
+        CompareDigests request = read(1);
 
-        compared(asked, 0, 1);
+        compared(request, 0, 1);
         assertThat(bench.replies).isEmpty();
-        bench.answer(SECOND, asked.request(asked.reads().get(0)), NEWER);
-        bench.answer(SECOND, NEWER);
+        bench.respond(SECOND, request.request(request.reads().get(0)), NEWER);
+        bench.respond(SECOND, NEWER);
 
         assertThat(bench.value()).isEqualTo("newer");
         assertThat(bench.storage.held).containsEntry(KEY, NEWER);
@@ -105,77 +105,77 @@ class ReadBatchTest {
     }
 
     @Test
-    void aSilentOwnerIsHedgedAsSoonAsForAReadThatGoesAlone() {
+    void hedgesBatchedReadAfterUsualDelay() {
         read(1);
 
-        bench.pass(UNTIL_HEDGED);
-        bench.answer(THIRD, HELD);
+        bench.advance(UNTIL_HEDGED);
+        bench.respond(THIRD, HELD);
 
         assertThat(bench.value()).isEqualTo("held");
         assertThat(bench.shard.statistics().hedges()).isEqualTo(1);
-        bench.pass(Duration.ofSeconds(1));
-        assertThat(bench.calls.size()).as("nobody waits for the silent one").isZero();
+        bench.advance(Duration.ofSeconds(1));
+        assertThat(bench.calls.size()).as("pending requests after the deadline").isZero();
     }
 
     @Test
-    void aLateAnswerStillCountsAndTheSlowCallHasItsTrack() {
-        CompareDigests asked = read(1);
-        bench.pass(UNTIL_HEDGED.plusMillis(1));
+    void lateReplyCountsAndIsTraced() {
+        CompareDigests request = read(1);
+        bench.advance(UNTIL_HEDGED.plusMillis(1));
 
-        compared(asked, 1, 0);
+        compared(request, 1, 0);
 
         assertThat(bench.value()).isEqualTo("held");
-        assertThat(bench.shard.slow().get(0).steps())
-                .extracting(Trace.Step::node, Trace.Step::answeredMicros)
+        assertThat(bench.shard.slowTraces().get(0).steps())
+                .extracting(Trace.Step::node, Trace.Step::respondedMicros)
                 .contains(tuple(SELF, 0), tuple(SECOND, 51_000));
     }
 
     @Test
-    void aCallThatWasSlowWhileThisNodeStoodStillHasItsTrackToo() {
-        CompareDigests asked = read(1);
+    void readDelayedByStallIsTraced() {
+        CompareDigests request = read(1);
         bench.freeze(Duration.ofMillis(60));
 
-        compared(asked, 1, 0);
+        compared(request, 1, 0);
 
         assertThat(bench.value()).isEqualTo("held");
-        assertThat(bench.shard.slow()).hasSize(1);
+        assertThat(bench.shard.slowTraces()).hasSize(1);
     }
 
     @Test
-    void whenTheMessageCannotBeSentAnotherOwnerIsAskedAtOnce() {
-        CompareDigests asked = read(1);
+    void triesAnotherReplicaWhenBatchIsRejected() {
+        CompareDigests request = read(1);
 
-        bench.receive(SECOND, new PeerReply.Refused(asked.id(), 1, new Failure.Overloaded("too much waits")));
-        bench.answer(THIRD, HELD);
+        bench.receive(SECOND, new PeerReply.Refused(request.id(), 1, new Failure.Overloaded("queue full")));
+        bench.respond(THIRD, HELD);
 
         assertThat(bench.value()).isEqualTo("held");
     }
 
     @Test
-    void aReadThatNobodyAnswersEndsAtItsOwnDeadline() {
-        bench.call(new ClientRequest.Get(1, 1, bench.nanos() + 5_000_000, KEY, Level.QUORUM));
+    void batchedReadTimesOutAtItsOwnDeadline() {
+        bench.submit(new ClientRequest.Get(1, 1, bench.nanos() + 5_000_000, KEY, Level.QUORUM));
 
-        bench.pass(Duration.ofMillis(5));
+        bench.advance(Duration.ofMillis(5));
 
         assertThat(bench.failure(Failure.Timeout.class).acknowledged()).isEqualTo(1);
     }
 
     @Test
-    void aReadWhoseTimeIsOverHasNoOtherOneHedged() {
-        bench.call(new ClientRequest.Get(100, 1, bench.nanos(), KEY, Level.QUORUM));
+    void expiredReadDoesNotTriggerHedgesForOthers() {
+        bench.submit(new ClientRequest.Get(100, 1, bench.nanos(), KEY, Level.QUORUM));
 
-        CompareDigests asked = read(1);
-        bench.pass(Duration.ofMillis(1));
-        compared(asked, 0b11, 0);
+        CompareDigests request = read(1);
+        bench.advance(Duration.ofMillis(1));
+        compared(request, 0b11, 0);
 
         assertThat(bench.replies).hasSize(2);
         assertThat(bench.sentTo(THIRD, PeerRequest.class)).isEmpty();
     }
 
     @Test
-    void aCallerThatThrowsCostsTheOthersNothing() {
+    void throwingCallbackDoesNotAffectOtherReads() {
         bench.shard.coordinate(new ClientRequest.Get(100, 1, bench.inFiveSeconds(), KEY, Level.QUORUM), reply -> {
-            throw new IllegalStateException("told so");
+            throw new IllegalStateException("injected fault");
         });
 
         compared(read(1), 0b11, 0);
@@ -185,7 +185,7 @@ class ReadBatchTest {
     }
 
     @Test
-    void aWriteDoesNotOvertakeTheReadsBeforeIt() {
+    void writeDoesNotOvertakeEarlierReads() {
         bench.get(Level.QUORUM);
         bench.put("later", Level.QUORUM);
 
@@ -194,7 +194,7 @@ class ReadBatchTest {
     }
 
     @Test
-    void aProbeOfAnotherOwnerIsOneRead() {
+    void probeBatchContainsOneRead() {
         for (int turn = 0; turn < 300; turn++) {
             compared(read(3), 0b111, 0);
         }
@@ -205,13 +205,13 @@ class ReadBatchTest {
     }
 
     @Test
-    void anOwnerSaysWhichDigestsAreTheSameBeforeItAnswersTheOtherReads() {
+    void replicaSendsMatchMaskBeforeIndividualReplies() {
         Key absent = Key.of("cache", "absent");
 
         compare(expecting(11, KEY, HELD), expecting(12, KEY, NEWER), expecting(13, absent, HELD));
 
         assertThat(bench.sent)
-                .extracting(Bench.Sent::message)
+                .extracting(ShardTestBench.Sent::message)
                 .containsExactly(
                         new DigestsCompared(10, 1, 0b001, 0b110),
                         new PeerReply.DigestReply(12, 1, Digest.of(HELD)),
@@ -219,7 +219,7 @@ class ReadBatchTest {
     }
 
     @Test
-    void aReadThatHasToWaitAtTheOwnerHoldsUpNoOtherAndIsAnsweredLater() {
+    void slowStorageReadDoesNotDelayMatchMask() {
         bench.storage.isSlow = true;
 
         compare(expecting(11, KEY, HELD));
@@ -230,7 +230,7 @@ class ReadBatchTest {
     }
 
     @Test
-    void aCellThatAnAtomicOperationMayMissIsTheSameAtNeitherSide() {
+    void unsettledCellBypassesBatchingOnBothSides() {
         bench.storage.held.clear();
         bench.receive(
                 THIRD,
@@ -239,11 +239,11 @@ class ReadBatchTest {
 
         compare(expecting(11, KEY, HELD));
         bench.get(Level.QUORUM);
-        bench.pass(Duration.ZERO);
+        bench.advance(Duration.ZERO);
 
-        assertThat(bench.lastTo(SECOND, DigestsCompared.class).same()).isZero();
-        assertThat(bench.lastTo(SECOND, PeerReply.DigestReply.class).standing())
-                .isEqualTo(PeerReply.Standing.UNSETTLED);
+        assertThat(bench.lastTo(SECOND, DigestsCompared.class).matching()).isZero();
+        assertThat(bench.lastTo(SECOND, PeerReply.DigestReply.class).settledState())
+                .isEqualTo(PeerReply.SettledState.UNSETTLED);
         assertThat(bench.sentTo(SECOND, CompareDigests.class)).isEmpty();
         assertThat(bench.sentTo(SECOND, PeerRequest.ReadDigest.class)).hasSize(1);
     }

@@ -1,10 +1,10 @@
 package io.murmur.quorum.read;
 
-import static io.murmur.quorum.Bench.KEY;
-import static io.murmur.quorum.Bench.SECOND;
-import static io.murmur.quorum.Bench.THIRD;
-import static io.murmur.quorum.Bench.WALL_MILLIS;
-import static io.murmur.quorum.Bench.live;
+import static io.murmur.quorum.ShardTestBench.KEY;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
+import static io.murmur.quorum.ShardTestBench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage.StorageFault;
@@ -19,22 +19,22 @@ import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
-import io.murmur.quorum.Bench;
 import io.murmur.quorum.Layouts;
+import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A read of owners that agree, or that cannot answer, as its coordinator sees it. */
+/** Tests the coordinator's side of reads whose replicas agree or fail. */
 class ReadsTest {
 
-    /** The owners of the second region where both have three. */
-    private static final Set<NodeId> FAR = Set.of(Layouts.node(4), Layouts.node(5), Layouts.node(6));
+    /** The replicas of the remote region in a ring with two regions of three nodes. */
+    private static final Set<NodeId> REMOTE_REGION = Set.of(Layouts.node(4), Layouts.node(5), Layouts.node(6));
 
-    private final Bench bench = new Bench();
+    private final ShardTestBench bench = new ShardTestBench();
 
     @Test
-    void theNearestOwnerIsAskedForTheCellAndAsManyOthersAsTheLevelNeedsForDigests() {
+    void readsCellFromNearestReplicaAndDigestsFromOthers() {
         Cell.Live cell = live(WALL_MILLIS, "value");
         bench.storage.held.put(KEY, cell);
 
@@ -44,24 +44,24 @@ class ReadsTest {
         assertThat(bench.sent).hasSize(1);
         assertThat(bench.replies).isEmpty();
         assertThat(bench.lastTo(SECOND, ReadDigest.class).key()).isEqualTo(KEY);
-        bench.answer(SECOND, cell);
+        bench.respond(SECOND, cell);
         assertThat(bench.result()).isEqualTo(new Value(cell, cell.version(), 2));
         assertThat(bench.shard.pendingCalls()).isZero();
     }
 
     @Test
-    void atOneTheOwnCopyIsTheAnswerAndNobodyIsAsked() {
+    void readAtOneUsesOnlyLocalReplica() {
         bench.storage.held.put(KEY, live(WALL_MILLIS, "value"));
 
         bench.get(Level.ONE);
 
         assertThat(bench.value()).isEqualTo("value");
         assertThat(bench.sent).isEmpty();
-        assertThat(bench.timersWaiting()).isZero();
+        assertThat(bench.pendingTimers()).isZero();
     }
 
     @Test
-    void atOneWhatMemoryHoldsIsTheAnswerWithoutARequestToAnyReplica() {
+    void readAtOneIsServedFromMemory() {
         bench.storage.isInMemory = true;
         bench.storage.held.put(KEY, live(WALL_MILLIS, "value"));
 
@@ -75,44 +75,45 @@ class ReadsTest {
     }
 
     @Test
-    void whatMemoryHoldsIsOneAnswerAmongThoseThatALevelNeeds() {
+    void inMemoryCellCountsAsOneReplica() {
         Cell.Live cell = live(WALL_MILLIS, "value");
         bench.storage.isInMemory = true;
         bench.storage.held.put(KEY, cell);
 
         bench.get(Level.ALL);
-        bench.answer(SECOND, cell);
+        bench.respond(SECOND, cell);
 
         assertThat(bench.replies).isEmpty();
-        bench.answer(THIRD, cell);
+        bench.respond(THIRD, cell);
         assertThat(bench.result()).isEqualTo(new Value(cell, cell.version(), 3));
     }
 
     @Test
-    void whatMemoryHoldsExpiresAsAnyValue() {
-        Cell.Live cell = new Cell.Live(Bench.version(WALL_MILLIS, THIRD), WALL_MILLIS + 10, Bench.bytes("value"));
+    void inMemoryValueExpires() {
+        Cell.Live cell = new Cell.Live(
+                ShardTestBench.version(WALL_MILLIS, THIRD), WALL_MILLIS + 10, ShardTestBench.bytes("value"));
         bench.storage.isInMemory = true;
         bench.storage.held.put(KEY, cell);
 
-        bench.pass(Duration.ofMillis(10));
+        bench.advance(Duration.ofMillis(10));
         bench.get(Level.ONE);
 
         assertThat(bench.result()).isEqualTo(new Value(null, cell.version(), 1));
     }
 
     @Test
-    void aKeyThatNoOwnerHoldsIsAnAnswerAndNoDisagreement() {
+    void absentKeyIsNotDigestMismatch() {
         bench.get(Level.ALL);
-        bench.answer(SECOND, null);
-        bench.answer(THIRD, null);
+        bench.respond(SECOND, null);
+        bench.respond(THIRD, null);
 
         assertThat(bench.result()).isEqualTo(new Value(null, null, 3));
         assertThat(bench.shard.statistics().digestMismatches()).isZero();
     }
 
     @Test
-    void aDeletedKeyHasNoValueButTheVersionOfItsDeletion() {
-        Cell.Tombstone tombstone = new Cell.Tombstone(Bench.version(WALL_MILLIS, THIRD));
+    void deletedKeyReturnsTombstoneVersion() {
+        Cell.Tombstone tombstone = new Cell.Tombstone(ShardTestBench.version(WALL_MILLIS, THIRD));
         bench.storage.held.put(KEY, tombstone);
 
         bench.get(Level.ONE);
@@ -121,32 +122,33 @@ class ReadsTest {
     }
 
     @Test
-    void aValueIsThereUntilTheMomentItExpires() {
-        Cell.Live cell = new Cell.Live(Bench.version(WALL_MILLIS, THIRD), WALL_MILLIS + 10, Bench.bytes("value"));
+    void valueIsVisibleUntilExpiry() {
+        Cell.Live cell = new Cell.Live(
+                ShardTestBench.version(WALL_MILLIS, THIRD), WALL_MILLIS + 10, ShardTestBench.bytes("value"));
         bench.storage.held.put(KEY, cell);
 
-        bench.pass(Duration.ofMillis(9));
+        bench.advance(Duration.ofMillis(9));
         bench.get(Level.ONE);
         assertThat(bench.value()).isEqualTo("value");
         bench.replies.clear();
-        bench.pass(Duration.ofMillis(1));
+        bench.advance(Duration.ofMillis(1));
         bench.get(Level.ONE);
 
         assertThat(bench.result()).isEqualTo(new Value(null, cell.version(), 1));
     }
 
     @Test
-    void anOwnerCountsOnceHoweverOftenItsAnswerComes() {
+    void duplicateReplyCountsOnce() {
         bench.get(Level.ALL);
 
-        bench.answer(SECOND, null);
-        bench.answer(SECOND, null);
+        bench.respond(SECOND, null);
+        bench.respond(SECOND, null);
 
         assertThat(bench.replies).isEmpty();
     }
 
     @Test
-    void answersOfStrangersAndToOtherRequestsCountForNothing() {
+    void ignoresUnrelatedReplies() {
         bench.get(Level.QUORUM);
         long id = bench.lastTo(SECOND, ReadDigest.class).id();
 
@@ -159,36 +161,36 @@ class ReadsTest {
     }
 
     @Test
-    void lateAnswersAreIgnored() {
+    void ignoresLateReplies() {
         bench.get(Level.QUORUM);
-        bench.answer(SECOND, null);
+        bench.respond(SECOND, null);
 
-        bench.answer(SECOND, live(WALL_MILLIS, "late"));
-        bench.pass(Duration.ofSeconds(2));
+        bench.respond(SECOND, live(WALL_MILLIS, "late"));
+        bench.advance(Duration.ofSeconds(2));
 
         assertThat(bench.replies).hasSize(1);
         assertThat(bench.sentTo(SECOND, PeerRequest.class)).hasSize(1);
     }
 
     @Test
-    void anAnswerToAFormerReadDoesNotCountForTheNext() {
+    void ignoresReplyToPreviousRead() {
         bench.get(Level.QUORUM);
-        ReadDigest former = bench.lastTo(SECOND, ReadDigest.class);
-        bench.pass(Duration.ofSeconds(1));
+        ReadDigest previous = bench.lastTo(SECOND, ReadDigest.class);
+        bench.advance(Duration.ofSeconds(1));
         bench.replies.clear();
         bench.get(Level.QUORUM);
 
-        bench.answer(SECOND, former, null);
+        bench.respond(SECOND, previous, null);
 
         assertThat(bench.replies).isEmpty();
     }
 
     @Test
-    void withTooFewOwnersAliveItIsUnavailableAndNothingIsSent() {
+    void unavailableWithTooFewLiveReplicas() {
         bench.dead.add(THIRD);
 
         bench.get(Level.ALL);
-        bench.passAnAbsence();
+        bench.advancePastGracePeriod();
 
         assertThat(bench.failure(Failure.Unavailable.class)).isEqualTo(new Failure.Unavailable(2, 3));
         assertThat(bench.sent).isEmpty();
@@ -196,7 +198,7 @@ class ReadsTest {
     }
 
     @Test
-    void whoIsBelievedDeadIsNotAsked() {
+    void skipsDeadReplica() {
         bench.dead.add(SECOND);
 
         bench.get(Level.QUORUM);
@@ -206,39 +208,39 @@ class ReadsTest {
     }
 
     @Test
-    void moreOwnersThanThereAreAreNeverAvailable() {
+    void unavailableWhenLevelExceedsReplicaCount() {
         bench.get(new Level.Count(4));
 
         assertThat(bench.failure(Failure.Unavailable.class)).isEqualTo(new Failure.Unavailable(3, 4));
     }
 
     @Test
-    void withTooFewAnswersItTimesOutAndHasNoEffect() {
+    void timesOutWithNoEffect() {
         bench.get(Level.ALL);
-        bench.answer(THIRD, null);
-        bench.pass(Duration.ofMillis(499));
+        bench.respond(THIRD, null);
+        bench.advance(Duration.ofMillis(499));
         assertThat(bench.replies).isEmpty();
 
-        bench.pass(Duration.ofMillis(1));
+        bench.advance(Duration.ofMillis(1));
 
         assertThat(bench.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(2, 3, Effect.NONE));
         assertThat(bench.shard.pendingCalls()).isZero();
     }
 
     @Test
-    void aCallersShorterDeadlineCountsAndTravels() {
+    void honoursAndPropagatesCallerDeadline() {
         long deadlineNanos = bench.nanos() + 7_000_000;
-        bench.call(new ClientRequest.Get(1, 1, deadlineNanos, KEY, Level.QUORUM));
+        bench.submit(new ClientRequest.Get(1, 1, deadlineNanos, KEY, Level.QUORUM));
         assertThat(bench.lastTo(SECOND, ReadDigest.class).deadlineNanos()).isEqualTo(deadlineNanos);
 
-        bench.pass(Duration.ofMillis(7));
+        bench.advance(Duration.ofMillis(7));
 
         assertThat(bench.failure(Failure.Timeout.class).acknowledged()).isEqualTo(1);
     }
 
     @Test
-    void aDeadlineThatHasPassedLeavesNothingDone() {
-        bench.call(new ClientRequest.Get(1, 1, bench.nanos(), KEY, Level.QUORUM));
+    void expiredReadSendsNothing() {
+        bench.submit(new ClientRequest.Get(1, 1, bench.nanos(), KEY, Level.QUORUM));
 
         assertThat(bench.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(0, 2, Effect.NONE));
         assertThat(bench.sent).isEmpty();
@@ -246,175 +248,175 @@ class ReadsTest {
     }
 
     @Test
-    void anOwnerThatRefusesIsReplacedByAnotherAtOnce() {
+    void replacesRejectingReplicaImmediately() {
         bench.get(Level.QUORUM);
 
-        bench.refuse(SECOND, new Failure.Overloaded("there"));
+        bench.reject(SECOND, new Failure.Overloaded("there"));
 
-        bench.answer(THIRD, bench.lastTo(THIRD, Read.class), null);
-        assertThat(bench.result(Value.class).answered()).isEqualTo(2);
+        bench.respond(THIRD, bench.lastTo(THIRD, Read.class), null);
+        assertThat(bench.result(Value.class).responses()).isEqualTo(2);
     }
 
     @Test
-    void aRefusalThatComesTwiceCostsOneReplacement() {
-        Bench six = new Bench(Layouts.ring(3, 3));
+    void duplicateRejectionCausesOneReplacement() {
+        ShardTestBench six = new ShardTestBench(Layouts.ring(3, 3));
         six.get(Level.QUORUM);
-        NodeId refuses = six.sent.get(0).to();
-        assertThat(six.sent).as("four of six, the own copy included").hasSize(3);
+        NodeId rejecting = six.sent.get(0).to();
+        assertThat(six.sent).as("four of six, including the local replica").hasSize(3);
 
-        six.refuse(refuses, new Failure.Overloaded("there"));
-        six.refuse(refuses, new Failure.Overloaded("there"));
+        six.reject(rejecting, new Failure.Overloaded("there"));
+        six.reject(rejecting, new Failure.Overloaded("there"));
 
         assertThat(six.sent).hasSize(4);
     }
 
     @Test
-    void whenTheOwnCopyCannotBeReadTheCellComesFromAnother() {
+    void readsFromPeerWhenLocalStorageFails() {
         bench.storage.fault = StorageFault.DAMAGED;
         Cell.Live cell = live(WALL_MILLIS, "value");
 
         bench.get(Level.QUORUM);
-        bench.answer(SECOND, bench.lastTo(SECOND, ReadDigest.class), cell);
-        bench.answer(THIRD, bench.lastTo(THIRD, Read.class), cell);
+        bench.respond(SECOND, bench.lastTo(SECOND, ReadDigest.class), cell);
+        bench.respond(THIRD, bench.lastTo(THIRD, Read.class), cell);
 
         assertThat(bench.value()).isEqualTo("value");
     }
 
     @Test
-    void whenNoOwnerIsLeftToTakeItsPlaceTheRefusalIsTheFailure() {
+    void reportsRejectionWhenNoReplacementIsLeft() {
         bench.storage.fault = StorageFault.DAMAGED;
 
         bench.get(Level.ALL);
 
         assertThat(bench.failure(Failure.StorageFailed.class))
-                .isEqualTo(new Failure.StorageFailed("told so", Effect.NONE));
+                .isEqualTo(new Failure.StorageFailed("injected fault", Effect.NONE));
     }
 
     @Test
-    void ownersThatAreOverloadedFailTheReadAsOverloaded() {
+    void reportsOverloadOfReplicas() {
         bench.storage.fault = StorageFault.OVERLOADED;
         bench.get(Level.QUORUM);
-        bench.refuse(SECOND, new Failure.Overloaded("there"));
+        bench.reject(SECOND, new Failure.Overloaded("there"));
 
         assertThat(bench.failure(Failure.Overloaded.class).effect()).isEqualTo(Effect.NONE);
     }
 
-    /** The refusal comes last: the owners left have sent digests alone. */
+    /** The request for the cell fails after the digests have arrived. */
     @Test
-    void whenOnlyDigestsAreThereOneOfTheirOwnersIsAskedForTheCell() {
+    void fetchesCellWhenOnlyDigestsArrived() {
         bench.storage.isSlow = true;
         bench.storage.fault = StorageFault.DAMAGED;
         Cell.Live cell = live(WALL_MILLIS, "value");
         bench.get(new Level.Count(2));
-        bench.answer(SECOND, cell);
+        bench.respond(SECOND, cell);
         bench.dead.add(THIRD);
 
         bench.storage.catchUp();
 
-        bench.answer(THIRD, bench.lastTo(THIRD, Read.class), cell);
+        bench.respond(THIRD, bench.lastTo(THIRD, Read.class), cell);
         assertThat(bench.value()).isEqualTo("value");
     }
 
     @Test
-    void whenTheRingHasMovedOnTheReadIsRoutedAgain() {
+    void reroutesAfterRingChange() {
         bench.dead.add(THIRD);
         bench.get(Level.QUORUM);
         ReadDigest first = bench.lastTo(SECOND, ReadDigest.class);
         bench.moveRing(bench.ring);
 
-        bench.refuse(SECOND, new Failure.StaleRing(2, Effect.NONE));
+        bench.reject(SECOND, new Failure.StaleRing(2, Effect.NONE));
 
         ReadDigest again = bench.lastTo(SECOND, ReadDigest.class);
         assertThat(again.epoch()).isEqualTo(first.epoch() + 1);
         assertThat(again.id()).isNotEqualTo(first.id());
-        bench.answer(SECOND, again, null);
-        assertThat(bench.result(Value.class).answered()).isEqualTo(2);
+        bench.respond(SECOND, again, null);
+        assertThat(bench.result(Value.class).responses()).isEqualTo(2);
         assertThat(bench.shard.pendingCalls()).isZero();
-        assertThat(bench.timersWaiting()).isZero();
+        assertThat(bench.pendingTimers()).isZero();
     }
 
     @Test
-    void whenOnlyTheOwnersKnowANewerRingAndItDoesNotComeTheReadFailsAsStaleAtItsDeadline() {
+    void failsAtDeadlineIfNewerRingNeverArrives() {
         bench.dead.add(THIRD);
         bench.get(Level.QUORUM);
 
-        bench.refuseByRing(SECOND, 7);
+        bench.rejectAsStale(SECOND, 7);
 
         assertThat(bench.askedForRing).containsExactly(SECOND);
-        bench.pass(Duration.ofMillis(499));
+        bench.advance(Duration.ofMillis(499));
         assertThat(bench.replies).isEmpty();
-        bench.pass(Duration.ofMillis(1));
+        bench.advance(Duration.ofMillis(1));
         assertThat(bench.failure(Failure.StaleRing.class)).isEqualTo(new Failure.StaleRing(7, Effect.NONE));
     }
 
-    /** Its request came twice, and the second was served. */
+    /** The request was duplicated, and the replica served the second copy. */
     @Test
-    void aRefusedReadThatIsAnsweredAfterAllCounts() {
-        Bench outside = new Bench(Layouts.withoutOwnersInFirstRegion());
+    void cellReplyAfterRejectionCounts() {
+        ShardTestBench outside = new ShardTestBench(Layouts.withoutOwnersInFirstRegion());
         outside.get(Level.ONE);
-        Bench.Sent read = outside.sent.get(outside.sent.size() - 1);
-        outside.refuse(read.to(), new Failure.Overloaded("there"));
+        ShardTestBench.Sent read = outside.sent.get(outside.sent.size() - 1);
+        outside.reject(read.to(), new Failure.Overloaded("there"));
 
-        outside.answer(read.to(), (Read) read.message(), null);
+        outside.respond(read.to(), (Read) read.message(), null);
 
-        assertThat(outside.result(Value.class).answered()).isEqualTo(1);
+        assertThat(outside.result(Value.class).responses()).isEqualTo(1);
     }
 
     @Test
-    void aRefusedDigestThatIsAnsweredAfterAllCounts() {
+    void digestReplyAfterRejectionCounts() {
         bench.get(Level.QUORUM);
-        bench.refuse(SECOND, new Failure.Overloaded("there"));
+        bench.reject(SECOND, new Failure.Overloaded("there"));
 
-        bench.answer(SECOND, bench.lastTo(SECOND, ReadDigest.class), null);
+        bench.respond(SECOND, bench.lastTo(SECOND, ReadDigest.class), null);
 
-        assertThat(bench.result(Value.class).answered()).isEqualTo(2);
+        assertThat(bench.result(Value.class).responses()).isEqualTo(2);
     }
 
     @Test
-    void ofSeveralRefusalsThatOfAStaleRingDecides() {
+    void staleRingTakesPrecedenceOverOtherRejections() {
         bench.get(Level.QUORUM);
-        bench.refuseByRing(SECOND, 7);
+        bench.rejectAsStale(SECOND, 7);
 
-        bench.refuse(THIRD, new Failure.Overloaded("there"));
-        bench.pass(Duration.ofMillis(500));
+        bench.reject(THIRD, new Failure.Overloaded("there"));
+        bench.advance(Duration.ofMillis(500));
 
         assertThat(bench.failure(Failure.StaleRing.class).epoch()).isEqualTo(7);
     }
 
-    /** The nearest owner that has not been asked is in the coordinator's own region, where nothing is missing. */
+    /** The nearest unused replica is in the local region, which already has its quorum. */
     @Test
-    void whereEveryRegionHasItsMajorityARefusalIsMadeUpForInItsOwnRegion() {
-        Bench wide = new Bench(Layouts.ring(3, 3));
+    void eachQuorumReplacesReplicaWithinItsRegion() {
+        ShardTestBench wide = new ShardTestBench(Layouts.ring(3, 3));
         wide.get(Level.EACH_QUORUM);
-        NodeId refuses = wide.sent.stream()
-                .map(Bench.Sent::to)
-                .filter(FAR::contains)
+        NodeId rejecting = wide.sent.stream()
+                .map(ShardTestBench.Sent::to)
+                .filter(REMOTE_REGION::contains)
                 .findFirst()
                 .orElseThrow();
 
-        wide.refuse(refuses, new Failure.Overloaded("there"));
+        wide.reject(rejecting, new Failure.Overloaded("there"));
 
-        Bench.Sent last = wide.sent.get(wide.sent.size() - 1);
+        ShardTestBench.Sent last = wide.sent.get(wide.sent.size() - 1);
         assertThat(last.message()).isInstanceOf(Read.class);
-        assertThat(FAR).contains(last.to());
-        assertThat(last.to()).isNotEqualTo(refuses);
+        assertThat(REMOTE_REGION).contains(last.to());
+        assertThat(last.to()).isNotEqualTo(rejecting);
     }
 
-    /** The only owner left is in the other region, whose answer could not count. */
+    /** The remaining replicas are in the other region and cannot count. */
     @Test
-    void aLocalLevelNeverAsksAnotherRegion() {
-        Bench wide = new Bench(Layouts.ring(2, 3));
+    void localLevelNeverContactsOtherRegion() {
+        ShardTestBench wide = new ShardTestBench(Layouts.ring(2, 3));
         wide.get(Level.LOCAL_QUORUM);
 
-        wide.refuse(SECOND, new Failure.Overloaded("there"));
+        wide.reject(SECOND, new Failure.Overloaded("there"));
 
         assertThat(wide.failure(Failure.Overloaded.class).where()).isEqualTo("there");
-        assertThat(wide.sent).extracting(Bench.Sent::to).containsOnly(SECOND);
+        assertThat(wide.sent).extracting(ShardTestBench.Sent::to).containsOnly(SECOND);
     }
 
     @Test
-    void aLocalLevelIsUnavailableWhereTheRegionHasNoOwners() {
-        Bench outside = new Bench(Layouts.withoutOwnersInFirstRegion());
+    void localLevelIsUnavailableWithoutLocalReplicas() {
+        ShardTestBench outside = new ShardTestBench(Layouts.withoutOwnersInFirstRegion());
 
         outside.get(Level.LOCAL_ONE);
 
@@ -422,14 +424,14 @@ class ReadsTest {
     }
 
     @Test
-    void aCoordinatorThatOwnsNothingAsksTheOwnersAndHasNoCopyOfItsOwn() {
-        Bench outside = new Bench(Layouts.withoutOwnersInFirstRegion());
+    void nonReplicaCoordinatorReadsOnlyFromPeers() {
+        ShardTestBench outside = new ShardTestBench(Layouts.withoutOwnersInFirstRegion());
         outside.get(Level.QUORUM);
 
-        outside.answer(SECOND, null);
-        outside.answer(THIRD, null);
+        outside.respond(SECOND, null);
+        outside.respond(THIRD, null);
 
-        assertThat(outside.result(Value.class).answered()).isEqualTo(2);
+        assertThat(outside.result(Value.class).responses()).isEqualTo(2);
         assertThat(outside.storage.reads).isZero();
     }
 }

@@ -1,10 +1,10 @@
 package io.murmur.quorum.read;
 
-import static io.murmur.quorum.Bench.KEY;
-import static io.murmur.quorum.Bench.SECOND;
-import static io.murmur.quorum.Bench.THIRD;
-import static io.murmur.quorum.Bench.WALL_MILLIS;
-import static io.murmur.quorum.Bench.live;
+import static io.murmur.quorum.ShardTestBench.KEY;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
+import static io.murmur.quorum.ShardTestBench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
@@ -20,46 +20,49 @@ import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
-import io.murmur.quorum.Bench;
 import io.murmur.quorum.Layouts;
+import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Many reads of one key whose owners disagree; the own copy is the first of three, and holds what is newest. */
+/**
+ * Tests that concurrent reads of one key share read repairs. The local replica is the first of three and has the newest
+ * cell.
+ */
 class SharedRepairTest {
 
     private static final Cell.Live OLDEST = live(WALL_MILLIS, "oldest");
     private static final Cell.Live OLDER = live(WALL_MILLIS + 1, "older");
     private static final Cell.Live NEWER = live(WALL_MILLIS + 2, "newer");
 
-    private static final Duration PATIENCE =
+    private static final Duration PAST_JOIN_WINDOW =
             Duration.ofMillis(500).dividedBy(16).plusMillis(1);
 
-    private final Bench bench = new Bench();
+    private final ShardTestBench bench = new ShardTestBench();
 
-    /** A read that has yet to hear of the other owner. */
-    private ReadDigest read(int number, Level level, Cell own) {
-        return read(number, level, own, SECOND);
+    /** Starts a read, and returns its outstanding digest request. */
+    private ReadDigest read(int number, Level level, Cell localCell) {
+        return read(number, level, localCell, SECOND);
     }
 
-    private ReadDigest read(int number, Level level, Cell own, NodeId other) {
-        bench.storage.held.put(KEY, own);
-        bench.call(new ClientRequest.Get(number, 1, bench.inFiveSeconds(), KEY, level));
+    private ReadDigest read(int number, Level level, Cell localCell, NodeId other) {
+        bench.storage.held.put(KEY, localCell);
+        bench.submit(new ClientRequest.Get(number, 1, bench.inFiveSeconds(), KEY, level));
         return bench.lastTo(other, ReadDigest.class);
     }
 
-    private void readWhatIsHeldHereAlone(int number, Cell own) {
-        bench.answer(SECOND, read(number, Level.QUORUM, own), OLDEST);
+    private void readWithStalePeer(int number, Cell localCell) {
+        bench.respond(SECOND, read(number, Level.QUORUM, localCell), OLDEST);
     }
 
     private ClientReply.@Nullable Result result(int number) {
         List<ClientReply> replies = bench.replies.stream()
                 .filter(reply -> ((ClientReply.One) reply).id() == number)
                 .toList();
-        assertThat(replies).as("answers to %s", number).hasSizeLessThanOrEqualTo(1);
+        assertThat(replies).as("replies to %s", number).hasSizeLessThanOrEqualTo(1);
         return replies.isEmpty() ? null : ((ClientReply.One) replies.get(0)).result();
     }
 
@@ -72,18 +75,18 @@ class SharedRepairTest {
     }
 
     @AfterEach
-    void nothingIsLeft() {
-        bench.pass(Duration.ofSeconds(2));
+    void assertNoPendingWork() {
+        bench.advance(Duration.ofSeconds(2));
         assertThat(bench.shard.pendingCalls()).isZero();
         assertThat(bench.calls.size()).isZero();
-        assertThat(bench.timersWaiting()).isZero();
+        assertThat(bench.pendingTimers()).isZero();
     }
 
     @Test
-    void whoFindsTheSameWaitsForTheSameRepair() {
-        readWhatIsHeldHereAlone(1, NEWER);
-        readWhatIsHeldHereAlone(2, NEWER);
-        readWhatIsHeldHereAlone(3, NEWER);
+    void readsOfSameCellShareRepair() {
+        readWithStalePeer(1, NEWER);
+        readWithStalePeer(2, NEWER);
+        readWithStalePeer(3, NEWER);
 
         assertThat(bench.replies).isEmpty();
         assertThat(bench.sentTo(SECOND, Write.class)).hasSize(1);
@@ -94,11 +97,11 @@ class SharedRepairTest {
     }
 
     @Test
-    void whoFoundALesserCellIsAnsweredWithTheGreater() {
+    void readOfOlderCellReturnsRepairedCell() {
         ReadDigest early = read(1, Level.QUORUM, OLDER);
-        readWhatIsHeldHereAlone(2, NEWER);
+        readWithStalePeer(2, NEWER);
 
-        bench.answer(SECOND, early, OLDEST);
+        bench.respond(SECOND, early, OLDEST);
 
         assertThat(bench.replies).isEmpty();
         assertThat(bench.sentTo(SECOND, Write.class)).hasSize(1);
@@ -108,9 +111,9 @@ class SharedRepairTest {
     }
 
     @Test
-    void whoFoundAGreaterCellIsNotAnsweredWithTheLesser() {
-        readWhatIsHeldHereAlone(1, OLDER);
-        readWhatIsHeldHereAlone(2, NEWER);
+    void readOfNewerCellWaitsForNextRepair() {
+        readWithStalePeer(1, OLDER);
+        readWithStalePeer(2, NEWER);
         assertThat(bench.sentTo(SECOND, Write.class)).hasSize(1);
 
         bench.acknowledge(SECOND);
@@ -124,12 +127,12 @@ class SharedRepairTest {
     }
 
     @Test
-    void whoeverFoundAGreaterCellSharesTheNextRepair() {
+    void readsOfNewerCellsShareNextRepair() {
         Cell.Live newest = live(WALL_MILLIS + 3, "newest");
-        readWhatIsHeldHereAlone(1, OLDER);
-        readWhatIsHeldHereAlone(2, NEWER);
-        readWhatIsHeldHereAlone(3, newest);
-        readWhatIsHeldHereAlone(4, newest);
+        readWithStalePeer(1, OLDER);
+        readWithStalePeer(2, NEWER);
+        readWithStalePeer(3, newest);
+        readWithStalePeer(4, newest);
 
         bench.acknowledge(SECOND);
 
@@ -140,15 +143,15 @@ class SharedRepairTest {
     }
 
     @Test
-    void eachHasItsOwnDeadline() {
+    void eachReadKeepsItsDeadline() {
         long first = bench.nanos() + 10_000_000;
         bench.storage.held.put(KEY, NEWER);
-        bench.call(new ClientRequest.Get(1, 1, first, KEY, Level.QUORUM));
-        bench.answer(SECOND, OLDEST);
-        bench.pass(Duration.ofMillis(5));
-        readWhatIsHeldHereAlone(2, NEWER);
+        bench.submit(new ClientRequest.Get(1, 1, first, KEY, Level.QUORUM));
+        bench.respond(SECOND, OLDEST);
+        bench.advance(Duration.ofMillis(5));
+        readWithStalePeer(2, NEWER);
 
-        bench.pass(Duration.ofMillis(5));
+        bench.advance(Duration.ofMillis(5));
 
         assertThat(result(1)).isEqualTo(new Failed(new Failure.Timeout(1, 2, Effect.NONE)));
         assertThat(result(2)).isNull();
@@ -160,13 +163,13 @@ class SharedRepairTest {
     }
 
     @Test
-    void whoWaitsForTheNextHasADeadlineToo() {
-        bench.answer(SECOND, read(1, Level.QUORUM, OLDER), OLDEST);
+    void deferredReadKeepsItsDeadline() {
+        bench.respond(SECOND, read(1, Level.QUORUM, OLDER), OLDEST);
         bench.storage.held.put(KEY, NEWER);
-        bench.call(new ClientRequest.Get(2, 1, bench.nanos() + 7_000_000, KEY, Level.QUORUM));
-        bench.answer(SECOND, OLDEST);
+        bench.submit(new ClientRequest.Get(2, 1, bench.nanos() + 7_000_000, KEY, Level.QUORUM));
+        bench.respond(SECOND, OLDEST);
 
-        bench.pass(Duration.ofMillis(7));
+        bench.advance(Duration.ofMillis(7));
 
         assertThat(result(2)).isInstanceOf(Failed.class);
         bench.acknowledge(SECOND);
@@ -175,24 +178,24 @@ class SharedRepairTest {
     }
 
     @Test
-    void eachIsToldOfTheFailure() {
-        readWhatIsHeldHereAlone(1, NEWER);
-        readWhatIsHeldHereAlone(2, NEWER);
+    void failedRepairFailsAllItsReads() {
+        readWithStalePeer(1, NEWER);
+        readWithStalePeer(2, NEWER);
 
-        bench.refuse(SECOND, bench.lastTo(SECOND, Write.class), new Failure.Overloaded("second"));
+        bench.reject(SECOND, bench.lastTo(SECOND, Write.class), new Failure.Overloaded("second"));
         assertThat(bench.replies).isEmpty();
-        bench.refuse(THIRD, new Failure.Overloaded("third"));
+        bench.reject(THIRD, new Failure.Overloaded("third"));
 
         assertThat(List.of(1, 2))
                 .allSatisfy(read -> assertThat(result(read)).isEqualTo(new Failed(new Failure.Overloaded("third"))));
     }
 
     @Test
-    void whoFoundAGreaterCellIsRepairedAfterAFailureAsWell() {
-        readWhatIsHeldHereAlone(1, OLDER);
-        readWhatIsHeldHereAlone(2, NEWER);
-        bench.refuse(SECOND, bench.lastTo(SECOND, Write.class), new Failure.Overloaded("second"));
-        bench.refuse(THIRD, new Failure.Overloaded("third"));
+    void deferredReadIsRepairedAfterFailure() {
+        readWithStalePeer(1, OLDER);
+        readWithStalePeer(2, NEWER);
+        bench.reject(SECOND, bench.lastTo(SECOND, Write.class), new Failure.Overloaded("second"));
+        bench.reject(THIRD, new Failure.Overloaded("third"));
         assertThat(result(1)).isInstanceOf(Failed.class);
 
         bench.acknowledge(SECOND);
@@ -200,13 +203,13 @@ class SharedRepairTest {
         assertThat(result(2)).isEqualTo(value(NEWER));
     }
 
-    /** The second may never answer, and the other read would not have waited for it. */
+    /** Node 2 may never reply, and the joining read would not have depended on it. */
     @Test
-    void theOwnersThatAReadHasHeardOfHoldItForAll() {
-        readWhatIsHeldHereAlone(1, NEWER);
+    void replicasOfJoiningReadCountForAllReads() {
+        readWithStalePeer(1, NEWER);
         bench.dead.add(SECOND);
 
-        bench.answer(THIRD, read(2, Level.QUORUM, NEWER, THIRD), OLDEST);
+        bench.respond(THIRD, read(2, Level.QUORUM, NEWER, THIRD), OLDEST);
 
         assertThat(bench.lastTo(THIRD, Write.class).cell()).isEqualTo(NEWER);
         bench.acknowledge(THIRD);
@@ -215,14 +218,14 @@ class SharedRepairTest {
     }
 
     @Test
-    void anOwnerThatOneTookForDeadAndAnotherHasHeardOfIsWaitedFor() {
+    void joiningReadRevivesReplicaConsideredDead() {
         bench.dead.add(THIRD);
-        readWhatIsHeldHereAlone(1, NEWER);
+        readWithStalePeer(1, NEWER);
         bench.dead.remove(THIRD);
         bench.dead.add(SECOND);
-        bench.answer(THIRD, read(2, Level.QUORUM, NEWER, THIRD), OLDEST);
+        bench.respond(THIRD, read(2, Level.QUORUM, NEWER, THIRD), OLDEST);
 
-        bench.refuse(SECOND, bench.lastTo(SECOND, Write.class), new Failure.Overloaded("second"));
+        bench.reject(SECOND, bench.lastTo(SECOND, Write.class), new Failure.Overloaded("second"));
 
         assertThat(bench.replies).isEmpty();
         bench.acknowledge(THIRD);
@@ -231,24 +234,11 @@ class SharedRepairTest {
     }
 
     @Test
-    void aRepairThatTakesLongIsNotJoinedAnyMore() {
-        readWhatIsHeldHereAlone(1, NEWER);
-        bench.pass(PATIENCE);
+    void readDoesNotJoinStuckRepair() {
+        readWithStalePeer(1, NEWER);
+        bench.advance(PAST_JOIN_WINDOW);
 
-        readWhatIsHeldHereAlone(2, NEWER);
-
-        assertThat(bench.sentTo(SECOND, Write.class)).hasSize(2);
-        bench.acknowledge(SECOND);
-        assertThat(result(2)).isEqualTo(value(NEWER));
-        assertThat(result(1)).isNull();
-    }
-
-    @Test
-    void norIsItsEndWaitedFor() {
-        readWhatIsHeldHereAlone(1, OLDER);
-        readWhatIsHeldHereAlone(2, NEWER);
-
-        bench.pass(PATIENCE);
+        readWithStalePeer(2, NEWER);
 
         assertThat(bench.sentTo(SECOND, Write.class)).hasSize(2);
         bench.acknowledge(SECOND);
@@ -257,9 +247,11 @@ class SharedRepairTest {
     }
 
     @Test
-    void atAnotherLevelItIsAnotherRepair() {
-        readWhatIsHeldHereAlone(1, NEWER);
-        bench.answer(SECOND, read(2, Level.TWO, NEWER), OLDEST);
+    void deferredReadDoesNotWaitForStuckRepair() {
+        readWithStalePeer(1, OLDER);
+        readWithStalePeer(2, NEWER);
+
+        bench.advance(PAST_JOIN_WINDOW);
 
         assertThat(bench.sentTo(SECOND, Write.class)).hasSize(2);
         bench.acknowledge(SECOND);
@@ -268,19 +260,30 @@ class SharedRepairTest {
     }
 
     @Test
-    void whenAnOperationMayMissItEachReadIsInOrder() {
-        readWhatIsHeldHereAlone(1, NEWER);
-        readWhatIsHeldHereAlone(2, NEWER);
+    void differentLevelsDoNotShareRepair() {
+        readWithStalePeer(1, NEWER);
+        bench.respond(SECOND, read(2, Level.TWO, NEWER), OLDEST);
 
-        bench.pass(Duration.ofMillis(10));
+        assertThat(bench.sentTo(SECOND, Write.class)).hasSize(2);
+        bench.acknowledge(SECOND);
+        assertThat(result(2)).isEqualTo(value(NEWER));
+        assertThat(result(1)).isNull();
+    }
+
+    @Test
+    void preemptedRepairMovesAllReadsToPaxos() {
+        readWithStalePeer(1, NEWER);
+        readWithStalePeer(2, NEWER);
+
+        bench.advance(Duration.ofMillis(10));
         bench.receive(
                 SECOND,
                 new PeerReply.BallotRejected(
-                        bench.lastTo(SECOND, Write.class).id(), 1, Bench.version(WALL_MILLIS + 9, THIRD)));
+                        bench.lastTo(SECOND, Write.class).id(), 1, ShardTestBench.version(WALL_MILLIS + 9, THIRD)));
         assertThat(bench.replies).isEmpty();
-        // The second has come while the first was being prepared.
+        // The second read arrived during the first one's prepare phase.
         for (int round = 0; round < 2; round++) {
-            bench.answer(SECOND, bench.lastTo(SECOND, Prepare.class), NEWER);
+            bench.respond(SECOND, bench.lastTo(SECOND, Prepare.class), NEWER);
         }
 
         assertThat(bench.sentTo(SECOND, Prepare.class)).hasSize(2);
@@ -288,10 +291,10 @@ class SharedRepairTest {
     }
 
     @Test
-    void whenTheRingMovesOnAllOfThemReadAgain() {
-        readWhatIsHeldHereAlone(1, OLDER);
-        readWhatIsHeldHereAlone(2, OLDER);
-        readWhatIsHeldHereAlone(3, NEWER);
+    void ringChangeRestartsAllReads() {
+        readWithStalePeer(1, OLDER);
+        readWithStalePeer(2, OLDER);
+        readWithStalePeer(3, NEWER);
         bench.sent.clear();
 
         bench.adopt(Layouts.atEpoch(2, bench.ring));
@@ -299,17 +302,17 @@ class SharedRepairTest {
         List<ReadDigest> again = bench.sentTo(SECOND, ReadDigest.class);
         assertThat(again).hasSize(3).allSatisfy(read -> assertThat(read.epoch()).isEqualTo(2));
         assertThat(bench.sentTo(SECOND, Write.class)).isEmpty();
-        again.forEach(read -> bench.answer(SECOND, read, NEWER));
+        again.forEach(read -> bench.respond(SECOND, read, NEWER));
         assertThat(List.of(1, 2, 3)).allSatisfy(read -> assertThat(result(read)).isEqualTo(value(NEWER)));
     }
 
-    /** Between a ring's coming and the shard's hearing of it. */
+    /** The new ring is installed, but the shard has not been notified yet. */
     @Test
-    void aReadByTheNextRingDoesNotJoinARepairByTheFormer() {
-        readWhatIsHeldHereAlone(1, NEWER);
+    void readDoesNotJoinRepairOfPreviousRing() {
+        readWithStalePeer(1, NEWER);
         bench.moveRing(bench.ring);
 
-        readWhatIsHeldHereAlone(2, NEWER);
+        readWithStalePeer(2, NEWER);
 
         assertThat(bench.sentTo(SECOND, Write.class)).extracting(Write::epoch).containsExactly(1L, 2L);
         bench.acknowledge(SECOND);
@@ -318,17 +321,17 @@ class SharedRepairTest {
     }
 
     @Test
-    void whatWaitsBehindARepairByAFormerRingReadsAgain() {
-        readWhatIsHeldHereAlone(1, OLDER);
-        readWhatIsHeldHereAlone(2, NEWER);
-        Write former = bench.lastTo(SECOND, Write.class);
+    void deferredReadRestartsAfterRingChange() {
+        readWithStalePeer(1, OLDER);
+        readWithStalePeer(2, NEWER);
+        Write previous = bench.lastTo(SECOND, Write.class);
         bench.moveRing(bench.ring);
 
-        bench.receive(SECOND, new PeerReply.WriteReply(former.id(), 1, null));
+        bench.receive(SECOND, new PeerReply.WriteReply(previous.id(), 1, null));
 
         assertThat(result(1)).isEqualTo(value(OLDER));
         assertThat(bench.sentTo(SECOND, Write.class)).hasSize(1);
-        bench.answer(SECOND, NEWER);
+        bench.respond(SECOND, NEWER);
         assertThat(result(2)).isEqualTo(value(NEWER));
     }
 }

@@ -1,11 +1,11 @@
 package io.murmur.quorum.replica;
 
-import static io.murmur.quorum.Bench.KEY;
-import static io.murmur.quorum.Bench.SECOND;
-import static io.murmur.quorum.Bench.THIRD;
-import static io.murmur.quorum.Bench.WALL_MILLIS;
-import static io.murmur.quorum.Bench.live;
-import static io.murmur.quorum.Bench.version;
+import static io.murmur.quorum.ShardTestBench.KEY;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
+import static io.murmur.quorum.ShardTestBench.live;
+import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage.StorageFault;
@@ -16,26 +16,26 @@ import io.murmur.cluster.message.PeerReply.Link;
 import io.murmur.cluster.message.PeerReply.Promised;
 import io.murmur.cluster.message.PeerReply.ReadReply;
 import io.murmur.cluster.message.PeerReply.Refused;
-import io.murmur.cluster.message.PeerReply.Standing;
+import io.murmur.cluster.message.PeerReply.SettledState;
 import io.murmur.cluster.message.PeerReply.WriteReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
-import io.murmur.quorum.Bench;
+import io.murmur.quorum.ShardTestBench;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What an owner promises and accepts. */
+/** Tests a replica's handling of Paxos prepare and accept requests. */
 class AcceptorTest {
 
     private static final Version EARLIER = version(WALL_MILLIS + 1, THIRD);
     private static final Version BALLOT = version(WALL_MILLIS + 2, SECOND);
     private static final Version LATER = version(WALL_MILLIS + 3, THIRD);
 
-    private final Bench bench = new Bench();
+    private final ShardTestBench bench = new ShardTestBench();
     private long lastId = 256;
 
     private long prepare(Version ballot) {
@@ -49,7 +49,7 @@ class AcceptorTest {
     }
 
     private static Cell.Live cell(Version version) {
-        return new Cell.Live(version, Cell.NEVER, Bench.bytes(version.toString()));
+        return new Cell.Live(version, Cell.NEVER, ShardTestBench.bytes(version.toString()));
     }
 
     private PeerRequest.Accept acceptOf(Version version, @Nullable Version basis, @Nullable Version next) {
@@ -79,7 +79,7 @@ class AcceptorTest {
     }
 
     @Test
-    void aPromiseIsAnsweredOnceItIsDurableAndWithWhatIsHeldThen() {
+    void promiseWaitsForDurabilityAndEarlierWrites() {
         bench.storage.isSlow = true;
         write(cell(EARLIER));
 
@@ -92,7 +92,7 @@ class AcceptorTest {
     }
 
     @Test
-    void whatIsBelowAPromiseIsNeitherPromisedNorAccepted() {
+    void rejectsBallotBelowPromise() {
         prepare(BALLOT);
 
         assertThat(prepare(EARLIER)).isEqualTo(reply().id());
@@ -105,56 +105,56 @@ class AcceptorTest {
     }
 
     @Test
-    void aBallotIsPromisedToOneRequestHoweverOftenThatComes() {
+    void promisesBallotToOneRequestIdempotently() {
         PeerRequest.Prepare prepare = new PeerRequest.Prepare(256, 1, bench.inFiveSeconds(), KEY, BALLOT, null);
         bench.receive(SECOND, prepare);
         bench.receive(SECOND, prepare);
 
         assertThat(bench.sent)
-                .extracting(Bench.Sent::message)
+                .extracting(ShardTestBench.Sent::message)
                 .containsOnly(new Promised(256, 1, null, true, List.of()));
         prepare(BALLOT);
         assertThat(reply()).isEqualTo(new BallotRejected(lastId, 1, BALLOT));
     }
 
     @Test
-    void aJoinBelowAPromiseIsHeldAndCountsForNobody() {
+    void writeBelowPromiseIsStoredButUnsettled() {
         prepare(BALLOT);
 
         long id = write(cell(EARLIER));
 
         assertThat(reply()).isEqualTo(new BallotRejected(id, 1, BALLOT));
         assertThat(bench.storage.held).containsEntry(KEY, cell(EARLIER));
-        assertThat(read().standing()).isEqualTo(Standing.UNSETTLED);
+        assertThat(read().settledState()).isEqualTo(SettledState.UNSETTLED);
         prepare(LATER);
         assertThat(reply()).isEqualTo(new Promised(lastId, 1, cell(EARLIER), false, List.of()));
     }
 
     @Test
-    void aJoinAboveAPromiseCountsAndIsSettled() {
+    void writeAbovePromiseIsAcknowledgedAndSettled() {
         prepare(BALLOT);
 
         long id = write(cell(LATER));
 
         assertThat(reply()).isEqualTo(new WriteReply(id, 1, null));
-        assertThat(read().standing()).isEqualTo(Standing.SETTLED);
+        assertThat(read().settledState()).isEqualTo(SettledState.SETTLED);
         accept(BALLOT, null);
         assertThat(reply()).isEqualTo(new BallotRejected(lastId, 1, LATER));
     }
 
     @Test
-    void whatIsAcceptedIsSettledAndItsPromiseIsForgottenWithNothingLost() {
+    void acceptedCellIsSettled() {
         prepare(BALLOT);
         write(cell(EARLIER));
 
         assertThat(accept(BALLOT, null)).isEqualTo(reply().id());
 
         assertThat(reply()).isEqualTo(new Accepted(lastId, 1));
-        assertThat(read()).isEqualTo(new ReadReply(lastId, 1, cell(BALLOT), Standing.SETTLED));
+        assertThat(read()).isEqualTo(new ReadReply(lastId, 1, cell(BALLOT), SettledState.SETTLED));
     }
 
     @Test
-    void aCellThatComesAfterABallotIsToldSoThoughThePromiseHasGone() {
+    void writeBelowRetiredPromiseIsPreempted() {
         prepare(BALLOT);
         accept(BALLOT, null);
         write(cell(LATER));
@@ -162,13 +162,11 @@ class AcceptorTest {
         long late = write(cell(EARLIER));
         assertThat(reply()).isEqualTo(new BallotRejected(late, 1, LATER));
         late = write(cell(BALLOT));
-        assertThat(reply())
-                .as("nobody knows whether it was that operation's")
-                .isEqualTo(new BallotRejected(late, 1, LATER));
+        assertThat(reply()).as("a write at the retired ballot's version").isEqualTo(new BallotRejected(late, 1, LATER));
     }
 
     @Test
-    void oneThatComesAfterALesserBallotIsNot() {
+    void writeAboveRetiredPromiseIsOnlySuperseded() {
         prepare(EARLIER);
         accept(EARLIER, null);
         write(cell(LATER));
@@ -179,7 +177,7 @@ class AcceptorTest {
     }
 
     @Test
-    void theNextBallotIsPromisedWithACell() {
+    void acceptPromisesNextBallot() {
         prepare(EARLIER);
         PeerRequest.Accept accept = acceptOf(EARLIER, null, LATER);
         bench.receive(SECOND, accept);
@@ -187,16 +185,16 @@ class AcceptorTest {
         assertThat(bench.storage.promises).contains(LATER.timestamp());
 
         bench.receive(SECOND, accept);
-        assertThat(reply()).as("doubled").isEqualTo(new Accepted(accept.id(), 1));
+        assertThat(reply()).as("reply to the duplicate").isEqualTo(new Accepted(accept.id(), 1));
         prepare(BALLOT);
         assertThat(reply()).isEqualTo(new BallotRejected(lastId, 1, LATER));
-        assertThat(read().standing()).isEqualTo(Standing.SETTLED);
+        assertThat(read().settledState()).isEqualTo(SettledState.SETTLED);
         accept(LATER, null);
         assertThat(reply()).isEqualTo(new Accepted(lastId, 1));
     }
 
     @Test
-    void aCellIsNotAcceptedBeforeTheNextBallotIsDurable() {
+    void acceptWaitsForDurabilityOfNextBallot() {
         bench.storage.isSlow = true;
         accept(EARLIER, LATER);
         assertThat(bench.sent).isEmpty();
@@ -209,7 +207,7 @@ class AcceptorTest {
     }
 
     @Test
-    void aDoubledRequestThatWasLetThroughIsNotToldThatItWasOutbid() {
+    void neverRejectsDuplicateOfAcceptedRequest() {
         bench.storage.isSlow = true;
         PeerRequest.Accept accept = acceptOf(EARLIER, null, null);
         bench.receive(SECOND, accept);
@@ -229,7 +227,7 @@ class AcceptorTest {
     }
 
     @Test
-    void nothingIsToldOfACellThatAGreaterOneMayHaveBeenMadeOf() {
+    void sendsNoReplyIfNewerCellMayDeriveFromProposal() {
         bench.storage.isLate = true;
         accept(BALLOT, null);
         assertThat(reply()).isEqualTo(new Accepted(lastId, 1));
@@ -241,7 +239,7 @@ class AcceptorTest {
     }
 
     @Test
-    void whoIsInDoubtIsToldWhatWasMadeOfWhat() {
+    void promiseReturnsRequestedLineage() {
         bench.receive(SECOND, acceptOf(EARLIER, null, null));
         bench.receive(SECOND, acceptOf(BALLOT, EARLIER, null));
 
@@ -251,7 +249,7 @@ class AcceptorTest {
     }
 
     @Test
-    void aBallotByAnotherRingOrTooFarAheadIsRefused() {
+    void rejectsBallotWithStaleRingOrClockDrift() {
         bench.receive(SECOND, new PeerRequest.Prepare(256, 0, bench.inFiveSeconds(), KEY, BALLOT, null));
         assertThat(((Refused) reply()).failure()).isInstanceOf(Failure.StaleRing.class);
 
@@ -265,13 +263,13 @@ class AcceptorTest {
     }
 
     @Test
-    void theFloorStandsForWhatWasForgotten() {
+    void floorCoversForgottenPromises() {
         bench.shard.promises().raiseFloor(0, KEY.slot(), BALLOT.timestamp(), kept -> {});
         bench.storage.held.put(KEY, cell(EARLIER));
 
         assertThat(bench.storage.promises).containsExactly(BALLOT.timestamp());
         assertThat(bench.shard.promises().timestamp()).isEqualTo(BALLOT.timestamp());
-        assertThat(read().standing()).isEqualTo(Standing.FORGOTTEN);
+        assertThat(read().settledState()).isEqualTo(SettledState.FORGOTTEN);
         prepare(BALLOT);
         assertThat(reply()).isInstanceOf(BallotRejected.class);
         write(live(WALL_MILLIS, "old"));
@@ -279,20 +277,20 @@ class AcceptorTest {
         prepare(LATER);
         assertThat(reply()).isEqualTo(new Promised(lastId, 1, cell(EARLIER), false, List.of()));
         accept(LATER, null);
-        assertThat(read().standing()).isEqualTo(Standing.SETTLED);
+        assertThat(read().settledState()).isEqualTo(SettledState.SETTLED);
     }
 
     @Test
-    void cellsThatComeByOtherWaysAreNotSettledBelowAPromiseEither() {
+    void directWriteBelowPromiseIsUnsettled() {
         prepare(BALLOT);
 
-        bench.shard.promises().writing(KEY, EARLIER);
+        bench.shard.promises().beforeWrite(KEY, EARLIER);
         bench.storage.held.put(KEY, cell(EARLIER));
 
-        assertThat(read().standing()).isEqualTo(Standing.UNSETTLED);
+        assertThat(read().settledState()).isEqualTo(SettledState.UNSETTLED);
     }
 
-    /** As a storage has it, the key then holds a tombstone of the mark's version. */
+    /** Writes an eviction mark and, like real storage, shows the key as a tombstone with the mark's version. */
     private void evictByAge() {
         Cell mark = ClearMark.evicting(EARLIER.timestamp());
         bench.receive(
@@ -302,21 +300,21 @@ class AcceptorTest {
         bench.storage.held.put(KEY, new Cell.Tombstone(mark.version()));
     }
 
-    /** Else a reader is told that the value is gone, and then finds what the operation has made of it. */
+    /** Otherwise a client could see the key as absent, and later see a value derived from the evicted one. */
     @Test
-    void anEvictionThatAnOperationUnderWayHasMissedIsNotSettled() {
+    void evictionAfterPromiseIsUnsettled() {
         write(cell(EARLIER));
         prepare(BALLOT);
 
         evictByAge();
 
-        assertThat(read().standing()).isEqualTo(PeerReply.Standing.UNSETTLED);
+        assertThat(read().settledState()).isEqualTo(PeerReply.SettledState.UNSETTLED);
         prepare(LATER);
         assertThat(((Promised) reply()).settled()).isFalse();
     }
 
     @Test
-    void anEvictionBeforeAPromiseIsSettled() {
+    void evictionBeforePromiseIsSettled() {
         evictByAge();
 
         prepare(BALLOT);

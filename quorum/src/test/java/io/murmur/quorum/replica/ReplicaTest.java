@@ -1,9 +1,9 @@
 package io.murmur.quorum.replica;
 
-import static io.murmur.quorum.Bench.KEY;
-import static io.murmur.quorum.Bench.SECOND;
-import static io.murmur.quorum.Bench.WALL_MILLIS;
-import static io.murmur.quorum.Bench.live;
+import static io.murmur.quorum.ShardTestBench.KEY;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
+import static io.murmur.quorum.ShardTestBench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage.StorageFault;
@@ -23,8 +23,8 @@ import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
-import io.murmur.quorum.Bench;
 import io.murmur.quorum.Layouts;
+import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,13 +33,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What an owner answers to another node's coordinator. */
+/** Tests a replica's replies to a remote coordinator. */
 class ReplicaTest {
 
-    private final Bench bench = new Bench();
+    private final ShardTestBench bench = new ShardTestBench();
 
     @Test
-    void aJoinIsAcknowledgedOnlyOnceTheStorageHasSaidThatItIsDurable() {
+    void acknowledgesWriteOnlyWhenDurable() {
         bench.storage.isSlow = true;
 
         write(live(WALL_MILLIS, "value"));
@@ -51,7 +51,7 @@ class ReplicaTest {
     }
 
     @Test
-    void aJoinThatMeetsAGreaterCellIsToldItsVersion() {
+    void supersededWriteReportsNewerVersion() {
         Cell greater = live(WALL_MILLIS + 5, "greater");
         bench.storage.held.put(KEY, greater);
 
@@ -61,9 +61,9 @@ class ReplicaTest {
         assertThat(bench.storage.held.get(KEY)).isEqualTo(greater);
     }
 
-    /** What stands for what has been forgotten is greater, but no read meets it. */
+    /** The synthetic tombstone of a purge boundary is newer, but no read returns it. */
     @Test
-    void aJoinOfWhatIsOlderThanTheForgottenDeadDoesNotCount() {
+    void doesNotAcknowledgeWriteBelowPurgeBoundary() {
         Cell forgotten = new Cell.Tombstone(Version.before(WALL_MILLIS + 5));
         bench.storage.held.put(KEY, forgotten);
 
@@ -73,18 +73,18 @@ class ReplicaTest {
     }
 
     @Test
-    void aJoinThatComesTwiceIsAcknowledgedTwiceAndChangesNothing() {
+    void duplicateWriteIsIdempotent() {
         Cell cell = live(WALL_MILLIS, "value");
 
         write(cell);
         write(cell);
 
-        assertThat(bench.sent).extracting(Bench.Sent::message).containsOnly(new WriteReply(256, 1, null));
+        assertThat(bench.sent).extracting(ShardTestBench.Sent::message).containsOnly(new WriteReply(256, 1, null));
         assertThat(bench.storage.held.get(KEY)).isEqualTo(cell);
     }
 
     @Test
-    void aReadIsAnsweredWithTheCellAndADigestReadWithItsDigest() {
+    void returnsCellOrDigestAsRequested() {
         Cell cell = live(WALL_MILLIS, "value");
         bench.storage.held.put(KEY, cell);
 
@@ -92,23 +92,23 @@ class ReplicaTest {
         bench.receive(SECOND, new ReadDigest(512, 1, bench.inFiveSeconds(), KEY));
 
         assertThat(bench.sent)
-                .extracting(Bench.Sent::message)
+                .extracting(ShardTestBench.Sent::message)
                 .containsExactly(
                         new PeerReply.ReadReply(256, 1, cell), new PeerReply.DigestReply(512, 1, Digest.of(cell)));
     }
 
     @Test
-    void nothingHeldIsAnAnswer() {
+    void returnsNullForAbsentKey() {
         bench.receive(SECOND, new Read(256, 1, bench.inFiveSeconds(), KEY));
         bench.receive(SECOND, new ReadDigest(512, 1, bench.inFiveSeconds(), KEY));
 
         assertThat(bench.sent)
-                .extracting(Bench.Sent::message)
+                .extracting(ShardTestBench.Sent::message)
                 .containsExactly(new PeerReply.ReadReply(256, 1, null), new PeerReply.DigestReply(512, 1, null));
     }
 
     @Test
-    void expiredWorkIsDroppedUndoneAndUnanswered() {
+    void dropsExpiredRequests() {
         bench.receive(SECOND, new Write(256, 1, bench.nanos(), KEY, live(WALL_MILLIS, "value")));
         bench.receive(SECOND, new Read(512, 1, bench.nanos() - 1, KEY));
 
@@ -118,19 +118,19 @@ class ReplicaTest {
     }
 
     @Test
-    void whoDoesNotOwnTheKeySaysSoWithTheEpochOfItsRing() {
+    void nonReplicaRejectsWithItsRingEpoch() {
         bench.ring = Layouts.atEpoch(7, Layouts.withoutOwnersInFirstRegion());
 
         bench.receive(SECOND, new Write(256, 7, bench.inFiveSeconds(), KEY, live(WALL_MILLIS, "value")));
 
         assertThat(reply()).isEqualTo(new Refused(256, 7, new Failure.StaleRing(7, Effect.NONE)));
         assertThat(bench.storage.writes).isZero();
-        assertThat(bench.shard.statistics().replicaRefusals()).isEqualTo(1);
+        assertThat(bench.shard.statistics().replicaRejections()).isEqualTo(1);
     }
 
-    /** Its quorum need not meet those of today, though this node owns the key by both rings. */
+    /** The request's quorum need not intersect current quorums, even though this node is a replica in both rings. */
     @Test
-    void aRequestOfAnOlderRingIsRefused() {
+    void rejectsRequestWithOlderEpoch() {
         bench.ring = Layouts.atEpoch(7, bench.ring);
 
         bench.receive(SECOND, new Read(256, 6, bench.inFiveSeconds(), KEY));
@@ -143,9 +143,9 @@ class ReplicaTest {
         assertThat(bench.askedForRing).isEmpty();
     }
 
-    /** What counts is since when the partition is as it is, not the epoch of the ring. */
+    /** Requests are checked against the partition's epoch, not the ring's. */
     @Test
-    void aRequestOfAnOlderRingInWhichThePartitionWasTheSameIsServed() {
+    void servesOlderRingIfPartitionIsUnchanged() {
         Ring ring = bench.ring;
         bench.ring = new Ring(
                 7,
@@ -163,7 +163,7 @@ class ReplicaTest {
     }
 
     @Test
-    void aRequestOfANewerRingWaitsForTheRing() {
+    void parksRequestUntilNewerRingArrives() {
         bench.receive(SECOND, new Write(256, 2, bench.inFiveSeconds(), KEY, live(WALL_MILLIS, "value")));
 
         assertThat(bench.askedForRing).containsExactly(SECOND);
@@ -174,11 +174,11 @@ class ReplicaTest {
         bench.adopt(Layouts.atEpoch(2, bench.ring));
 
         assertThat(reply()).isEqualTo(new WriteReply(256, 2, null));
-        assertThat(bench.timersWaiting()).isZero();
+        assertThat(bench.pendingTimers()).isZero();
     }
 
     @Test
-    void parkedRequestsAreServedInTheOrderInWhichTheyCame() {
+    void servesParkedRequestsInArrivalOrder() {
         for (int id = 1; id <= 20; id++) {
             bench.receive(SECOND, new Read(id << 8, 2, bench.inFiveSeconds(), KEY));
         }
@@ -189,7 +189,7 @@ class ReplicaTest {
     }
 
     @Test
-    void aParkedRequestGoesOnWaitingWhileTheRingIsTooOldAndIsRefusedByOneThatIsNewerStill() {
+    void parkedRequestWaitsForItsEpochAndIsRejectedByLaterOne() {
         bench.receive(SECOND, new Read(256, 3, bench.inFiveSeconds(), KEY));
 
         bench.adopt(Layouts.atEpoch(2, bench.ring));
@@ -201,10 +201,10 @@ class ReplicaTest {
     }
 
     @Test
-    void aParkedRequestIsDroppedAtItsDeadline() {
+    void dropsParkedRequestAtDeadline() {
         bench.receive(SECOND, new Read(256, 2, bench.nanos() + 1_000_000, KEY));
         bench.receive(SECOND, new Read(512, 2, bench.nanos() + 3_000_000, KEY));
-        bench.pass(Duration.ofMillis(1));
+        bench.advance(Duration.ofMillis(1));
         assertThat(bench.shard.statistics().expiredRequests()).isEqualTo(1);
 
         bench.adopt(Layouts.atEpoch(2, bench.ring));
@@ -214,7 +214,7 @@ class ReplicaTest {
     }
 
     @Test
-    void oneRequestMoreThanMayBeParkedIsRefusedAsOverloadedUntilThereIsRoomAgain() {
+    void limitsParkedRequestsByCount() {
         for (int id = 1; id <= ParkedRequests.MAX_REQUESTS; id++) {
             bench.receive(SECOND, new Read(id << 8, 2, bench.nanos() + 1_000_000, KEY));
         }
@@ -224,14 +224,14 @@ class ReplicaTest {
 
         assertThat(((Refused) reply()).failure()).isInstanceOf(Failure.Overloaded.class);
         bench.sent.clear();
-        bench.pass(Duration.ofMillis(1));
+        bench.advance(Duration.ofMillis(1));
         bench.receive(SECOND, new Read(256, 2, bench.inFiveSeconds(), KEY));
         assertThat(bench.sent).isEmpty();
     }
 
     @Test
-    void parkedValuesAreBoundedInBytesToo() {
-        Cell large = new Cell.Live(Bench.version(WALL_MILLIS, SECOND), Cell.NEVER, new byte[8 << 20]);
+    void limitsParkedRequestsByBytes() {
+        Cell large = new Cell.Live(ShardTestBench.version(WALL_MILLIS, SECOND), Cell.NEVER, new byte[8 << 20]);
         for (long bytes = 0; bytes + (8 << 20) <= ParkedRequests.MAX_BYTES; bytes += 8 << 20) {
             bench.receive(SECOND, new Write(256, 2, bench.inFiveSeconds(), KEY, large));
         }
@@ -245,9 +245,9 @@ class ReplicaTest {
         assertThat(reply()).isEqualTo(new WriteReply(256, 2, null));
     }
 
-    /** It takes part in reads and writes before it owns anything: its copy counts among the next owners. */
+    /** An incoming owner counts towards the next owners' quorum before the move completes. */
     @Test
-    void whoIsToBeAnOwnerServesAsOne() {
+    void incomingOwnerServesRequests() {
         bench.adopt(Layouts.moving(2, Layouts.members(4), Layouts.nodes(2, 3, 4), Layouts.nodes(1, 2, 3)));
 
         bench.receive(SECOND, new Write(256, 2, bench.inFiveSeconds(), KEY, live(WALL_MILLIS, "value")));
@@ -255,22 +255,22 @@ class ReplicaTest {
         assertThat(reply()).isEqualTo(new WriteReply(256, 2, null));
     }
 
-    /** Whoever catches up from here asks after the ring was adopted, and must find the writes of before. */
+    /** A node that bootstraps from this one after the ring change must see all earlier writes. */
     @Test
-    void aJoinThatWasAcceptedByAnOlderRingIsWithTheStorageBeforeTheNewerIsSeen() {
+    void admittedWriteReachesStorageBeforeRingChange() {
         bench.storage.isSlow = true;
         write(live(WALL_MILLIS, "value"));
         bench.adopt(Layouts.atEpoch(2, bench.ring));
         List<Cell> seen = new ArrayList<>();
 
-        bench.storage.settled(() -> seen.add(bench.storage.held.get(KEY)));
+        bench.storage.afterPendingWrites(() -> seen.add(bench.storage.held.get(KEY)));
         bench.storage.catchUp();
 
         assertThat(seen).containsExactly(live(WALL_MILLIS, "value"));
     }
 
     @Test
-    void aVersionUpToTheDriftBoundAheadIsTakenAndOneBeyondIsRefused() {
+    void rejectsVersionBeyondMaxClockDrift() {
         write(live(WALL_MILLIS + 500, "just right"));
         assertThat(reply()).isEqualTo(new WriteReply(256, 1, null));
         bench.sent.clear();
@@ -282,7 +282,7 @@ class ReplicaTest {
     }
 
     @Test
-    void whatIsTooFarAheadIsReadAllTheSame() {
+    void readsCellWithFutureVersion() {
         Cell cell = live(WALL_MILLIS + 10_000, "from before the clock was set back");
         bench.storage.held.put(KEY, cell);
 
@@ -292,7 +292,7 @@ class ReplicaTest {
     }
 
     @Test
-    void aJoinedVersionMovesTheOwnClockSoThatTheNextOwnWriteIsAboveIt() {
+    void receivedVersionAdvancesLocalClock() {
         Cell cell = live(WALL_MILLIS + 300, "ahead");
         write(cell);
 
@@ -303,38 +303,38 @@ class ReplicaTest {
     }
 
     @Test
-    void anUnknownCacheIsABadRequest() {
+    void rejectsUnknownCache() {
         bench.receive(SECOND, new Read(256, 1, bench.inFiveSeconds(), Key.of("foreign", "key")));
 
         assertThat(((Refused) reply()).failure()).isInstanceOf(Failure.BadRequest.class);
     }
 
     @Test
-    void everyFaultOfTheStorageHasItsName() {
-        Map<StorageFault, Failure> ofRead = new EnumMap<>(StorageFault.class);
-        Map<StorageFault, Failure> ofJoin = new EnumMap<>(StorageFault.class);
+    void mapsEveryStorageFaultToFailure() {
+        Map<StorageFault, Failure> readFailures = new EnumMap<>(StorageFault.class);
+        Map<StorageFault, Failure> writeFailures = new EnumMap<>(StorageFault.class);
         for (StorageFault fault : StorageFault.values()) {
             bench.storage.fault = fault;
             bench.sent.clear();
             bench.receive(SECOND, new Read(256, 1, bench.inFiveSeconds(), KEY));
             bench.receive(SECOND, new ReadDigest(256, 1, bench.inFiveSeconds(), KEY));
             assertThat(bench.sent.get(1)).isEqualTo(bench.sent.get(0));
-            ofRead.put(fault, ((Refused) reply()).failure());
+            readFailures.put(fault, ((Refused) reply()).failure());
             bench.sent.clear();
             write(live(WALL_MILLIS, "value"));
-            ofJoin.put(fault, ((Refused) reply()).failure());
+            writeFailures.put(fault, ((Refused) reply()).failure());
         }
 
-        Failure unread = new Failure.StorageFailed("told so", Effect.NONE);
-        Failure unknown = new Failure.StorageFailed("told so", Effect.UNKNOWN);
-        Failure busy = new Failure.Overloaded("a replica's storage: told so");
-        assertThat(ofRead)
+        Failure unread = new Failure.StorageFailed("injected fault", Effect.NONE);
+        Failure unknown = new Failure.StorageFailed("injected fault", Effect.UNKNOWN);
+        Failure busy = new Failure.Overloaded("replica storage: injected fault");
+        assertThat(readFailures)
                 .containsExactlyInAnyOrderEntriesOf(Map.of(
                         StorageFault.DISK_FULL, unread,
                         StorageFault.DAMAGED, unread,
                         StorageFault.STOPPED, unread,
                         StorageFault.OVERLOADED, busy));
-        assertThat(ofJoin)
+        assertThat(writeFailures)
                 .containsExactlyInAnyOrderEntriesOf(Map.of(
                         StorageFault.DISK_FULL, unknown,
                         StorageFault.DAMAGED, unknown,
@@ -343,7 +343,7 @@ class ReplicaTest {
     }
 
     @Test
-    void onAFullDiskWhatIsThereAlreadyIsHeldAndNothingElseIsTaken() {
+    void fullDiskAcknowledgesOnlyStoredCells() {
         Cell held = live(WALL_MILLIS, "held");
         write(held);
         bench.storage.isFull = true;
@@ -363,7 +363,7 @@ class ReplicaTest {
 
     private PeerReply reply() {
         PeerReply reply = (PeerReply) bench.sent.get(0).message();
-        assertThat(bench.sent).extracting(Bench.Sent::message).containsOnly(reply);
+        assertThat(bench.sent).extracting(ShardTestBench.Sent::message).containsOnly(reply);
         assertThat(bench.sentTo(SECOND, PeerRequest.class)).isEmpty();
         return reply;
     }

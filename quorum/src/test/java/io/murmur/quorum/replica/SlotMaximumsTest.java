@@ -9,7 +9,7 @@ class SlotMaximumsTest {
     private final SlotMaximums maximums = new SlotMaximums(5);
 
     @Test
-    void aTimestampCountsAtOnceAndForItsSlotAlone() {
+    void updateIsVisibleImmediatelyAndOnlyInItsSlot() {
         maximums.add(3, 9);
         maximums.add(3, 7);
         maximums.add(5, -1);
@@ -20,7 +20,7 @@ class SlotMaximumsTest {
     }
 
     @Test
-    void noneOfManyIsLost() {
+    void retainsUpdatesAcrossFlushes() {
         for (int slot = 0; slot < 200; slot++) {
             maximums.add(slot, 10 + slot);
         }

@@ -3,12 +3,12 @@ package io.murmur.quorum.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.GroupFunction;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.quorum.Bench;
 import io.murmur.quorum.FaultyNodes;
+import io.murmur.quorum.ShardTestBench;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -23,7 +23,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Backups whose snapshots are made one after another, while two keys are changed together and messages are lost and reordered. */
+/**
+ * Tests backups whose per-node snapshots are taken at different times, during transactions and with lost and reordered
+ * messages.
+ */
 class DecisionPauseTest {
 
     /** A seed that detects the mutant. If the schedule changes and it no longer does, try the next seeds. */
@@ -32,7 +35,7 @@ class DecisionPauseTest {
     private static final int STEPS = 4000;
     private static final List<Key> KEYS = List.of(Key.of("cache", "{a}1"), Key.of("cache", "{a}2"));
 
-    /** Each change makes both values one byte longer. Every other backup is made without one of the nodes. */
+    /** Each transaction makes both values one byte longer. About half of the backups omit one node. */
     private static final class Backups extends FaultyNodes {
 
         private final boolean pauses;
@@ -49,10 +52,10 @@ class DecisionPauseTest {
         }
 
         @Override
-        public void lost(Node node) {}
+        public void onCrash(Node node) {}
 
         @Override
-        public void call() {
+        public void submitRequests() {
             if (changing < 2) {
                 change();
             }
@@ -65,31 +68,31 @@ class DecisionPauseTest {
 
         private void change() {
             changing++;
-            GroupFunction<Boolean> grow = (current, now) -> {
+            TransactionFunction<Boolean> grow = (current, now) -> {
                 Cell.Live next = new Cell.Live(
-                        new Version(1, Bench.SELF),
+                        new Version(1, ShardTestBench.SELF),
                         Cell.NEVER,
                         new byte[length(Cell.visible(current.get(0), now)) + 1]);
-                return new GroupFunction.Changed<>(List.of(next, next), true);
+                return new TransactionFunction.Changed<>(List.of(next, next), true);
             };
-            anyNode().shard.changeAll(KEYS, time.nanos() + 1_000_000_000L, grow, outcome -> changing--);
+            randomNode().shard.changeAll(KEYS, time.nanos() + 1_000_000_000L, grow, outcome -> changing--);
         }
 
         private void planBackup() {
-            List<Node> asked = new ArrayList<>(nodes.values());
-            Collections.shuffle(asked, random);
+            List<Node> participants = new ArrayList<>(nodes.values());
+            Collections.shuffle(participants, random);
             if (random.nextBoolean()) {
-                asked.removeLast();
+                participants.removeLast();
             }
             Map<Key, Cell> saved = new HashMap<>();
             if (pauses) {
-                steps.add(() -> asked.forEach(this::pause));
+                steps.add(() -> participants.forEach(this::pause));
             }
-            for (Node node : asked) {
+            for (Node node : participants) {
                 steps.add(() -> node.storage.held().forEach((key, cell) -> saved.merge(key, cell, Cell::mergePresent)));
             }
             steps.add(() -> {
-                asked.forEach(node -> node.shard.decisionPause().end());
+                participants.forEach(node -> node.shard.decisionPause().end());
                 int first = restoredLength(KEYS.get(0), saved);
                 withChanges += first > 0 ? 1 : 0;
                 torn += first == restoredLength(KEYS.get(1), saved) ? 0 : 1;
@@ -98,20 +101,20 @@ class DecisionPauseTest {
 
         private void pause(Node node) {
             pausing++;
-            node.shard.decisionPause().begin(Duration.ofMinutes(1), () -> pausing--);
+            node.shard.decisionPause().start(Duration.ofMinutes(1), () -> pausing--);
         }
 
         @Override
-        public void calmDown() {
+        public void quiesce() {
             nodes.values().forEach(node -> node.shard.decisionPause().end());
-            super.calmDown();
+            super.quiesce();
         }
     }
 
     private static int restoredLength(Key key, Map<Key, Cell> saved) {
         try {
             Cell cell = saved.get(key);
-            return cell == null ? 0 : length(SavedValue.of(key, cell, saved::get));
+            return cell == null ? 0 : length(BackupValueResolver.of(key, cell, saved::get));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -127,7 +130,7 @@ class DecisionPauseTest {
     }
 
     @Test
-    void aBackupHasEachChangeWhollyOrNotAtAll() {
+    void backupNeverContainsPartialTransaction() {
         int withChanges = 0;
         for (int seed = 0; seed < seeds(); seed++) {
             Backups backups = new Backups(seed, true);
@@ -138,48 +141,48 @@ class DecisionPauseTest {
     }
 
     @Test
-    void withoutThePauseSomeBackupHasAPartOfAChange() {
+    void backupWithoutPauseCanContainPartialTransaction() {
         assertThat(new Backups(SEED_THAT_TEARS_A_BACKUP, false).torn).isPositive();
     }
 
-    /** Nodes without faults, on which one change is begun while all of them pause. */
+    /** A fault-free cluster that starts one transaction while all nodes are paused. */
     private static final class Paused extends FaultyNodes {
 
         @Nullable
         CasOutcome<Boolean> outcome;
 
-        long answeredNanos;
+        long elapsedNanos;
 
-        Paused(Duration longest) {
+        Paused(Duration timeout) {
             super(1, 0);
-            nodes.values().forEach(node -> node.shard.decisionPause().begin(longest, () -> {}));
-            Cell.Live next = new Cell.Live(new Version(1, Bench.SELF), Cell.NEVER, new byte[1]);
-            long began = time.nanos();
-            anyNode()
+            nodes.values().forEach(node -> node.shard.decisionPause().start(timeout, () -> {}));
+            Cell.Live next = new Cell.Live(new Version(1, ShardTestBench.SELF), Cell.NEVER, new byte[1]);
+            long started = time.nanos();
+            randomNode()
                     .shard
                     .<Boolean>changeAll(
                             KEYS,
-                            began + 1_000_000_000L,
-                            (current, now) -> new GroupFunction.Changed<>(List.of(next, next), true),
-                            told -> {
-                                outcome = told;
-                                answeredNanos = time.nanos() - began;
+                            started + 1_000_000_000L,
+                            (current, now) -> new TransactionFunction.Changed<>(List.of(next, next), true),
+                            result -> {
+                                outcome = result;
+                                elapsedNanos = time.nanos() - started;
                             });
-            calmDown();
+            quiesce();
         }
 
         @Override
-        public void call() {}
+        public void submitRequests() {}
 
         @Override
-        public void lost(Node node) {}
+        public void onCrash(Node node) {}
     }
 
     @Test
-    void aPauseThatNobodyEndsEndsByItselfAndTheChangeThatWaitedIsDone() {
+    void pauseTimesOutAndDelayedTransactionCommits() {
         Paused paused = new Paused(Duration.ofMillis(300));
 
         assertThat(Objects.requireNonNull(paused.outcome)).isInstanceOf(CasOutcome.Done.class);
-        assertThat(Duration.ofNanos(paused.answeredNanos)).isBetween(Duration.ofMillis(300), Duration.ofMillis(320));
+        assertThat(Duration.ofNanos(paused.elapsedNanos)).isBetween(Duration.ofMillis(300), Duration.ofMillis(320));
     }
 }

@@ -1,10 +1,10 @@
 package io.murmur.quorum.write;
 
-import static io.murmur.quorum.Bench.KEY;
-import static io.murmur.quorum.Bench.SECOND;
-import static io.murmur.quorum.Bench.THIRD;
-import static io.murmur.quorum.Bench.WALL_MILLIS;
-import static io.murmur.quorum.Bench.live;
+import static io.murmur.quorum.ShardTestBench.KEY;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
+import static io.murmur.quorum.ShardTestBench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
@@ -20,18 +20,18 @@ import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Origin;
-import io.murmur.quorum.Bench;
+import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Node 1 clears a cache that nodes 1, 2 and 3 own. */
+/** Tests clearing a cache with node 1 as the coordinator and nodes 1 to 3 as replicas. */
 class ClearsTest {
 
-    private final Bench bench = new Bench();
+    private final ShardTestBench bench = new ShardTestBench();
 
     private void clear(String cache) {
-        bench.call(new ClientRequest.Clear(1, 1, bench.inFiveSeconds(), cache, null));
+        bench.submit(new ClientRequest.Clear(1, 1, bench.inFiveSeconds(), cache, null));
     }
 
     private Key markOf(Key key) {
@@ -40,7 +40,7 @@ class ClearsTest {
         return ClearMark.key(key.cache(), first, first + ring.slotsPerPartition() - 1);
     }
 
-    private PeerReply answer(Write write) {
+    private PeerReply replyTo(Write write) {
         bench.sent.clear();
         bench.receive(SECOND, write);
         assertThat(bench.sent).hasSize(1);
@@ -58,7 +58,7 @@ class ClearsTest {
     }
 
     @Test
-    void eachPartitionIsClearedByOneMarkAtAMajority() {
+    void writesOneClearMarkPerPartitionAtQuorum() {
         clear("cache");
 
         List<Write> marks = bench.sentTo(SECOND, Write.class);
@@ -74,70 +74,71 @@ class ClearsTest {
     }
 
     @Test
-    void whenOnePartitionIsNotClearedItIsUnknownWhatIs() {
+    void partialClearHasUnknownOutcome() {
         clear("cache");
 
         List<Write> marks = bench.sentTo(SECOND, Write.class);
         marks.stream().skip(1).forEach(mark -> bench.receive(SECOND, new PeerReply.WriteReply(mark.id(), 1, null)));
-        bench.pass(Duration.ofSeconds(5));
+        bench.advance(Duration.ofSeconds(5));
 
         assertThat(bench.failure(Failure.class)).isEqualTo(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN));
     }
 
     @Test
-    void withoutAMajorityNothingIsCleared() {
+    void clearsNothingWithoutQuorum() {
         bench.dead.addAll(List.of(SECOND, THIRD));
 
         clear("cache");
-        bench.pass(Duration.ofSeconds(5));
+        bench.advance(Duration.ofSeconds(5));
 
         assertThat(bench.failure(Failure.class)).isEqualTo(new Failure.Unavailable(1, 2));
         assertThat(bench.storage.held).isEmpty();
     }
 
     @Test
-    void aCacheThatNobodyKnowsIsRefusedAndSoIsOneOfMarks() {
+    void rejectsUnknownCacheAndDirectReadOfClearMark() {
         clear("nobody");
         assertThat(bench.failure(Failure.BadRequest.class).detail()).contains("there is no cache");
 
         bench.replies.clear();
-        bench.call(new ClientRequest.Get(1, 1, bench.inFiveSeconds(), markOf(KEY), null));
+        bench.submit(new ClientRequest.Get(1, 1, bench.inFiveSeconds(), markOf(KEY), null));
         assertThat(bench.failure(Failure.BadRequest.class).detail()).contains("there is no cache");
     }
 
-    // ---- the owner's side
+    // ---- the replica's side
 
     @Test
-    void aMarkCountsOnlyAboveAllThatHasComeBefore() {
-        Version written = Bench.version(WALL_MILLIS + 5, THIRD);
+    void acknowledgesClearMarkOnlyAboveEarlierWrites() {
+        Version written = ShardTestBench.version(WALL_MILLIS + 5, THIRD);
         bench.receive(THIRD, new Write(512, 1, bench.inFiveSeconds(), KEY, live(WALL_MILLIS + 5, "before")));
 
-        PeerReply below = answer(mark(Bench.version(WALL_MILLIS, SECOND)));
+        PeerReply below = replyTo(mark(ShardTestBench.version(WALL_MILLIS, SECOND)));
 
         assertThat(below).isInstanceOf(PeerReply.BallotRejected.class);
-        Version told = ((PeerReply.BallotRejected) below).version();
-        assertThat(told.timestamp()).isGreaterThanOrEqualTo(written.timestamp());
-        assertThat(answer(mark(new Version(told.timestamp() + 1, SECOND))))
+        Version reported = ((PeerReply.BallotRejected) below).version();
+        assertThat(reported.timestamp()).isGreaterThanOrEqualTo(written.timestamp());
+        assertThat(replyTo(mark(new Version(reported.timestamp() + 1, SECOND))))
                 .isEqualTo(new PeerReply.WriteReply(256, 1, null));
     }
 
     @Test
-    void aMarkThatAnOperationMayMissDoesNotCount() {
-        Version ballot = Bench.version(WALL_MILLIS + 5, THIRD);
+    void doesNotAcknowledgeClearMarkBelowPromise() {
+        Version ballot = ShardTestBench.version(WALL_MILLIS + 5, THIRD);
         bench.receive(THIRD, new Prepare(512, 1, bench.inFiveSeconds(), KEY, ballot, null));
 
-        assertThat(answer(mark(Bench.version(WALL_MILLIS, SECOND)))).isInstanceOf(PeerReply.BallotRejected.class);
+        assertThat(replyTo(mark(ShardTestBench.version(WALL_MILLIS, SECOND))))
+                .isInstanceOf(PeerReply.BallotRejected.class);
     }
 
-    /** Every clear is told to go further ahead, the longer it takes: or a busy key would keep it from ever being above all. */
+    /** Without a growing margin, a hot key could supersede the clear in every round. */
     @Test
-    void whoHasBeenOutbidForLongGoesFurtherAhead() {
+    void restampMarginGrowsWithElapsedTime() {
         bench.receive(THIRD, new Write(512, 1, bench.inFiveSeconds(), KEY, live(WALL_MILLIS + 5, "before")));
-        Version version = Bench.version(WALL_MILLIS, SECOND);
+        Version version = ShardTestBench.version(WALL_MILLIS, SECOND);
         Origin old = new Origin(version, bench.nanos() - 20_000_000, false);
         Cell mark = ClearMark.cell(version);
 
-        PeerReply reply = answer(new Write(256, 1, bench.inFiveSeconds(), markOf(KEY), mark, old));
+        PeerReply reply = replyTo(new Write(256, 1, bench.inFiveSeconds(), markOf(KEY), mark, old));
 
         assertThat(((PeerReply.BallotRejected) reply).version().wallMillis()).isEqualTo(WALL_MILLIS + 25);
     }

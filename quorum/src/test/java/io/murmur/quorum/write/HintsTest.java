@@ -1,10 +1,10 @@
 package io.murmur.quorum.write;
 
-import static io.murmur.quorum.Bench.KEY;
-import static io.murmur.quorum.Bench.SECOND;
-import static io.murmur.quorum.Bench.SELF;
-import static io.murmur.quorum.Bench.THIRD;
-import static io.murmur.quorum.Bench.WALL_MILLIS;
+import static io.murmur.quorum.ShardTestBench.KEY;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.SELF;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage.StorageFault;
@@ -15,118 +15,118 @@ import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
-import io.murmur.quorum.Bench;
 import io.murmur.quorum.Layouts;
+import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which owners a write leaves hints for, and when one counts. */
+/** Tests when a write stores hints, and when a hint counts as an acknowledgement. */
 class HintsTest {
 
     private static final Failure OVERLOADED = new Failure.Overloaded("there");
 
-    private final Bench bench = new Bench();
+    private final ShardTestBench bench = new ShardTestBench();
 
     @Test
-    void anOwnerThatIsDeadWhenTheCellIsSentIsLeftAHintOfIt() {
+    void storesHintForDeadReplica() {
         bench.dead.add(THIRD);
         bench.put("value", Level.QUORUM);
-        assertThat(bench.hints.asked).as("before it is done").isEmpty();
+        assertThat(bench.hints.requested).as("before it is done").isEmpty();
 
         bench.acknowledge(SECOND);
 
         Written written = bench.result(Written.class);
         assertThat(written.acknowledged()).isEqualTo(2);
         assertThat(bench.hints.owners()).containsExactly(THIRD);
-        Bench.Hinted hinted = bench.hints.asked.get(0);
+        ShardTestBench.Hinted hinted = bench.hints.requested.get(0);
         assertThat(hinted.key()).isEqualTo(KEY);
         assertThat(hinted.cell()).isEqualTo(bench.lastTo(SECOND, Write.class).cell());
-        assertThat(bench.shard.statistics().hintsKept()).isEqualTo(1);
+        assertThat(bench.shard.statistics().hintsStored()).isEqualTo(1);
     }
 
     @Test
-    void whenAllOwnersAcknowledgeInTimeThereIsNoHint() {
+    void storesNoHintWhenAllReplicasAcknowledge() {
         bench.put("value", Level.QUORUM);
         bench.acknowledge(SECOND);
 
-        bench.pass(Duration.ofMillis(900));
+        bench.advance(Duration.ofMillis(900));
         bench.acknowledge(THIRD);
-        bench.pass(Duration.ofSeconds(1));
+        bench.advance(Duration.ofSeconds(1));
 
-        assertThat(bench.hints.asked).isEmpty();
+        assertThat(bench.hints.requested).isEmpty();
         assertThat(bench.calls.size()).isZero();
-        assertThat(bench.timersWaiting()).isZero();
+        assertThat(bench.pendingTimers()).isZero();
     }
 
     @Test
-    void anOwnerThatIsSlowerThanTheLevelNeededIsLeftAHintAtTheDeadlineAndNoSooner() {
+    void storesHintForSlowReplicaAtDeadline() {
         bench.put("value", Level.QUORUM);
         bench.acknowledge(SECOND);
 
-        bench.pass(Duration.ofMillis(999));
-        assertThat(bench.hints.asked).isEmpty();
-        bench.pass(Duration.ofMillis(1));
+        bench.advance(Duration.ofMillis(999));
+        assertThat(bench.hints.requested).isEmpty();
+        bench.advance(Duration.ofMillis(1));
 
         assertThat(bench.hints.owners()).containsExactly(THIRD);
         bench.acknowledge(THIRD);
-        bench.pass(Duration.ofSeconds(2));
+        bench.advance(Duration.ofSeconds(2));
         assertThat(bench.hints.owners()).as("once").containsExactly(THIRD);
         assertThat(bench.calls.size()).isZero();
-        assertThat(bench.timersWaiting()).isZero();
+        assertThat(bench.pendingTimers()).isZero();
     }
 
     @Test
-    void whenTheNodeStopsOwnersThatAreStillAwaitedAreLeftTheirHintsAtOnce() {
+    void storesOutstandingHintsAtShutdown() {
         for (int i = 0; i < 3; i++) {
             bench.put("value " + i, Level.QUORUM);
             bench.acknowledge(SECOND);
         }
         bench.acknowledge(THIRD);
 
-        bench.shard.giveUpLateOwners();
+        bench.shard.hintLateReplicas();
 
         assertThat(bench.hints.valuesFor(THIRD)).containsExactly("value 0", "value 1");
-        assertThat(bench.hints.asked).hasSize(2);
+        assertThat(bench.hints.requested).hasSize(2);
         assertThat(bench.calls.size()).isZero();
-        bench.pass(Duration.ofSeconds(2));
-        assertThat(bench.hints.asked).as("once").hasSize(2);
+        bench.advance(Duration.ofSeconds(2));
+        assertThat(bench.hints.requested).as("once").hasSize(2);
     }
 
     @Test
-    void oneTimerWaitsForTheLateOwnersOfAllWrites() {
+    void lateAcknowledgementsShareOneTimer() {
         for (int i = 0; i < 10; i++) {
             bench.put("value " + i, Level.QUORUM);
             bench.acknowledge(SECOND);
-            bench.pass(Duration.ofMillis(50));
+            bench.advance(Duration.ofMillis(50));
         }
-        assertThat(bench.timersWaiting()).isEqualTo(1);
+        assertThat(bench.pendingTimers()).isEqualTo(1);
 
-        bench.pass(Duration.ofMillis(600));
+        bench.advance(Duration.ofMillis(600));
 
         assertThat(bench.hints.valuesFor(THIRD))
                 .as("of the first 150 ms")
                 .containsExactly("value 0", "value 1", "value 2");
-        bench.pass(Duration.ofSeconds(1));
-        assertThat(bench.hints.asked).hasSize(10);
-        assertThat(bench.timersWaiting()).isZero();
+        bench.advance(Duration.ofSeconds(1));
+        assertThat(bench.hints.requested).hasSize(10);
+        assertThat(bench.pendingTimers()).isZero();
     }
 
     @Test
-    void aLateOwnerThatRefusesIsLeftAHintAtOnce() {
+    void storesHintImmediatelyOnLateRejection() {
         bench.put("value", Level.QUORUM);
         bench.acknowledge(SECOND);
 
-        bench.refuse(THIRD, OVERLOADED);
+        bench.reject(THIRD, OVERLOADED);
 
         assertThat(bench.hints.owners()).containsExactly(THIRD);
     }
 
     @Test
-    void anOwnerThatRefusedBeforeTheWriteWasDoneIsLeftAHintThen() {
+    void storesHintForEarlyRejectionOnCompletion() {
         bench.put("value", Level.QUORUM);
-        bench.refuse(THIRD, new Failure.StorageFailed("full", Effect.UNKNOWN));
-        assertThat(bench.hints.asked).isEmpty();
+        bench.reject(THIRD, new Failure.StorageFailed("full", Effect.UNKNOWN));
+        assertThat(bench.hints.requested).isEmpty();
 
         bench.acknowledge(SECOND);
 
@@ -134,130 +134,131 @@ class HintsTest {
     }
 
     @Test
-    void anOwnerThatHoldsAGreaterCellMissesNothing() {
+    void storesNoHintForReplicaWithNewerCell() {
         bench.put("value", Level.QUORUM);
-        bench.supersede(SECOND, Bench.version(WALL_MILLIS + 300, SECOND));
+        bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
         bench.acknowledge(THIRD);
 
-        bench.pass(Duration.ofSeconds(2));
+        bench.advance(Duration.ofSeconds(2));
 
         assertThat(bench.replies).hasSize(1);
-        assertThat(bench.hints.asked).isEmpty();
+        assertThat(bench.hints.requested).isEmpty();
     }
 
     @Test
-    void aVersionTooFarAheadOfAnOwnersClockDoesNotReachItByASideDoor() {
+    void storesNoHintAfterClockDriftRejection() {
         bench.put("value", Level.QUORUM);
-        bench.refuse(THIRD, new Failure.ClockDrift(7, Effect.NONE));
+        bench.reject(THIRD, new Failure.ClockDrift(7, Effect.NONE));
         bench.acknowledge(SECOND);
 
-        bench.pass(Duration.ofSeconds(2));
+        bench.advance(Duration.ofSeconds(2));
 
-        assertThat(bench.hints.asked).isEmpty();
+        assertThat(bench.hints.requested).isEmpty();
     }
 
     @Test
-    void aWriteOfWhichNothingWasSentLeavesNoHint() {
+    void unsentWriteStoresNoHint() {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
 
         bench.put("value", Level.QUORUM);
-        bench.passAnAbsence();
+        bench.advancePastGracePeriod();
 
         bench.failure(Failure.Unavailable.class);
-        bench.pass(Duration.ofSeconds(2));
-        assertThat(bench.hints.asked).isEmpty();
+        bench.advance(Duration.ofSeconds(2));
+        assertThat(bench.hints.requested).isEmpty();
     }
 
     @Test
-    void aWriteThatTimedOutLeavesHintsSinceItMayYetTakeEffect() {
+    void timedOutWriteStoresHints() {
         bench.storage.isSlow = true;
         bench.dead.add(THIRD);
         bench.put("value", Level.QUORUM);
 
-        bench.pass(Duration.ofSeconds(1));
+        bench.advance(Duration.ofSeconds(1));
 
         bench.failure(Failure.Timeout.class);
         assertThat(bench.hints.owners()).as("not this node itself").containsExactly(SECOND, THIRD);
         bench.storage.catchUp();
         bench.acknowledge(SECOND);
-        assertThat(bench.hints.asked).hasSize(2);
+        assertThat(bench.hints.requested).hasSize(2);
     }
 
     @Test
-    void aWriteThatFailedBeforeItsDeadlineStillWaitsForTheSilentOwners() {
+    void failedWriteStillAwaitsLateAcks() {
         bench.put("value", Level.ALL);
-        bench.refuse(SECOND, OVERLOADED);
+        bench.reject(SECOND, OVERLOADED);
         bench.failure(Failure.StorageFailed.class);
         assertThat(bench.hints.owners()).containsExactly(SECOND);
 
         bench.acknowledge(THIRD);
-        bench.pass(Duration.ofSeconds(2));
+        bench.advance(Duration.ofSeconds(2));
 
         assertThat(bench.hints.owners()).containsExactly(SECOND);
     }
 
     @Test
-    void whatIsHintedIsTheCellOfTheLastRoundOnceForAnOwner() {
+    void hintsOnlyCellOfLastRound() {
         bench.dead.add(THIRD);
         bench.put("value", Level.QUORUM);
         Write first = bench.lastTo(SECOND, Write.class);
-        bench.supersede(SECOND, Bench.version(WALL_MILLIS + 300, SECOND));
+        bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
         bench.acknowledge(SECOND);
 
-        bench.pass(Duration.ofSeconds(2));
+        bench.advance(Duration.ofSeconds(2));
 
         Write last = bench.lastTo(SECOND, Write.class);
         assertThat(last.cell()).isNotEqualTo(first.cell());
-        assertThat(bench.hints.asked).hasSize(1);
-        assertThat(bench.hints.asked.get(0).cell()).isEqualTo(last.cell());
-        assertThat(bench.hints.asked.get(0).cell().version())
+        assertThat(bench.hints.requested).hasSize(1);
+        assertThat(bench.hints.requested.get(0).cell()).isEqualTo(last.cell());
+        assertThat(bench.hints.requested.get(0).cell().version())
                 .isEqualTo(bench.result(Written.class).version());
     }
 
     @Test
-    void acknowledgementsOfAFormerRoundDoNotSpareAnOwnerTheHint() {
+    void ackOfPreviousRoundDoesNotPreventHint() {
         bench.put("value", Level.QUORUM);
         long firstRound = bench.lastTo(THIRD, Write.class).id();
-        bench.supersede(SECOND, Bench.version(WALL_MILLIS + 300, SECOND));
-        bench.pass(Duration.ofMillis(40));
+        bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
+        bench.advance(Duration.ofMillis(40));
         bench.acknowledge(SECOND);
 
         bench.receive(THIRD, new PeerReply.WriteReply(firstRound, 1, null));
-        bench.pass(Duration.ofSeconds(2));
+        bench.advance(Duration.ofSeconds(2));
 
         assertThat(bench.hints.owners()).containsExactly(THIRD);
-        assertThat(bench.hints.asked.get(0).cell().version())
+        assertThat(bench.hints.requested.get(0).cell().version())
                 .isEqualTo(bench.result(Written.class).version());
     }
 
     @Test
-    void whenTheRingMovesOnTheOwnersOfTheLastRoundAreLeftHints() {
-        Bench wide = new Bench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(1, 2, 3)));
+    void reroutedWriteHintsNewReplicas() {
+        ShardTestBench wide = new ShardTestBench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(1, 2, 3)));
         wide.put("value", Level.QUORUM);
         wide.adopt(Layouts.owning(2, Layouts.members(4), Layouts.nodes(1, 2, 4)));
         wide.acknowledge(SECOND);
 
-        wide.pass(Duration.ofSeconds(2));
+        wide.advance(Duration.ofSeconds(2));
 
         assertThat(wide.hints.owners()).containsExactly(Layouts.node(4));
     }
 
     @Test
-    void aRingThatMovesOnAfterTheAnswerLeavesTheHintToTheOwnerThatWasAsked() {
-        Bench wide = new Bench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(1, 2, 3)));
+    void ringChangeAfterCompletionKeepsHintTarget() {
+        ShardTestBench wide = new ShardTestBench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(1, 2, 3)));
         wide.put("value", Level.QUORUM);
         wide.acknowledge(SECOND);
         wide.adopt(Layouts.owning(2, Layouts.members(4), Layouts.nodes(1, 2, 4)));
 
-        wide.pass(Duration.ofSeconds(2));
+        wide.advance(Duration.ofSeconds(2));
 
         assertThat(wide.hints.owners()).containsExactly(THIRD);
     }
 
     @Test
-    void whatWaitsIsBoundedAndGetsItsHintsEarlyPastTheBound() {
-        Bench narrow = new Bench(Layouts.ring(3), s -> Bench.withBounds(s, s.limits(), 2, s.maxReplyBytes()));
+    void storesHintsEarlyWhenTooManyAcksAreOutstanding() {
+        ShardTestBench narrow = new ShardTestBench(
+                Layouts.ring(3), s -> ShardTestBench.withBounds(s, s.limits(), 2, s.maxReplyBytes()));
         for (int i = 0; i < 3; i++) {
             narrow.put("value " + i, Level.QUORUM);
             narrow.acknowledge(SECOND);
@@ -271,119 +272,120 @@ class HintsTest {
     void strictLevelsDoNotCountHints() {
         bench.dead.add(THIRD);
         bench.put("value", Level.QUORUM);
-        bench.refuse(SECOND, OVERLOADED);
+        bench.reject(SECOND, OVERLOADED);
 
         bench.failure(Failure.StorageFailed.class);
         assertThat(bench.hints.owners()).containsExactly(SECOND, THIRD);
-        assertThat(bench.shard.statistics().standInsCounted()).isZero();
+        assertThat(bench.shard.statistics().hintedAcks()).isZero();
     }
 
     @Test
-    void whatIsNotKeptIsCountedAsRefused() {
+    void countsRejectedHints() {
         bench.hints.isFull = true;
         bench.dead.add(THIRD);
         bench.put("value", Level.ONE);
 
         assertThat(bench.hints.owners()).containsExactly(THIRD);
-        assertThat(bench.shard.statistics().hintsRefused()).isEqualTo(1);
-        assertThat(bench.shard.statistics().hintsKept()).isZero();
+        assertThat(bench.shard.statistics().hintsRejected()).isEqualTo(1);
+        assertThat(bench.shard.statistics().hintsStored()).isZero();
     }
 
     // Level ANY.
 
-    private static Bench withoutLiveOwners() {
-        Bench bench = new Bench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(2, 3, 4)));
+    private static ShardTestBench withoutLiveOwners() {
+        ShardTestBench bench = new ShardTestBench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(2, 3, 4)));
         bench.dead.addAll(Layouts.nodes(2, 3, 4));
         return bench;
     }
 
     @Test
-    void atAnyOneDurableHintIsEnoughWhenNoOwnerIsAlive() {
-        Bench away = withoutLiveOwners();
-        away.hints.isSlow = true;
+    void levelAnySucceedsWithOneDurableHint() {
+        ShardTestBench isolated = withoutLiveOwners();
+        isolated.hints.isSlow = true;
 
-        away.put("value", Level.ANY);
+        isolated.put("value", Level.ANY);
 
-        assertThat(away.hints.owners()).containsExactlyElementsOf(Layouts.nodes(2, 3, 4));
-        assertThat(away.replies).as("asked for, and not durable yet").isEmpty();
-        away.hints.catchUp();
-        Written written = away.result(Written.class);
+        assertThat(isolated.hints.owners()).containsExactlyElementsOf(Layouts.nodes(2, 3, 4));
+        assertThat(isolated.replies).as("asked for, and not durable yet").isEmpty();
+        isolated.hints.catchUp();
+        Written written = isolated.result(Written.class);
         assertThat(written.acknowledged()).isEqualTo(1);
         assertThat(written.required()).isEqualTo(1);
-        assertThat(written.version()).isEqualTo(away.hints.asked.get(0).cell().version());
-        assertThat(away.sent).isEmpty();
-        away.pass(Duration.ofSeconds(2));
-        assertThat(away.hints.asked).as("once for an owner").hasSize(3);
-        assertThat(away.timersWaiting()).isZero();
+        assertThat(written.version())
+                .isEqualTo(isolated.hints.requested.get(0).cell().version());
+        assertThat(isolated.sent).isEmpty();
+        isolated.advance(Duration.ofSeconds(2));
+        assertThat(isolated.hints.requested).as("one hint per replica").hasSize(3);
+        assertThat(isolated.pendingTimers()).isZero();
     }
 
     @Test
-    void atAnyWithNoOwnerAliveAndNoHintKeptTheWriteFails() {
-        Bench away = withoutLiveOwners();
-        away.hints.isFull = true;
+    void levelAnyFailsWithoutReplicaOrHint() {
+        ShardTestBench isolated = withoutLiveOwners();
+        isolated.hints.isFull = true;
 
-        away.put("value", Level.ANY);
+        isolated.put("value", Level.ANY);
 
-        assertThat(away.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(0, 1, Effect.UNKNOWN));
-        assertThat(away.shard.statistics().hintsRefused()).isEqualTo(3);
+        assertThat(isolated.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(0, 1, Effect.UNKNOWN));
+        assertThat(isolated.shard.statistics().hintsRejected()).isEqualTo(3);
     }
 
     @Test
-    void atAnyAnOwnersAcknowledgementIsEnough() {
+    void levelAnySucceedsWithOneAck() {
         bench.put("value", Level.ANY);
 
         assertThat(bench.result(Written.class).acknowledged()).isEqualTo(1);
-        assertThat(bench.hints.asked).isEmpty();
-        assertThat(bench.shard.statistics().standInsCounted()).isZero();
+        assertThat(bench.hints.requested).isEmpty();
+        assertThat(bench.shard.statistics().hintedAcks()).isZero();
     }
 
     @Test
-    void atAnySilentOwnersAreNotWaitedForToTheEnd() {
+    void levelAnyStoresHintAfterHalfOfTimeout() {
         bench.storage.isSlow = true;
         bench.put("value", Level.ANY);
-        bench.pass(Duration.ofMillis(499));
+        bench.advance(Duration.ofMillis(499));
         assertThat(bench.replies).isEmpty();
 
-        bench.pass(Duration.ofMillis(1));
+        bench.advance(Duration.ofMillis(1));
 
         assertThat(bench.result(Written.class).acknowledged()).isEqualTo(1);
         assertThat(bench.hints.owners()).containsExactly(SECOND);
-        bench.pass(Duration.ofSeconds(1));
+        bench.advance(Duration.ofSeconds(1));
         assertThat(bench.hints.owners()).containsExactly(SECOND, THIRD);
-        assertThat(bench.shard.statistics().standInsCounted()).isEqualTo(1);
+        assertThat(bench.shard.statistics().hintedAcks()).isEqualTo(1);
     }
 
     @Test
-    void atAnyOwnersThatRefuseAreMadeUpForByAHint() {
+    void levelAnyStoresHintForRejectingReplica() {
         bench.storage.fault = StorageFault.DISK_FULL;
         bench.put("value", Level.ANY);
-        assertThat(bench.hints.asked)
-                .as("its own refusal is nothing a hint could mend")
+        assertThat(bench.hints.requested)
+                .as("a local storage failure gets no hint")
                 .isEmpty();
 
-        bench.refuse(SECOND, OVERLOADED);
+        bench.reject(SECOND, OVERLOADED);
 
         assertThat(bench.result(Written.class).acknowledged()).isEqualTo(1);
         assertThat(bench.hints.owners()).containsExactly(SECOND).doesNotContain(SELF);
     }
 
     @Test
-    void atAnyAHintOfASupersededRoundDoesNotCount() {
-        Bench away = new Bench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(2, 3, 4)));
+    void levelAnyIgnoresHintOfSupersededRound() {
+        ShardTestBench isolated = new ShardTestBench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(2, 3, 4)));
         NodeId fourth = Layouts.node(4);
-        away.dead.add(fourth);
-        away.hints.isSlow = true;
-        away.put("value", Level.ANY);
-        away.supersede(SECOND, Bench.version(WALL_MILLIS + 300, SECOND));
-        away.pass(Duration.ofMillis(40));
-        assertThat(away.sentTo(SECOND, Write.class)).hasSize(2);
-        assertThat(away.hints.owners()).isEqualTo(List.of(fourth, fourth));
+        isolated.dead.add(fourth);
+        isolated.hints.isSlow = true;
+        isolated.put("value", Level.ANY);
+        isolated.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
+        isolated.advance(Duration.ofMillis(40));
+        assertThat(isolated.sentTo(SECOND, Write.class)).hasSize(2);
+        assertThat(isolated.hints.owners()).isEqualTo(List.of(fourth, fourth));
 
-        away.hints.asked.get(0).then().accept(true);
-        assertThat(away.replies).isEmpty();
-        away.hints.asked.get(1).then().accept(true);
+        isolated.hints.requested.get(0).callback().accept(true);
+        assertThat(isolated.replies).isEmpty();
+        isolated.hints.requested.get(1).callback().accept(true);
 
-        assertThat(away.result(Written.class).version())
-                .isEqualTo(away.hints.asked.get(1).cell().version());
+        assertThat(isolated.result(Written.class).version())
+                .isEqualTo(isolated.hints.requested.get(1).cell().version());
     }
 }

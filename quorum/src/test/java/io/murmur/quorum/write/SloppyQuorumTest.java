@@ -1,10 +1,10 @@
 package io.murmur.quorum.write;
 
-import static io.murmur.quorum.Bench.KEY;
-import static io.murmur.quorum.Bench.SECOND;
-import static io.murmur.quorum.Bench.SELF;
-import static io.murmur.quorum.Bench.THIRD;
-import static io.murmur.quorum.Bench.WALL_MILLIS;
+import static io.murmur.quorum.ShardTestBench.KEY;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.SELF;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
@@ -18,114 +18,115 @@ import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
-import io.murmur.quorum.Bench;
 import io.murmur.quorum.Layouts;
+import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Writes whose caller lets stand-ins count (Dynamo section 4.6). */
+/** Tests sloppy quorums, in which fallback nodes count towards the level (Dynamo section 4.6). */
 class SloppyQuorumTest {
 
     private static final NodeId FOURTH = Layouts.node(4);
     private static final NodeId FIFTH = Layouts.node(5);
     private static final Failure FULL = new Failure.Overloaded("full");
 
-    /** Nodes 1, 2 and 3 own every key; 4 and 5 stand in, in this order. */
-    private final Bench bench = new Bench(Layouts.owning(1, Layouts.members(5), Layouts.nodes(1, 2, 3)));
+    /** Nodes 1 to 3 are the replicas of every key; nodes 4 and 5 are the fallback nodes, in this order. */
+    private final ShardTestBench bench =
+            new ShardTestBench(Layouts.owning(1, Layouts.members(5), Layouts.nodes(1, 2, 3)));
 
     @Test
-    void aStandInThatKeepsTheCellCountsInTheDeadOwnersPlace() {
+    void fallbackAckCountsForDeadReplica() {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
 
-        bench.putSloppily("value", Level.QUORUM);
+        bench.putSloppy("value", Level.QUORUM);
 
         Hint hint = bench.lastTo(FOURTH, Hint.class);
         assertThat(hint.target()).isEqualTo(SECOND);
         assertThat(hint.key()).isEqualTo(KEY);
         assertThat(hint.cell()).isEqualTo(bench.storage.held.get(KEY));
         assertThat(bench.lastTo(FIFTH, Hint.class).target())
-                .as("one for each owner")
+                .as("one fallback node per replica")
                 .isEqualTo(THIRD);
-        assertThat(bench.replies).as("asked, and not kept yet").isEmpty();
+        assertThat(bench.replies).as("the hints are not durable yet").isEmpty();
         bench.keep(FIFTH);
         Written written = bench.result(Written.class);
         assertThat(written.acknowledged()).isEqualTo(2);
         assertThat(written.required()).isEqualTo(2);
-        assertThat(written.standIns()).isEqualTo(1);
-        assertThat(bench.shard.statistics().standInsCounted()).isEqualTo(1);
+        assertThat(written.hintedAcks()).isEqualTo(1);
+        assertThat(bench.shard.statistics().hintedAcks()).isEqualTo(1);
     }
 
     @Test
-    void whatAStandInKeepsThisNodeDoesNotKeepAsWell() {
+    void storesNoLocalHintAfterFallbackAck() {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
-        bench.putSloppily("value", Level.QUORUM);
+        bench.putSloppy("value", Level.QUORUM);
         bench.keep(FIFTH);
-        assertThat(bench.hints.asked).as("the other may come to keep it").isEmpty();
+        assertThat(bench.hints.requested).as("node 4 may still store the hint").isEmpty();
 
         bench.keep(FOURTH);
-        bench.pass(Duration.ofSeconds(2));
+        bench.advance(Duration.ofSeconds(2));
 
-        assertThat(bench.hints.asked).isEmpty();
+        assertThat(bench.hints.requested).isEmpty();
         assertThat(bench.calls.size()).isZero();
-        assertThat(bench.timersWaiting()).isZero();
+        assertThat(bench.pendingTimers()).isZero();
     }
 
     @Test
-    void whatAStandInHasNotKeptByTheDeadlineThisNodeKeeps() {
+    void storesLocalHintWhenFallbackTimesOut() {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
-        bench.putSloppily("value", Level.QUORUM);
+        bench.putSloppy("value", Level.QUORUM);
         bench.keep(FIFTH);
 
-        bench.pass(Duration.ofSeconds(2));
+        bench.advance(Duration.ofSeconds(2));
 
         assertThat(bench.hints.owners()).containsExactly(SECOND);
     }
 
     @Test
-    void whatAStandInRefusesAfterTheAnswerThisNodeKeeps() {
+    void storesLocalHintWhenFallbackRejectsLate() {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
-        bench.putSloppily("value", Level.QUORUM);
+        bench.putSloppy("value", Level.QUORUM);
         bench.keep(FIFTH);
 
-        bench.refuse(FOURTH, FULL);
+        bench.reject(FOURTH, FULL);
 
         assertThat(bench.hints.owners()).containsExactly(SECOND);
     }
 
     @Test
-    void aStrictWriteAsksNoStandIn() {
+    void strictWriteUsesNoFallback() {
         bench.dead.add(THIRD);
 
         bench.put("value", Level.QUORUM);
         bench.acknowledge(SECOND);
 
         assertThat(bench.sentTo(FOURTH, Hint.class)).isEmpty();
-        assertThat(bench.result(Written.class).standIns()).isZero();
+        assertThat(bench.result(Written.class).hintedAcks()).isZero();
     }
 
     @Test
-    void withAllOwnersThereASloppyWriteIsLikeAnyOther() {
-        bench.putSloppily("value", Level.QUORUM);
+    void usesNoFallbackWhenAllReplicasAreAlive() {
+        bench.putSloppy("value", Level.QUORUM);
         bench.acknowledge(SECOND);
         bench.acknowledge(THIRD);
-        bench.pass(Duration.ofSeconds(2));
+        bench.advance(Duration.ofSeconds(2));
 
-        assertThat(bench.result(Written.class).standIns()).isZero();
+        assertThat(bench.result(Written.class).hintedAcks()).isZero();
         assertThat(bench.sentTo(FOURTH, Hint.class)).isEmpty();
-        assertThat(bench.hints.asked).isEmpty();
+        assertThat(bench.hints.requested).isEmpty();
     }
 
     @Test
-    void aStandInCountsOnceHoweverOftenItAnswers() {
+    void duplicateFallbackAckCountsOnce() {
         bench.storage.isSlow = true;
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
-        bench.putSloppily("value", Level.QUORUM);
+        bench.putSloppy("value", Level.QUORUM);
 
         bench.keep(FOURTH);
         bench.keep(FOURTH);
@@ -134,114 +135,114 @@ class SloppyQuorumTest {
     }
 
     @Test
-    void aStandInThatRefusesIsReplacedByTheNext() {
+    void replacesRejectingFallback() {
         bench.dead.add(THIRD);
         bench.storage.isSlow = true;
-        bench.putSloppily("value", Level.QUORUM);
+        bench.putSloppy("value", Level.QUORUM);
         assertThat(bench.sentTo(FIFTH, Hint.class)).isEmpty();
 
-        bench.refuse(FOURTH, FULL);
+        bench.reject(FOURTH, FULL);
 
         assertThat(bench.lastTo(FIFTH, Hint.class).target()).isEqualTo(THIRD);
         bench.acknowledge(SECOND);
         bench.keep(FIFTH);
-        assertThat(bench.result(Written.class).standIns()).isEqualTo(1);
+        assertThat(bench.result(Written.class).hintedAcks()).isEqualTo(1);
     }
 
     @Test
-    void anOwnerThatRefusesIsStoodInFor() {
-        bench.putSloppily("value", Level.ALL);
+    void usesFallbackForRejectingReplica() {
+        bench.putSloppy("value", Level.ALL);
         bench.acknowledge(SECOND);
 
-        bench.refuse(THIRD, FULL);
+        bench.reject(THIRD, FULL);
 
         assertThat(bench.lastTo(FOURTH, Hint.class).target()).isEqualTo(THIRD);
         bench.keep(FOURTH);
         Written written = bench.result(Written.class);
         assertThat(written.acknowledged()).isEqualTo(3);
-        assertThat(written.standIns()).isEqualTo(1);
+        assertThat(written.hintedAcks()).isEqualTo(1);
     }
 
     @Test
-    void anOwnerThatIsSilentForHalfOfTheTimeIsStoodInForAndCountsOnce() {
+    void usesFallbackForUnresponsiveReplicaAfterHalfOfTimeout() {
         bench.storage.isSlow = true;
-        bench.putSloppily("value", Level.ALL);
+        bench.putSloppy("value", Level.ALL);
         bench.acknowledge(SECOND);
         bench.storage.catchUp();
-        bench.pass(Duration.ofMillis(499));
+        bench.advance(Duration.ofMillis(499));
         assertThat(bench.sentTo(FOURTH, Hint.class)).isEmpty();
 
-        bench.pass(Duration.ofMillis(1));
+        bench.advance(Duration.ofMillis(1));
 
         assertThat(bench.lastTo(FOURTH, Hint.class).target()).isEqualTo(THIRD);
         bench.acknowledge(THIRD);
-        assertThat(bench.result(Written.class).standIns())
-                .as("the owner itself has it")
+        assertThat(bench.result(Written.class).hintedAcks())
+                .as("the replica itself has acknowledged")
                 .isZero();
     }
 
     @Test
-    void whenNobodyIsLeftToStandInTheWriteFails() {
+    void unavailableWithTooFewFallbackNodes() {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
         bench.dead.add(FIFTH);
-        bench.putSloppily("value", Level.ALL);
-        bench.passAnAbsence();
+        bench.putSloppy("value", Level.ALL);
+        bench.advancePastGracePeriod();
 
         assertThat(bench.failure(Failure.Unavailable.class)).isEqualTo(new Failure.Unavailable(2, 3));
         assertThat(bench.sent).isEmpty();
-        assertThat(bench.hints.asked).isEmpty();
+        assertThat(bench.hints.requested).isEmpty();
     }
 
     @Test
-    void whenTheLastStandInRefusesTheWriteFailsAtOnceAndMayStillTakeEffect() {
+    void failsWithUnknownEffectWhenLastFallbackRejects() {
         bench.dead.add(THIRD);
         bench.dead.add(FIFTH);
-        bench.putSloppily("value", Level.ALL);
+        bench.putSloppy("value", Level.ALL);
         bench.acknowledge(SECOND);
 
-        bench.refuse(FOURTH, FULL);
+        bench.reject(FOURTH, FULL);
 
         assertThat(bench.failure(Failure.StorageFailed.class).effect()).isEqualTo(Effect.UNKNOWN);
         assertThat(bench.hints.owners()).containsExactly(THIRD);
     }
 
     @Test
-    void aCoordinatorThatIsNoOwnerStandsInItself() {
-        Bench outside = new Bench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(2, 3, 4)));
+    void nonReplicaCoordinatorCanBeFallback() {
+        ShardTestBench outside = new ShardTestBench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(2, 3, 4)));
         outside.dead.add(FOURTH);
         outside.hints.isSlow = true;
-        outside.putSloppily("value", Level.ALL);
+        outside.putSloppy("value", Level.ALL);
         outside.acknowledge(SECOND);
         outside.acknowledge(THIRD);
         assertThat(outside.replies).as("not durable yet").isEmpty();
 
         outside.hints.catchUp();
 
-        assertThat(outside.result(Written.class).standIns()).isEqualTo(1);
-        outside.pass(Duration.ofSeconds(2));
+        assertThat(outside.result(Written.class).hintedAcks()).isEqualTo(1);
+        outside.advance(Duration.ofSeconds(2));
         assertThat(outside.hints.owners()).as("once").containsExactly(FOURTH);
     }
 
     @Test
-    void aCoordinatorThatIsAnOwnerIsNoStandInBesides() {
-        Bench all = new Bench(Layouts.ring(3));
+    void replicaCoordinatorCannotBeFallback() {
+        ShardTestBench all = new ShardTestBench(Layouts.ring(3));
         all.dead.add(THIRD);
 
-        all.putSloppily("value", Level.ALL);
-        all.passAnAbsence();
+        all.putSloppy("value", Level.ALL);
+        all.advancePastGracePeriod();
 
         assertThat(all.failure(Failure.Unavailable.class)).isEqualTo(new Failure.Unavailable(2, 3));
     }
 
     @Test
-    void whatAStandInKeptOfASupersededRoundDoesNotCount() {
+    void ignoresFallbackAckOfSupersededRound() {
         bench.storage.isSlow = true;
         bench.dead.add(THIRD);
-        bench.putSloppily("value", Level.QUORUM);
+        bench.putSloppy("value", Level.QUORUM);
         Hint first = bench.lastTo(FOURTH, Hint.class);
-        bench.supersede(SECOND, Bench.version(WALL_MILLIS + 300, SECOND));
-        bench.pass(Duration.ofMillis(40));
+        bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
+        bench.advance(Duration.ofMillis(40));
         Hint second = bench.lastTo(FOURTH, Hint.class);
         assertThat(second.cell().version().isAfter(first.cell().version())).isTrue();
         bench.acknowledge(SECOND);
@@ -255,29 +256,29 @@ class SloppyQuorumTest {
     }
 
     @Test
-    void whatTheCoordinatorKeptItselfOfASupersededRoundDoesNotCountEither() {
-        Bench outside = new Bench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(2, 3, 4)));
+    void ignoresLocalHintOfSupersededRound() {
+        ShardTestBench outside = new ShardTestBench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(2, 3, 4)));
         outside.dead.add(FOURTH);
         outside.hints.isSlow = true;
-        outside.putSloppily("value", Level.QUORUM);
-        outside.supersede(SECOND, Bench.version(WALL_MILLIS + 300, SECOND));
-        outside.pass(Duration.ofMillis(40));
+        outside.putSloppy("value", Level.QUORUM);
+        outside.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
+        outside.advance(Duration.ofMillis(40));
         outside.acknowledge(THIRD);
-        assertThat(outside.hints.asked).as("one for each round").hasSize(2);
+        assertThat(outside.hints.requested).as("one for each round").hasSize(2);
 
-        outside.hints.asked.get(0).then().accept(true);
+        outside.hints.requested.get(0).callback().accept(true);
 
         assertThat(outside.replies).isEmpty();
-        outside.hints.asked.get(1).then().accept(true);
+        outside.hints.requested.get(1).callback().accept(true);
         assertThat(outside.result(Written.class).version())
-                .isEqualTo(outside.hints.asked.get(1).cell().version());
+                .isEqualTo(outside.hints.requested.get(1).cell().version());
     }
 
     @Test
-    void whoHasNotBeenAskedDoesNotCount() {
+    void ignoresUnsolicitedHintAck() {
         bench.storage.isSlow = true;
         bench.dead.add(THIRD);
-        bench.putSloppily("value", Level.ONE);
+        bench.putSloppy("value", Level.ONE);
         long id = bench.lastTo(SECOND, Write.class).id();
 
         bench.receive(FIFTH, new PeerReply.HintStored(id, 1));
@@ -288,12 +289,12 @@ class SloppyQuorumTest {
     }
 
     @Test
-    void aStandInThatKnowsANewerRingMakesTheWriteRouteAgain() {
+    void reroutesWhenFallbackHasNewerRing() {
         bench.dead.add(THIRD);
-        bench.putSloppily("value", Level.ALL);
+        bench.putSloppy("value", Level.ALL);
         bench.acknowledge(SECOND);
         bench.dead.add(FIFTH);
-        bench.refuseByRing(FOURTH, 2);
+        bench.rejectAsStale(FOURTH, 2);
         assertThat(bench.replies).isEmpty();
         assertThat(bench.askedForRing).contains(FOURTH);
 
@@ -302,45 +303,45 @@ class SloppyQuorumTest {
 
         bench.acknowledge(SECOND);
         bench.acknowledge(FOURTH);
-        assertThat(bench.result(Written.class).standIns()).isZero();
+        assertThat(bench.result(Written.class).hintedAcks()).isZero();
     }
 
     /** Two regions of four; the first three of each own every key. */
-    private static Bench twoRegions() {
-        return new Bench(Layouts.owning(1, Layouts.members(4, 4), Layouts.nodes(1, 2, 3, 5, 6, 7)));
+    private static ShardTestBench twoRegions() {
+        return new ShardTestBench(Layouts.owning(1, Layouts.members(4, 4), Layouts.nodes(1, 2, 3, 5, 6, 7)));
     }
 
     @Test
-    void atALevelThatCountsRegionsOnlyTheOwnersRegionStandsIn() {
-        Bench wide = twoRegions();
+    void regionAwareLevelUsesOnlySameRegionFallback() {
+        ShardTestBench wide = twoRegions();
         wide.dead.addAll(Layouts.nodes(2, 3, 4));
 
-        wide.putSloppily("value", Level.LOCAL_QUORUM);
-        wide.passAnAbsence();
+        wide.putSloppy("value", Level.LOCAL_QUORUM);
+        wide.advancePastGracePeriod();
 
         wide.failure(Failure.Unavailable.class);
         assertThat(wide.sent).isEmpty();
     }
 
     @Test
-    void ofARegionThatDoesNotCountOwnersAreLeftToThisNodesHints() {
-        Bench wide = twoRegions();
+    void localQuorumStoresLocalHintsForOtherRegion() {
+        ShardTestBench wide = twoRegions();
         wide.dead.addAll(Layouts.nodes(2, 3, 6));
 
-        wide.putSloppily("value", Level.LOCAL_QUORUM);
+        wide.putSloppy("value", Level.LOCAL_QUORUM);
 
         assertThat(wide.lastTo(FOURTH, Hint.class).target()).isEqualTo(SECOND);
         assertThat(wide.sentTo(Layouts.node(8), Hint.class)).isEmpty();
         wide.keep(FOURTH);
-        assertThat(wide.result(Written.class).standIns()).isEqualTo(1);
+        assertThat(wide.result(Written.class).hintedAcks()).isEqualTo(1);
         assertThat(wide.hints.owners()).containsExactly(THIRD, Layouts.node(6));
     }
 
     @Test
-    void atEachQuorumEveryRegionHasStandInsOfItsOwn() {
-        Bench wide = twoRegions();
+    void eachQuorumUsesFallbacksPerRegion() {
+        ShardTestBench wide = twoRegions();
         wide.dead.addAll(Layouts.nodes(2, 6, 7));
-        wide.putSloppily("value", Level.EACH_QUORUM);
+        wide.putSloppy("value", Level.EACH_QUORUM);
         wide.acknowledge(THIRD);
         wide.acknowledge(FIFTH);
         wide.keep(FOURTH);
@@ -352,29 +353,29 @@ class SloppyQuorumTest {
     }
 
     @Test
-    void aStandInOfTheOwnersRegionAndOfAZoneOfItsOwnIsPreferred() {
+    void prefersFallbackInSameRegionAndUnusedZone() {
         List<Member> members = List.of(
                 new Member(Layouts.node(1), "n1", "host", 7000, "here", "zone-1", 1),
                 new Member(Layouts.node(2), "n2", "host", 7000, "here", "zone-2", 1),
                 new Member(Layouts.node(3), "n3", "host", 7000, "there", "zone-1", 1),
                 new Member(Layouts.node(4), "n4", "host", 7000, "here", "zone-1", 1),
                 new Member(Layouts.node(5), "n5", "host", 7000, "here", "zone-2", 1));
-        Bench zones = new Bench(Layouts.owning(1, members, Layouts.nodes(1, 2)));
+        ShardTestBench zones = new ShardTestBench(Layouts.owning(1, members, Layouts.nodes(1, 2)));
         zones.dead.add(SECOND);
 
-        zones.putSloppily("value", Level.TWO);
+        zones.putSloppy("value", Level.TWO);
         assertThat(zones.lastTo(FIFTH, Hint.class).target()).isEqualTo(SECOND);
-        zones.refuse(FIFTH, FULL);
+        zones.reject(FIFTH, FULL);
         assertThat(zones.lastTo(FOURTH, Hint.class).target()).isEqualTo(SECOND);
-        zones.refuse(FOURTH, FULL);
+        zones.reject(FOURTH, FULL);
         assertThat(zones.lastTo(THIRD, Hint.class).target()).isEqualTo(SECOND);
     }
 
     @Test
-    void aBatchIsSloppyInEveryEntry() {
+    void sloppyMultiPutAppliesToEveryEntry() {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
-        bench.call(new ClientRequest.PutAll(
+        bench.submit(new ClientRequest.PutAll(
                 1,
                 1,
                 bench.inFiveSeconds(),

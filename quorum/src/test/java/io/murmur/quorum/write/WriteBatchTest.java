@@ -1,12 +1,12 @@
 package io.murmur.quorum.write;
 
-import static io.murmur.quorum.Bench.KEY;
-import static io.murmur.quorum.Bench.SECOND;
-import static io.murmur.quorum.Bench.SELF;
-import static io.murmur.quorum.Bench.THIRD;
-import static io.murmur.quorum.Bench.WALL_MILLIS;
-import static io.murmur.quorum.Bench.live;
-import static io.murmur.quorum.Bench.version;
+import static io.murmur.quorum.ShardTestBench.KEY;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.SELF;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
+import static io.murmur.quorum.ShardTestBench.live;
+import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -25,48 +25,48 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
-import io.murmur.quorum.Bench;
 import io.murmur.quorum.Layouts;
+import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Writes of one turn, which go to each owner in one message, and what the owner does with them. */
+/** Tests batched writes, on both the coordinator and the replica. */
 class WriteBatchTest {
 
-    private static final Duration UNTIL_RELEASED = Duration.ofNanos(WriteBatch.MAX_NANOS);
+    private static final Duration UNTIL_DETACHED = Duration.ofNanos(WriteBatch.MAX_NANOS);
     private static final Duration PAST_ALL_DEADLINES = Duration.ofSeconds(6);
 
-    private Bench bench = new Bench();
+    private ShardTestBench bench = new ShardTestBench();
 
     private static Key key(int number) {
         return Key.of("cache", "key-" + number);
     }
 
-    /** Leaves the turn open. */
+    /** Submits a put without ending the event-loop iteration. */
     private void put(int number, int valueBytes, Level level) {
         bench.shard.coordinate(
                 new ClientRequest.Put(number, 1, bench.inFiveSeconds(), key(number), new byte[valueBytes], 0, level),
                 bench.replies::add);
     }
 
-    /** Returns the id of their batch. */
+    /** Sends {@code count} puts, and returns the id of the last batch. */
     private long write(int count, Level level) {
         IntStream.range(0, count).forEach(number -> put(number, 1, level));
-        bench.pass(Duration.ZERO);
+        bench.advance(Duration.ZERO);
         return batchesTo(SECOND).getLast().id();
     }
 
-    private List<StoreWrites> batchesTo(NodeId owner) {
+    private List<StoreWrites> batchesTo(NodeId replica) {
         return bench.batches.stream()
-                .filter(sent -> sent.to().equals(owner))
+                .filter(sent -> sent.to().equals(replica))
                 .map(sent -> (StoreWrites) sent.message())
                 .toList();
     }
 
-    private void stored(NodeId owner, long id, long bits) {
-        bench.receive(owner, new WritesStored(id, 1, bits));
+    private void stored(NodeId replica, long id, long bits) {
+        bench.receive(replica, new WritesStored(id, 1, bits));
     }
 
     private List<Long> written() {
@@ -76,19 +76,19 @@ class WriteBatchTest {
                 .toList();
     }
 
-    private void assertNothingIsLeft() {
-        bench.pass(PAST_ALL_DEADLINES);
+    private void assertNoPendingWork() {
+        bench.advance(PAST_ALL_DEADLINES);
         assertThat(bench.shard.pendingCalls()).isZero();
         assertThat(bench.calls.size()).isZero();
     }
 
     @Test
-    void eachWriteIsAnsweredWhenItsOwnLevelIsMet() {
+    void eachWriteCompletesAtItsOwnLevel() {
         put(0, 1, Level.QUORUM);
         put(1, 1, Level.ALL);
         put(2, 1, Level.QUORUM);
         assertThat(bench.sent).isEmpty();
-        bench.pass(Duration.ZERO);
+        bench.advance(Duration.ZERO);
         long id = batchesTo(SECOND).getFirst().id();
         assertThat(bench.batches).hasSize(2);
         assertThat(bench.shard.pendingCalls()).isEqualTo(3);
@@ -101,13 +101,13 @@ class WriteBatchTest {
         stored(SECOND, id, 0b100);
 
         assertThat(bench.calls.size()).isZero();
-        assertNothingIsLeft();
+        assertNoPendingWork();
         assertThat(bench.replies).hasSize(3);
-        assertThat(bench.hints.asked).isEmpty();
+        assertThat(bench.hints.requested).isEmpty();
     }
 
     @Test
-    void whoWasNotAskedDoesNotCount() {
+    void ignoresUnsolicitedAcks() {
         long id = write(1, Level.QUORUM);
 
         stored(Layouts.node(9), id, 1);
@@ -118,13 +118,13 @@ class WriteBatchTest {
     }
 
     @Test
-    void eachOwnerGetsTheWritesOfItsOwnKeys() {
-        bench = new Bench(Layouts.ring(6));
+    void eachReplicaReceivesOnlyItsKeys() {
+        bench = new ShardTestBench(Layouts.ring(6));
         IntStream.range(0, 40).forEach(number -> put(number, 1, Level.ALL));
-        bench.pass(Duration.ZERO);
+        bench.advance(Duration.ZERO);
 
         assertThat(bench.batches).hasSize(5);
-        for (Bench.Sent sent : bench.batches) {
+        for (ShardTestBench.Sent sent : bench.batches) {
             StoreWrites batch = (StoreWrites) sent.message();
             assertThat(batch.writes())
                     .hasSizeLessThan(40)
@@ -136,10 +136,10 @@ class WriteBatchTest {
     }
 
     @Test
-    void aBatchIsBoundedByNumberAndByBytes() {
+    void limitsBatchByCountAndBytes() {
         write(PeerCalls.MAX_PARTS + 1, Level.QUORUM);
         IntStream.range(0, 7).forEach(number -> put(number, 8_000, Level.QUORUM));
-        bench.pass(Duration.ZERO);
+        bench.advance(Duration.ZERO);
 
         assertThat(batchesTo(SECOND))
                 .extracting(batch -> batch.writes().size())
@@ -147,7 +147,7 @@ class WriteBatchTest {
     }
 
     @Test
-    void aWriteThatMeetsAGreaterCellIsStampedAnewAlone() {
+    void restampsSupersededWriteIndividually() {
         long id = write(2, Level.ALL);
         Version greater = version(WALL_MILLIS + 5, THIRD);
 
@@ -162,56 +162,56 @@ class WriteBatchTest {
         bench.acknowledge(SECOND);
         bench.acknowledge(THIRD);
         assertThat(written()).containsExactly(1L, 0L);
-        assertNothingIsLeft();
+        assertNoPendingWork();
     }
 
     @Test
-    void anOwnerThatStaysSilentGetsHintsOfWhatItHasNotAcknowledged() {
+    void storesHintsOnlyForUnacknowledgedWrites() {
         long id = write(3, Level.QUORUM);
         stored(SECOND, id, 0b111);
         stored(THIRD, id, 0b001);
-        bench.pass(UNTIL_RELEASED);
+        bench.advance(UNTIL_DETACHED);
         stored(THIRD, id, 0b100);
 
-        assertNothingIsLeft();
-        assertThat(bench.hints.asked)
-                .extracting(Bench.Hinted::owner, Bench.Hinted::key)
+        assertNoPendingWork();
+        assertThat(bench.hints.requested)
+                .extracting(ShardTestBench.Hinted::owner, ShardTestBench.Hinted::key)
                 .containsExactly(tuple(THIRD, key(1)));
     }
 
     @Test
-    void aNodeThatStopsKeepsHintsForOwnersThatBatchesWaitFor() {
+    void storesHintsForBatchedWritesAtShutdown() {
         stored(SECOND, write(2, Level.QUORUM), 0b11);
 
-        bench.shard.giveUpLateOwners();
+        bench.shard.hintLateReplicas();
 
         assertThat(bench.hints.owners()).containsExactly(THIRD, THIRD);
     }
 
     @Test
-    void noHintIsKeptForTheOwnCopy() {
+    void storesNoHintForLocalReplica() {
         bench.storage.isSlow = true;
         long id = write(1, Level.QUORUM);
         stored(SECOND, id, 1);
         stored(THIRD, id, 1);
 
         assertThat(written()).containsExactly(0L);
-        assertNothingIsLeft();
-        assertThat(bench.hints.asked).isEmpty();
+        assertNoPendingWork();
+        assertThat(bench.hints.requested).isEmpty();
     }
 
     @Test
-    void aWriteKeepsItsVersionWhenTheNodeStandsStillBeforeItIsSent() {
+    void writeKeepsVersionAcrossStall() {
         put(0, 1, Level.QUORUM);
         bench.freeze(Duration.ofMillis(300));
-        bench.pass(Duration.ZERO);
+        bench.advance(Duration.ZERO);
 
         assertThat(bench.lastTo(SECOND, PeerRequest.Write.class).cell().version())
                 .isEqualTo(version(WALL_MILLIS, SELF));
     }
 
     @Test
-    void aBatchThatCannotBeSentIsRefusedForEachOfItsWrites() {
+    void batchRejectionAppliesToEachWrite() {
         long id = write(2, Level.QUORUM);
 
         bench.receive(THIRD, new PeerReply.Refused(id, 1, new Failure.Overloaded("the link")));
@@ -219,38 +219,38 @@ class WriteBatchTest {
 
         assertThat(written()).containsExactly(0L, 1L);
         assertThat(bench.hints.owners()).containsExactly(THIRD, THIRD);
-        assertNothingIsLeft();
+        assertNoPendingWork();
     }
 
     @Test
-    void aSlowWriteHasItsTrackWithWhatHappenedInTheBatch() {
+    void slowWriteTraceIncludesBatchedSteps() {
         long id = write(1, Level.ALL);
-        bench.pass(Duration.ofMillis(3));
+        bench.advance(Duration.ofMillis(3));
         stored(SECOND, id, 1);
-        // No timer runs before the answer.
+        // No timer runs before the reply.
         bench.freeze(Duration.ofMillis(197));
         stored(THIRD, id, 1);
 
         assertThat(written()).containsExactly(0L);
-        assertThat(bench.shard.slow().getFirst().steps())
-                .extracting(Trace.Step::node, Trace.Step::answeredMicros)
+        assertThat(bench.shard.slowTraces().getFirst().steps())
+                .extracting(Trace.Step::node, Trace.Step::respondedMicros)
                 .containsExactlyInAnyOrder(tuple(SELF, 0), tuple(SECOND, 3_000), tuple(THIRD, 200_000));
     }
 
     @Test
-    void aWriteIsNotSentWhenTheNodeHasStoodStillSinceItCame() {
+    void doesNotSendWriteThatExpiredDuringStall() {
         put(0, 1, Level.QUORUM);
         bench.freeze(PAST_ALL_DEADLINES);
-        bench.pass(Duration.ZERO);
+        bench.advance(Duration.ZERO);
 
         assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Failure.Effect.NONE);
         assertThat(bench.sent).isEmpty();
         assertThat(bench.storage.writes).isZero();
-        assertNothingIsLeft();
+        assertNoPendingWork();
     }
 
     @Test
-    void aReadDoesNotOvertakeAWriteOfItsKeyAndLeavesOthersTogether() {
+    void readFlushesBatchOnlyIfItContainsTheKey() {
         bench.storage.isInMemory = true;
         bench.storage.held.put(KEY, live(WALL_MILLIS, "held"));
         put(0, 1, Level.QUORUM);
@@ -258,7 +258,7 @@ class WriteBatchTest {
         put(1, 1, Level.QUORUM);
         assertThat(bench.sent).isEmpty();
 
-        bench.call(new ClientRequest.Get(7, 1, bench.inFiveSeconds(), key(0), Level.ONE));
+        bench.submit(new ClientRequest.Get(7, 1, bench.inFiveSeconds(), key(0), Level.ONE));
 
         assertThat(((ClientReply.Value) ((ClientReply.One) bench.replies.getLast()).result()).cell())
                 .isNotNull();
@@ -267,9 +267,9 @@ class WriteBatchTest {
     }
 
     @Test
-    void whatIsNotBatchedLeavesBehindTheBatch() {
+    void unbatchedWriteDoesNotOvertakeBatch() {
         put(0, 1, Level.QUORUM);
-        put(1, WriteBatches.MAX_WRITE_BYTES, Level.QUORUM);
+        put(1, WriteBatcher.MAX_WRITE_BYTES, Level.QUORUM);
         put(2, 1, Level.QUORUM);
         put(3, 1, Level.SERIAL);
 
@@ -279,11 +279,11 @@ class WriteBatchTest {
         assertThat(batchesTo(SECOND)).hasSize(2);
     }
 
-    // ---- an owner
+    // ---- the replica's side
 
-    private PeerRequest.Write part(int place, long deadlineNanos) {
+    private PeerRequest.Write part(int index, long deadlineNanos) {
         return new PeerRequest.Write(
-                PeerCalls.partId(256, place), 1, deadlineNanos, key(place), live(WALL_MILLIS, "new"));
+                PeerCalls.partId(256, index), 1, deadlineNanos, key(index), live(WALL_MILLIS, "new"));
     }
 
     private void store(PeerRequest.Write... writes) {
@@ -291,13 +291,13 @@ class WriteBatchTest {
     }
 
     @Test
-    void anOwnerSetsABitOnlyForWhatIsDurableAndHasWon() {
+    void replicaSetsAckBitOnlyForDurableWinningWrite() {
         Cell greater = live(WALL_MILLIS + 1, "greater");
         bench.storage.held.put(key(3), greater);
         bench.storage.isSlow = true;
 
         store(part(0, bench.inFiveSeconds()), part(3, bench.inFiveSeconds()), part(63, bench.inFiveSeconds()));
-        bench.pass(Duration.ofMillis(1));
+        bench.advance(Duration.ofMillis(1));
         assertThat(bench.sent).isEmpty();
         bench.storage.catchUp();
 
@@ -308,9 +308,9 @@ class WriteBatchTest {
     }
 
     @Test
-    void bitsDoNotWaitForAWriteThatIsNotAnswered() {
+    void ackMaskDoesNotWaitForDroppedWrite() {
         store(part(0, bench.nanos()), part(1, bench.inFiveSeconds()));
-        bench.pass(Duration.ZERO);
+        bench.advance(Duration.ZERO);
 
         assertThat(bench.sentTo(SECOND, Object.class)).containsExactly(new WritesStored(256, 1, 0b10));
         assertThat(bench.storage.held).containsOnlyKeys(key(1));

@@ -1,10 +1,10 @@
 package io.murmur.quorum.write;
 
-import static io.murmur.quorum.Bench.KEY;
-import static io.murmur.quorum.Bench.SECOND;
-import static io.murmur.quorum.Bench.SELF;
-import static io.murmur.quorum.Bench.THIRD;
-import static io.murmur.quorum.Bench.WALL_MILLIS;
+import static io.murmur.quorum.ShardTestBench.KEY;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.SELF;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage.StorageFault;
@@ -17,18 +17,18 @@ import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
-import io.murmur.quorum.Bench;
 import io.murmur.quorum.Layouts;
+import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A write as its coordinator sees it. */
+/** Tests the coordinator's side of writes. */
 class WritesTest {
 
-    private final Bench bench = new Bench();
+    private final ShardTestBench bench = new ShardTestBench();
 
     @Test
-    void theCellGoesToAllOwnersAtOnceAndTheLevelsNumberOfThemMakeItDone() {
+    void sendsToAllReplicasAndCompletesAtQuorum() {
         bench.storage.isSlow = true;
 
         bench.put("value", Level.QUORUM);
@@ -37,7 +37,7 @@ class WritesTest {
         assertThat(bench.sentTo(THIRD, Write.class)).isEqualTo(bench.sentTo(SECOND, Write.class));
         bench.acknowledge(THIRD);
         assertThat(bench.replies)
-                .as("one of two, and the own copy is not durable")
+                .as("one of two, and the local write is not durable")
                 .isEmpty();
         bench.storage.catchUp();
         Written written = bench.result(Written.class);
@@ -49,7 +49,7 @@ class WritesTest {
     }
 
     @Test
-    void atAllEveryOwnerMustHaveIt() {
+    void levelAllNeedsEveryReplica() {
         bench.put("value", Level.ALL);
         bench.acknowledge(SECOND);
         assertThat(bench.replies).isEmpty();
@@ -60,7 +60,7 @@ class WritesTest {
     }
 
     @Test
-    void anOwnerCountsOnceHoweverOftenItsAnswerComes() {
+    void duplicateAckCountsOnce() {
         bench.storage.isSlow = true;
         bench.put("value", Level.QUORUM);
 
@@ -71,7 +71,7 @@ class WritesTest {
     }
 
     @Test
-    void answersOfStrangersAndToOtherRequestsCountForNothing() {
+    void ignoresUnrelatedReplies() {
         bench.storage.isSlow = true;
         bench.put("value", Level.ONE);
         long id = bench.lastTo(SECOND, Write.class).id();
@@ -82,27 +82,27 @@ class WritesTest {
         bench.receive(SECOND, new PeerReply.ReadReply(id, 1, null));
 
         assertThat(bench.replies).isEmpty();
-        assertThat(id & 0xFF).as("so that replies find the shard").isEqualTo(Bench.SHARD);
+        assertThat(id & 0xFF).as("so that replies find the shard").isEqualTo(ShardTestBench.SHARD);
     }
 
     @Test
-    void lateAnswersAreIgnored() {
+    void lateAckDoesNotCompleteWriteTwice() {
         bench.put("value", Level.QUORUM);
         bench.acknowledge(SECOND);
 
         bench.acknowledge(THIRD);
-        bench.pass(Duration.ofSeconds(2));
+        bench.advance(Duration.ofSeconds(2));
 
         assertThat(bench.replies).hasSize(1);
     }
 
     @Test
-    void withTooFewOwnersAliveItIsUnavailableAndNothingIsSent() {
+    void unavailableWithTooFewLiveReplicas() {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
 
         bench.put("value", Level.QUORUM);
-        bench.passAnAbsence();
+        bench.advancePastGracePeriod();
 
         Failure.Unavailable failure = bench.failure(Failure.Unavailable.class);
         assertThat(failure).isEqualTo(new Failure.Unavailable(1, 2));
@@ -112,45 +112,45 @@ class WritesTest {
     }
 
     @Test
-    void withTooFewAnswersItTimesOutAndMayYetHaveHappened() {
+    void timesOutWithUnknownEffect() {
         bench.put("value", Level.QUORUM);
-        bench.pass(Duration.ofMillis(999));
+        bench.advance(Duration.ofMillis(999));
         assertThat(bench.replies).isEmpty();
 
-        bench.pass(Duration.ofMillis(1));
+        bench.advance(Duration.ofMillis(1));
 
         assertThat(bench.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(1, 2, Effect.UNKNOWN));
     }
 
     @Test
-    void aCallersShorterDeadlineCounts() {
-        bench.call(
+    void honoursCallerDeadline() {
+        bench.submit(
                 new ClientRequest.Put(1, 1, bench.inFiveSeconds() - 4_900_000_000L, KEY, new byte[1], 0, Level.QUORUM));
 
-        bench.pass(Duration.ofMillis(100));
+        bench.advance(Duration.ofMillis(100));
 
         assertThat(bench.failure(Failure.Timeout.class).acknowledged()).isEqualTo(1);
     }
 
-    /** Its Redis client has sent the value again by way of another node, and maybe a newer one behind it. */
+    /** The Redis client may have retried through another node, and then written a newer value. */
     @Test
-    void aWriteThatLostBeforeThisNodeWasFrozenIsNotStampedAnewBehindIt() {
+    void doesNotRestampAfterStall() {
         bench.storage.isSlow = true;
         bench.put("value", Level.QUORUM);
         bench.freeze(Duration.ofSeconds(15));
 
-        bench.supersede(SECOND, Bench.version(WALL_MILLIS + 1, THIRD));
-        bench.supersede(THIRD, Bench.version(WALL_MILLIS + 1, THIRD));
+        bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 1, THIRD));
+        bench.supersede(THIRD, ShardTestBench.version(WALL_MILLIS + 1, THIRD));
 
         assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Effect.UNKNOWN);
         assertThat(bench.sentTo(SECOND, Write.class)).hasSize(1);
-        bench.pass(Duration.ZERO);
+        bench.advance(Duration.ZERO);
         assertThat(bench.replies).hasSize(1);
     }
 
     @Test
-    void aDeadlineThatHasPassedLeavesNothingDone() {
-        bench.call(
+    void expiredWriteSendsNothing() {
+        bench.submit(
                 new ClientRequest.Put(1, 1, bench.inFiveSeconds() - 5_000_000_000L, KEY, new byte[1], 0, Level.QUORUM));
 
         assertThat(bench.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(0, 2, Effect.NONE));
@@ -158,11 +158,11 @@ class WritesTest {
         assertThat(bench.storage.writes).isZero();
     }
 
-    /** Invariants 2 and 6: a write that began after another was acknowledged wins, whatever the clocks say. */
+    /** Invariants 2 and 6: a write that starts after another was acknowledged wins, regardless of clock skew. */
     @Test
-    void aSupersededWriteIsStampedAnewAboveWhatItMetAndOnlyTheLastRoundCounts() {
-        Version greater = Bench.version(WALL_MILLIS + 300, SECOND);
-        bench.storage.held.put(KEY, Bench.live(WALL_MILLIS + 300, "former"));
+    void restampsSupersededWriteAndCountsOnlyLastRound() {
+        Version greater = ShardTestBench.version(WALL_MILLIS + 300, SECOND);
+        bench.storage.held.put(KEY, ShardTestBench.live(WALL_MILLIS + 300, "former"));
         bench.put("value", Level.QUORUM);
         long firstRound = bench.lastTo(SECOND, Write.class).id();
 
@@ -174,17 +174,17 @@ class WritesTest {
         assertThat(bench.sentTo(THIRD, Write.class)).hasSize(2);
         bench.receive(SECOND, new PeerReply.WriteReply(firstRound, 1, null));
         bench.receive(THIRD, new PeerReply.WriteReply(firstRound, 1, null));
-        assertThat(bench.replies).as("of the former round").isEmpty();
+        assertThat(bench.replies).as("acks of the previous round do not count").isEmpty();
         bench.acknowledge(THIRD);
         assertThat(bench.result(Written.class).version()).isEqualTo(again.cell().version());
         assertThat(bench.shard.statistics().restamps()).isEqualTo(1);
     }
 
     @Test
-    void aSupersededOwnerIsNoAcknowledgementButTheOthersMayStillDo() {
+    void otherReplicasCanCompletePartlySupersededWrite() {
         bench.put("value", Level.QUORUM);
 
-        bench.supersede(SECOND, Bench.version(WALL_MILLIS + 300, SECOND));
+        bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
 
         assertThat(bench.replies).isEmpty();
         bench.acknowledge(THIRD);
@@ -192,20 +192,20 @@ class WritesTest {
     }
 
     @Test
-    void afterALittlePatienceASupersededRoundIsNotWaitedForAnyLonger() {
+    void restampsPartlySupersededWriteAfterShortDelay() {
         bench.put("value", Level.QUORUM);
-        bench.supersede(SECOND, Bench.version(WALL_MILLIS + 300, SECOND));
+        bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
 
-        bench.pass(Duration.ofMillis(40));
+        bench.advance(Duration.ofMillis(40));
 
         assertThat(bench.sentTo(THIRD, Write.class)).hasSize(2);
     }
 
     @Test
-    void whatIsTooFarAheadToStampAboveFailsTheWriteByName() {
+    void failsWithClockDriftWhenNewerVersionIsTooFarAhead() {
         bench.put("value", Level.ALL);
 
-        bench.supersede(SECOND, Bench.version(WALL_MILLIS + 501, SECOND));
+        bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 501, SECOND));
 
         assertThat(bench.failure(Failure.ClockDrift.class)).isEqualTo(new Failure.ClockDrift(1, Effect.UNKNOWN));
         assertThat(bench.sentTo(SECOND, Write.class)).as("the first round").hasSize(1);
@@ -213,7 +213,7 @@ class WritesTest {
     }
 
     @Test
-    void ownersThatCannotStoreFailTheWriteAtOnceByName() {
+    void reportsStorageFailureImmediately() {
         bench.put("value", Level.ALL);
 
         bench.receive(
@@ -228,7 +228,7 @@ class WritesTest {
     }
 
     @Test
-    void theOwnStoragesRefusalIsOneOwnerLost() {
+    void localStorageFailureCountsAsOneFailedReplica() {
         bench.storage.fault = StorageFault.DISK_FULL;
         bench.put("value", Level.QUORUM);
         bench.acknowledge(SECOND);
@@ -240,7 +240,7 @@ class WritesTest {
     }
 
     @Test
-    void anOverloadedOwnerIsNotReportedAsIfNothingHadHappened() {
+    void replicaOverloadHasUnknownEffect() {
         bench.storage.fault = StorageFault.OVERLOADED;
 
         bench.put("value", Level.ALL);
@@ -249,7 +249,7 @@ class WritesTest {
     }
 
     @Test
-    void whenTheRingHasMovedOnTheWriteIsRoutedAgain() {
+    void reroutesAfterRingChange() {
         bench.dead.add(THIRD);
         bench.put("value", Level.QUORUM);
         Write first = bench.lastTo(SECOND, Write.class);
@@ -264,22 +264,22 @@ class WritesTest {
     }
 
     @Test
-    void whenOnlyTheOwnersKnowANewerRingAndItDoesNotComeTheWriteFailsAsStaleAtItsDeadline() {
+    void failsAtDeadlineIfNewerRingNeverArrives() {
         bench.dead.add(THIRD);
         bench.put("value", Level.QUORUM);
 
-        bench.refuseByRing(SECOND, 7);
+        bench.rejectAsStale(SECOND, 7);
 
         assertThat(bench.askedForRing).containsExactly(SECOND);
-        bench.pass(Duration.ofMillis(999));
+        bench.advance(Duration.ofMillis(999));
         assertThat(bench.replies).isEmpty();
-        bench.pass(Duration.ofMillis(1));
+        bench.advance(Duration.ofMillis(1));
         assertThat(bench.failure(Failure.StaleRing.class)).isEqualTo(new Failure.StaleRing(7, Effect.UNKNOWN));
     }
 
     @Test
-    void aDeletionIsATombstoneLikeAnyOtherCell() {
-        bench.call(new ClientRequest.Delete(1, 1, bench.inFiveSeconds(), KEY, Level.ONE));
+    void deleteWritesTombstone() {
+        bench.submit(new ClientRequest.Delete(1, 1, bench.inFiveSeconds(), KEY, Level.ONE));
 
         assertThat(bench.lastTo(SECOND, Write.class).cell()).isInstanceOf(Cell.Tombstone.class);
         assertThat(bench.storage.held.get(KEY)).isInstanceOf(Cell.Tombstone.class);
@@ -287,11 +287,11 @@ class WritesTest {
     }
 
     @Test
-    void theExpiryIsDecidedOnceAndStaysWhenTheWriteIsStampedAnew() {
-        bench.call(new ClientRequest.Put(1, 1, bench.inFiveSeconds(), KEY, new byte[1], 60_000, Level.ALL));
-        bench.pass(Duration.ofMillis(10));
+    void restampPreservesExpiry() {
+        bench.submit(new ClientRequest.Put(1, 1, bench.inFiveSeconds(), KEY, new byte[1], 60_000, Level.ALL));
+        bench.advance(Duration.ofMillis(10));
 
-        bench.supersede(SECOND, Bench.version(WALL_MILLIS + 300, SECOND));
+        bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
 
         Cell.Live again = (Cell.Live) bench.lastTo(SECOND, Write.class).cell();
         assertThat(bench.sentTo(SECOND, Write.class)).hasSize(2);
@@ -299,7 +299,7 @@ class WritesTest {
     }
 
     @Test
-    void stampsGrowEvenWhileTheClockStands() {
+    void versionsIncreaseWithoutClockProgress() {
         bench.put("one", Level.ONE);
         bench.put("two", Level.ONE);
 
@@ -310,7 +310,7 @@ class WritesTest {
     }
 
     @Test
-    void aStaleRingIsNotForgottenOverAnotherRefusal() {
+    void staleRingRejectionReroutesAlongsideAnotherWrite() {
         bench.put("value", Level.ALL);
         Write first = bench.lastTo(SECOND, Write.class);
         bench.moveRing(bench.ring);
@@ -325,55 +325,55 @@ class WritesTest {
     }
 
     @Test
-    void ofSeveralRefusalsThatOfAStaleRingDecides() {
+    void staleRingTakesPrecedenceOverOtherRejections() {
         bench.storage.isSlow = true;
         bench.put("value", Level.QUORUM);
-        bench.refuseByRing(SECOND, 7);
+        bench.rejectAsStale(SECOND, 7);
 
-        bench.refuse(THIRD, new Failure.Overloaded("there"));
+        bench.reject(THIRD, new Failure.Overloaded("there"));
         assertThat(bench.replies).as("the ring may yet come").isEmpty();
-        bench.pass(Duration.ofSeconds(1));
+        bench.advance(Duration.ofSeconds(1));
 
         assertThat(bench.failure(Failure.StaleRing.class)).isEqualTo(new Failure.StaleRing(7, Effect.UNKNOWN));
     }
 
     @Test
-    void aWriteThatIsRoutedToTooFewLiveOwnersMayStillHaveHappened() {
+    void rerouteToTooFewReplicasHasUnknownEffect() {
         bench.dead.add(THIRD);
         bench.put("value", Level.QUORUM);
         bench.moveRing(bench.ring);
         bench.dead.add(SECOND);
 
-        bench.refuse(SECOND, new Failure.StaleRing(2, Effect.NONE));
-        bench.passAnAbsence();
+        bench.reject(SECOND, new Failure.StaleRing(2, Effect.NONE));
+        bench.advancePastGracePeriod();
 
         assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Effect.UNKNOWN);
-        assertThat(bench.timersWaiting()).isZero();
+        assertThat(bench.pendingTimers()).isZero();
     }
 
     @Test
-    void whoIsBelievedDeadIsSentNothing() {
+    void skipsDeadReplica() {
         bench.dead.add(THIRD);
 
         bench.put("value", Level.QUORUM);
 
-        assertThat(bench.sent).extracting(Bench.Sent::to).containsOnly(SECOND);
+        assertThat(bench.sent).extracting(ShardTestBench.Sent::to).containsOnly(SECOND);
     }
 
     @Test
-    void theOwnersClocksDecideWhetherAVersionIsTooFarAhead() {
+    void reportsClockDriftRejectionOfReplicas() {
         bench.put("value", Level.QUORUM);
 
-        bench.refuse(SECOND, new Failure.ClockDrift(40, Effect.NONE));
-        bench.refuse(THIRD, new Failure.ClockDrift(41, Effect.NONE));
+        bench.reject(SECOND, new Failure.ClockDrift(40, Effect.NONE));
+        bench.reject(THIRD, new Failure.ClockDrift(41, Effect.NONE));
 
         assertThat(bench.failure(Failure.ClockDrift.class)).isEqualTo(new Failure.ClockDrift(41, Effect.UNKNOWN));
     }
 
     @Test
-    void theOwnCopyMaySupersedeToo() {
-        Version greater = Bench.version(WALL_MILLIS + 300, SECOND);
-        bench.storage.held.put(KEY, Bench.live(WALL_MILLIS + 300, "former"));
+    void restampsWriteSupersededByLocalReplica() {
+        Version greater = ShardTestBench.version(WALL_MILLIS + 300, SECOND);
+        bench.storage.held.put(KEY, ShardTestBench.live(WALL_MILLIS + 300, "former"));
 
         bench.put("value", Level.ALL);
 
@@ -385,7 +385,7 @@ class WritesTest {
     }
 
     @Test
-    void aWriteThatIsSupersededInEveryRoundEndsInATimeout() {
+    void timesOutWhenSupersededInEveryRound() {
         bench.put("value", Level.ALL);
         for (int round = 0; round < 1_000 && bench.replies.isEmpty(); round++) {
             Version written = bench.lastTo(SECOND, Write.class).cell().version();
@@ -397,23 +397,23 @@ class WritesTest {
     }
 
     @Test
-    void aRoundThatWasSupersededLeavesTheDeadlineWhereItWas() {
+    void restampKeepsDeadline() {
         bench.put("value", Level.ALL);
-        bench.pass(Duration.ofMillis(600));
-        bench.supersede(SECOND, Bench.version(WALL_MILLIS + 700, SECOND));
+        bench.advance(Duration.ofMillis(600));
+        bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 700, SECOND));
         bench.acknowledge(THIRD);
 
-        bench.pass(Duration.ofMillis(400));
+        bench.advance(Duration.ofMillis(400));
 
         assertThat(bench.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(2, 3, Effect.UNKNOWN));
-        assertThat(bench.timersWaiting()).isZero();
+        assertThat(bench.pendingTimers()).isZero();
     }
 
     @Test
-    void aLocalLevelWritesToAllRegionsAndWaitsForItsOwn() {
-        Bench wide = new Bench(Layouts.ring(3, 3));
+    void localQuorumWritesToAllRegionsButAwaitsOnlyLocal() {
+        ShardTestBench wide = new ShardTestBench(Layouts.ring(3, 3));
         wide.put("value", Level.LOCAL_QUORUM);
-        assertThat(wide.sent).as("all owners but the own copy").hasSize(5);
+        assertThat(wide.sent).as("all remote replicas").hasSize(5);
 
         for (int far = 4; far <= 6; far++) {
             wide.acknowledge(Layouts.node(far));
@@ -425,8 +425,8 @@ class WritesTest {
     }
 
     @Test
-    void aMajorityOfEveryRegionIsNotAMajorityOfAll() {
-        Bench wide = new Bench(Layouts.ring(3, 3));
+    void eachQuorumNeedsMajorityInEveryRegion() {
+        ShardTestBench wide = new ShardTestBench(Layouts.ring(3, 3));
         wide.put("value", Level.EACH_QUORUM);
         wide.acknowledge(SECOND);
         wide.acknowledge(THIRD);

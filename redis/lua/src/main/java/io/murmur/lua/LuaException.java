@@ -2,17 +2,17 @@ package io.murmur.lua;
 
 import java.nio.charset.StandardCharsets;
 
-/** Error that a script has ended with, or that a function of the host raises in it. */
+/** A Lua error, raised either by a script or by a host function that the script called. */
 public final class LuaException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /** @param message what a script sees as the error's value */
+    /** Creates an error. Scripts receive {@code message} as the error value. */
     public LuaException(String message) {
         super(message, null, false, false);
     }
 
-    /** The message as a script sees it. */
+    /** Returns the Lua error value: the message in UTF-8. */
     byte[] value() {
         return String.valueOf(getMessage()).getBytes(StandardCharsets.UTF_8);
     }

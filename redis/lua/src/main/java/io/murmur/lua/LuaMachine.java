@@ -18,29 +18,29 @@ import run.endive.wasm.types.FunctionType;
 import run.endive.wasm.types.MemoryLimits;
 
 /**
- * Lua 5.1 with its libraries {@code string}, {@code table}, {@code math}, {@code cjson}, {@code cmsgpack}, {@code struct} and {@code bit}, as
- * Valkey has them. Scripts reach nothing but the functions that they are given, have {@value #MAX_PAGES} pages of 64 KiB of memory at most, and end
- * when their time is over.
+ * A sandboxed Lua 5.1 interpreter with Valkey's {@code string}, {@code table}, {@code math}, {@code cjson},
+ * {@code cmsgpack}, {@code struct} and {@code bit} libraries. Scripts can reach the host only through registered
+ * functions, may use at most {@value #MAX_PAGES} memory pages of 64 KiB, and are aborted on timeout.
  *
- * <p>It is used as Lua's C library is (Lua 5.1 Reference Manual, section 3): values are pushed on a stack and read from there by their place, 1 is
- * the first one and -1 the last. For one thread at a time.
+ * <p>The API mirrors Lua's C API (Lua 5.1 Reference Manual, section 3): values are exchanged on a stack, where index 1
+ * is the bottom and -1 the top. Not thread-safe.
  */
 public final class LuaMachine {
 
-    /** Function of the host that scripts can call. */
+    /** A Java function that scripts can call. */
     @FunctionalInterface
     public interface Function {
 
         /**
-         * Called with its arguments as the whole stack.
+         * Runs the function. The stack contains exactly its arguments.
          *
-         * @return how many of the last values on the stack are its results, or {@link #RAISE}
-         * @throws LuaException is an error in the script
+         * @return the number of results on top of the stack, or {@link #RAISE}
+         * @throws LuaException to raise an error in the script
          */
         int call(LuaMachine lua);
     }
 
-    /** What a value is; in the order of Lua's numbers for them. */
+    /** The type of a Lua value. The ordinals match Lua's type codes. */
     public enum Type {
         NIL,
         BOOLEAN,
@@ -53,22 +53,22 @@ public final class LuaMachine {
         THREAD
     }
 
-    /** Place of the table of global names. */
+    /** The stack pseudo-index of the globals table. */
     public static final int GLOBALS = -10002;
 
     /** Returned by a {@link Function} to raise the last value on the stack as an error. */
     public static final int RAISE = -1;
 
-    private static final int FIRST_PAGES = 17;
+    private static final int INITIAL_PAGES = 17;
     private static final int MAX_PAGES = 1024;
 
-    /** Instructions between two looks at the clock. */
-    private static final int TICK = 10_000;
+    /** Number of Lua instructions between timeout checks. */
+    private static final int INSTRUCTIONS_PER_CHECK = 10_000;
 
-    /** What WASI answers about files that are not open: there are none. */
-    private static final long NOT_THERE = 8;
+    /** The WASI error code for a bad file descriptor. The sandbox has no open files. */
+    private static final long WASI_EBADF = 8;
 
-    /** Unwinds what Lua does up to the last protected call. */
+    /** Replaces {@code longjmp}: unwinds the interpreter to the innermost protected call. */
     private static final class Unwinding extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -87,22 +87,22 @@ public final class LuaMachine {
     private final ExportFunction allocate;
     private final ExportFunction free;
 
-    /** Where the length of a text is written. */
+    /** The WebAssembly address at which {@code lua_tolstring} stores the string length. */
     private final int length;
 
-    /** The one that runs: scripts may have coroutines. */
+    /** The address of the running {@code lua_State}. Each coroutine has a separate state. */
     private int state;
 
     private long startNanos;
-    private long mostNanos;
+    private long timeoutNanos;
     private boolean isUsable = true;
 
-    /** Starts one, which takes some milliseconds. */
+    /** Creates an interpreter, which takes a few milliseconds. */
     public LuaMachine() {
         WasmModule module = LuaModule.load();
         this.instance = Instance.builder(module)
                 .withMachineFactory(LuaModule::create)
-                .withMemoryLimits(new MemoryLimits(FIRST_PAGES, MAX_PAGES))
+                .withMemoryLimits(new MemoryLimits(INITIAL_PAGES, MAX_PAGES))
                 .withImportValues(imports(module))
                 .build();
         this.memory = instance.memory();
@@ -113,21 +113,22 @@ public final class LuaMachine {
         this.free = instance.export("free");
         instance.export("_initialize").apply();
         this.length = (int) allocate.apply(Integer.BYTES)[0];
-        this.mostNanos = Long.MAX_VALUE;
-        this.state = (int) instance.export("open").apply(TICK)[0];
+        this.timeoutNanos = Long.MAX_VALUE;
+        this.state = (int) instance.export("open").apply(INSTRUCTIONS_PER_CHECK)[0];
         if (state == 0) {
-            throw new IllegalStateException("Lua cannot start");
+            throw new IllegalStateException("cannot create the Lua state: out of memory");
         }
     }
 
-    // ---- what Lua calls
+    // ---- host functions imported by the WebAssembly module
 
     private ImportValues imports(WasmModule module) {
         ImportValues.Builder imports = ImportValues.builder();
         for (int i = 0; i < module.importSection().importCount(); i++) {
-            if (module.importSection().getImport(i) instanceof FunctionImport one) {
-                FunctionType type = module.typeSection().getType(one.typeIndex());
-                imports.addFunction(new HostFunction(one.module(), one.name(), type, host(one.name(), type)));
+            if (module.importSection().getImport(i) instanceof FunctionImport imported) {
+                FunctionType type = module.typeSection().getType(imported.typeIndex());
+                imports.addFunction(
+                        new HostFunction(imported.module(), imported.name(), type, host(imported.name(), type)));
             }
         }
         return imports.build();
@@ -142,16 +143,16 @@ public final class LuaMachine {
             case "try" -> this::protect;
             case "function" -> this::callHost;
             case "tick" -> this::tick;
-            default -> (lua, arguments) -> type.returns().isEmpty() ? new long[0] : new long[] {NOT_THERE};
+            default -> (lua, arguments) -> type.returns().isEmpty() ? new long[0] : new long[] {WASI_EBADF};
         };
     }
 
-    /** Runs what may end with an error: Lua has noted the error before it throws. */
+    /** Runs a protected call. Lua records an error before it unwinds, so the exception carries no information. */
     private long[] protect(Instance lua, long... arguments) {
         try {
             protectedCall.apply(arguments);
         } catch (Unwinding e) {
-            // Lua goes on from here.
+            // Lua handles the recorded error after this method returns.
         }
         return new long[0];
     }
@@ -170,7 +171,7 @@ public final class LuaMachine {
     }
 
     private long[] tick(Instance lua, long... arguments) {
-        if (System.nanoTime() - startNanos > mostNanos) {
+        if (System.nanoTime() - startNanos > timeoutNanos) {
             isUsable = false;
             throw new ScriptTimeoutException();
         }
@@ -187,38 +188,38 @@ public final class LuaMachine {
         return results == null || results.length == 0 ? 0 : results[0];
     }
 
-    /** Returns how many values there are. */
+    /** Returns the number of values on the stack. */
     public int size() {
         return (int) call("lua_gettop");
     }
 
-    /** Leaves so many values, those pushed first. */
-    public void keep(int values) {
+    /** Truncates the stack to the given number of values. */
+    public void setTop(int values) {
         call("lua_settop", values);
     }
 
-    /** Takes so many of the last values away. */
+    /** Pops the given number of values off the stack. */
     public void pop(int values) {
-        keep(-values - 1);
+        setTop(-values - 1);
     }
 
-    public Type type(int place) {
-        return Type.values()[(int) call("lua_type", place)];
+    public Type type(int index) {
+        return Type.values()[(int) call("lua_type", index)];
     }
 
-    /** Returns the number there; 0 when it is none. */
-    public double number(int place) {
-        return Double.longBitsToDouble(call("lua_tonumber", place));
+    /** Returns the number at a stack index, or 0 if the value is not numeric. */
+    public double number(int index) {
+        return Double.longBitsToDouble(call("lua_tonumber", index));
     }
 
-    /** Returns whether it is anything but nil and false. */
-    public boolean isTrue(int place) {
-        return call("lua_toboolean", place) != 0;
+    /** Returns whether the value at a stack index is neither {@code nil} nor {@code false}. */
+    public boolean isTrue(int index) {
+        return call("lua_toboolean", index) != 0;
     }
 
-    /** Returns the text there, or that of a number, which becomes one; null when it is neither. */
-    public byte @Nullable [] text(int place) {
-        int text = (int) toText.apply(state, place, length)[0];
+    /** Returns the string at a stack index, converting a number in place. Returns null for other types. */
+    public byte @Nullable [] text(int index) {
+        int text = (int) toText.apply(state, index, length)[0];
         return text == 0 ? null : memory.readBytes(text, memory.readInt(length));
     }
 
@@ -234,7 +235,11 @@ public final class LuaMachine {
         call("lua_pushnumber", Double.doubleToRawLongBits(value));
     }
 
-    /** @throws LuaException when there is no memory for it */
+    /**
+     * Pushes a string.
+     *
+     * @throws LuaException if the interpreter is out of memory
+     */
     public void push(byte[] text) {
         int copy = copy(text);
         pushText.apply(state, copy, text.length);
@@ -263,43 +268,43 @@ public final class LuaMachine {
 
     // ---- tables
 
-    /** Pushes a table with room for so many values at 1 and on. */
+    /** Pushes a new table with the given initial array capacity. */
     public void pushTable(int values) {
         call("lua_createtable", values, 0);
     }
 
-    /** Returns how many values a table has at 1 and on. */
+    /** Returns the array length of the table at a stack index. */
     public int length(int table) {
         return (int) call("lua_objlen", table);
     }
 
-    /** Pushes a table's value at a whole number. */
+    /** Pushes {@code table[index]}. */
     public void get(int table, int index) {
         call("lua_rawgeti", table, index);
     }
 
-    /** Takes the last value away and puts it into a table. */
+    /** Pops a value and stores it in {@code table[index]}. */
     public void set(int table, int index) {
         call("lua_rawseti", table, index);
     }
 
-    /** Pushes a table's value at the last value, in place of that. */
+    /** Pops a key and pushes {@code table[key]}. */
     public void get(int table) {
         call("lua_rawget", table);
     }
 
-    /** Takes the last two values away and puts them into a table: the name, and its value. */
+    /** Pops a value and then a key, and stores the value in {@code table[key]}. */
     public void set(int table) {
         call("lua_rawset", table);
     }
 
-    /** Pushes a table's value of a name. */
+    /** Pushes {@code table[name]}. */
     public void get(int table, String name) {
         push(name);
         get(table < 0 && table > GLOBALS ? table - 1 : table);
     }
 
-    /** Takes the last value away and puts it into a table under a name. */
+    /** Pops a value and stores it in {@code table[name]}. */
     public void set(int table, String name) {
         push(name);
         call("lua_insert", -2);
@@ -307,15 +312,15 @@ public final class LuaMachine {
     }
 
     /**
-     * Takes the last value away and pushes the next name of a table and its value.
+     * Pops a key and pushes the table's next key and value, like {@code lua_next}.
      *
-     * @return false when there is none, and nothing was pushed
+     * @return false, without pushing anything, if there are no more entries
      */
     public boolean next(int table) {
         return call("lua_next", table) != 0;
     }
 
-    /** Has scripts change a table no more, or again. The host must ask as well. */
+    /** Makes a table read-only or writable, for both scripts and the host. */
     public void protect(int table, boolean isProtected) {
         call("lua_enablereadonlytable", table, isProtected ? 1 : 0);
     }
@@ -323,30 +328,30 @@ public final class LuaMachine {
     // ---- running
 
     /**
-     * Pushes the function that a source text is.
+     * Compiles source code and pushes it as a function.
      *
-     * @param name stands before the line in errors
-     * @throws LuaException when it is no Lua, or is nested too deeply; see {@link #isUsable}
+     * @param name the chunk name, which precedes the line number in error messages
+     * @throws LuaException if the source is invalid or nested too deeply; see {@link #isUsable}
      */
     public void load(byte[] source, String name) {
         int text = copy(source);
-        int title = copy(name.getBytes(StandardCharsets.UTF_8));
+        int chunkName = copy(name.getBytes(StandardCharsets.UTF_8));
         try {
-            run("luaL_loadbuffer", text, source.length, title);
+            run("luaL_loadbuffer", text, source.length, chunkName);
         } finally {
             if (isUsable) {
                 free.apply(text);
-                free.apply(title);
+                free.apply(chunkName);
             }
         }
     }
 
     /**
-     * Calls the function below so many arguments, and leaves so many results in place of all of them.
+     * Pops a function and its arguments, calls the function, and pushes its results.
      *
-     * @param nanos that it may take
-     * @throws LuaException when it ends with an error; see {@link #isUsable}
-     * @throws ScriptTimeoutException when it takes longer; then this machine is not to be used any more
+     * @param nanos the timeout
+     * @throws LuaException if the function raises an error; see {@link #isUsable}
+     * @throws ScriptTimeoutException on timeout, after which this interpreter must be discarded
      */
     public void call(int arguments, int results, long nanos) {
         call(arguments, results, 0, nanos);
@@ -359,13 +364,14 @@ public final class LuaMachine {
      */
     public void call(int arguments, int results, int handler, long nanos) {
         startNanos = System.nanoTime();
-        mostNanos = nanos;
+        timeoutNanos = nanos;
         run("lua_pcall", arguments, results, handler);
     }
 
     /**
-     * Returns whether this machine may be used again. That ends when a script is stopped in the midst of Lua's own code: by its time, or by the end
-     * of the thread's stack. Lua allows 200 nested calls through C, and how many of them fit into a stack depends on what the JIT has compiled.
+     * Returns whether this interpreter can be reused. It cannot after a timeout or a Java stack overflow, which abort
+     * Lua at an arbitrary point. Lua allows 200 nested C calls, and whether they fit on the thread's stack depends on
+     * JIT compilation.
      */
     public boolean isUsable() {
         return isUsable;
@@ -383,7 +389,7 @@ public final class LuaMachine {
         }
     }
 
-    /** An error that is a table is told by its field {@code err}. */
+    /** Pops and throws the error if a call failed. If the error is a table, its {@code err} field is the message. */
     private void check(long status) {
         if (status == 0) {
             return;
@@ -395,10 +401,10 @@ public final class LuaMachine {
         byte[] message = text(-1);
         pop(isTable ? 2 : 1);
         throw new LuaException(
-                message == null ? "an error without a text" : new String(message, StandardCharsets.UTF_8));
+                message == null ? "Lua error without a message" : new String(message, StandardCharsets.UTF_8));
     }
 
-    /** Returns how many bytes the scripts' values take, rubbish included. */
+    /** Returns the size of the Lua heap in bytes, including garbage. */
     public int bytes() {
         return (int) call("lua_gc", 3, 0) * 1024;
     }

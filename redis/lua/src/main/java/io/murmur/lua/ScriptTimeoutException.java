@@ -1,6 +1,6 @@
 package io.murmur.lua;
 
-/** Script that has run for longer than it may. Its {@link LuaMachine} cannot be used any more. */
+/** Thrown when a script exceeds its time limit. The {@link LuaMachine} that ran it must be discarded. */
 public final class ScriptTimeoutException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -1,6 +1,6 @@
 /**
- * Lua 5.1 in a sandbox, in pure Java: {@link io.murmur.lua.LuaMachine}. The interpreter is the one that Valkey has, as a WebAssembly module
- * ({@code src/main/wasm}) of which the build makes Java classes.
+ * A sandboxed Lua 5.1 interpreter in pure Java: {@link io.murmur.lua.LuaMachine}. It is Valkey's interpreter, compiled
+ * to WebAssembly ({@code src/main/wasm}) and translated to Java classes during the build.
  */
 @NullMarked
 package io.murmur.lua;

@@ -46,12 +46,12 @@ class LuaMachineTest {
             return select(2, pcall(unpack, {}, 0, 2147483647)) | too many results to unpack
             return cmsgpack.unpack(cmsgpack.pack({9}))[1]      | 9
             """)
-    void itsLibrariesAnswerAsInValkey(String script, String answer) {
-        assertThat(run(script)).isEqualTo(answer);
+    void librariesBehaveAsInValkey(String script, String expected) {
+        assertThat(run(script)).isEqualTo(expected);
     }
 
     @Test
-    void anErrorSaysWhereItWas() {
+    void errorIncludesLineNumber() {
         assertThatThrownBy(() -> run("local a\nreturn a.b"))
                 .isInstanceOf(LuaException.class)
                 .hasMessage("script:2: attempt to index local 'a' (a nil value)");
@@ -59,7 +59,7 @@ class LuaMachineTest {
     }
 
     @Test
-    void scriptsCallTheHostWhoseErrorsAreTheirs() {
+    void hostFunctionErrorsPropagateToScript() {
         lua.push(machine -> {
             double number = machine.number(1);
             if (number < 0) {
@@ -78,14 +78,14 @@ class LuaMachineTest {
     }
 
     @Test
-    void aScriptWithoutEndIsEnded() {
+    void infiniteLoopTimesOut() {
         assertThatThrownBy(() -> run("while true do pcall(error) end", SECOND / 10))
                 .isInstanceOf(ScriptTimeoutException.class);
         assertThat(lua.isUsable()).isFalse();
     }
 
     @Test
-    void whatNeedsTooMuchMemoryFailsAndTheNextScriptRuns() {
+    void recoversFromOutOfMemoryError() {
         assertThatThrownBy(() -> run("local s = 'x' while true do s = s .. s end"))
                 .hasMessage("not enough memory");
         assertThatThrownBy(() -> run("local t = {} while true do t[#t + 1] = {} end"))
@@ -94,7 +94,7 @@ class LuaMachineTest {
     }
 
     @Test
-    void whatCallsItselfForEverFailsAndTheNextScriptRuns() throws Exception {
+    void recoversFromInfiniteRecursion() throws Exception {
         assertThatThrownBy(() -> run("local function f() return 1 + f() end return f()"))
                 .hasMessageContaining("stack overflow");
         assertThat(failureWithStack(64 << 20, NESTED_THROUGH_C))
@@ -105,8 +105,8 @@ class LuaMachineTest {
     }
 
     @Test
-    void aScriptThatTheThreadHasNoStackForFailsAsOneThatLuaRefuses() throws Exception {
-        // Classes are loaded while there is room.
+    void reportsJavaStackOverflowAsLuaError() throws Exception {
+        // Load the classes first, on a thread with enough stack space.
         run("return select(2, pcall(error, 'text'))");
 
         assertThat(failureWithStack(160 << 10, NESTED_THROUGH_C))

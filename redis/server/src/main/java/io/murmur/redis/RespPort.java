@@ -18,7 +18,7 @@ import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.command.admin.AclCommands;
-import io.murmur.redis.command.admin.CommandPages;
+import io.murmur.redis.command.admin.CommandIntrospection;
 import io.murmur.redis.command.admin.HotKeysCommands;
 import io.murmur.redis.command.admin.LatencyCommands;
 import io.murmur.redis.command.admin.MemoryCommands;
@@ -26,13 +26,13 @@ import io.murmur.redis.command.admin.MonitorCommand;
 import io.murmur.redis.command.admin.ServerCommands;
 import io.murmur.redis.command.admin.SlowLogCommands;
 import io.murmur.redis.command.cluster.ClusterCommands;
-import io.murmur.redis.command.cluster.MasterNotices;
 import io.murmur.redis.command.cluster.SentinelCommands;
+import io.murmur.redis.command.cluster.SentinelNotifier;
 import io.murmur.redis.command.cluster.SlotMap;
 import io.murmur.redis.command.connection.ClientCommands;
 import io.murmur.redis.command.connection.ConnectionCommands;
 import io.murmur.redis.command.connection.MurmurCommands;
-import io.murmur.redis.command.connection.SubscribeCommands;
+import io.murmur.redis.command.connection.PubSubCommands;
 import io.murmur.redis.command.connection.TransactionCommands;
 import io.murmur.redis.command.connection.WaitCommand;
 import io.murmur.redis.command.data.DataCommands;
@@ -40,13 +40,13 @@ import io.murmur.redis.keyspace.CallKeyspace;
 import io.murmur.redis.keyspace.ClusterKeyspace;
 import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.monitor.CommandWatch;
+import io.murmur.redis.monitor.CommandObserver;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Channels;
-import io.murmur.redis.pubsub.ClientWrites;
-import io.murmur.redis.pubsub.KeyNotices;
+import io.murmur.redis.pubsub.KeyspaceNotifier;
+import io.murmur.redis.pubsub.NonRedisWrites;
 import io.murmur.redis.script.ScriptCommands;
-import io.murmur.redis.server.Pauses;
+import io.murmur.redis.server.ProcessPauseDetector;
 import io.murmur.redis.server.RespServer;
 import io.murmur.redis.server.SocketKeeper;
 import io.murmur.redis.session.ClientSession;
@@ -74,14 +74,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The Redis server of one node: assembles the commands and the network server on top of a {@link Backend}.
  *
- * <p>The node calls {@link #listen} to start it, and {@link #drain} and {@link #closeConnections} to stop it. In between
- * it reports the events that Redis clients can subscribe to: {@link #answered} and {@link #expired}.
+ * <p>The node calls {@link #listen} to start it, and {@link #drain} and {@link #closeConnections} to stop it. In
+ * between it reports the events that Redis clients can subscribe to: {@link #onRequestCompleted} and {@link #expired}.
  * Thread-safe.
  */
 public final class RespPort implements RespServer.Host {
 
     /** Interval between checks for failed nodes, expired tracked keys and throughput. */
-    private static final long LOOK_MILLIS = CommandWatch.TURN_MILLIS;
+    private static final long CHECK_INTERVAL_MILLIS = CommandObserver.TICK_MILLIS;
 
     private final RespSettings settings;
     private final Backend backend;
@@ -92,19 +92,21 @@ public final class RespPort implements RespServer.Host {
     private final RespServer server;
     private final ClusterKeyspace keyspace;
     private final Channels channels;
-    private final KeyNotices notices;
-    private final MasterNotices masterNotices;
+    private final KeyspaceNotifier notifier;
+    private final SentinelNotifier masterNotices;
     private final @Nullable SocketKeeper keeper;
 
-    /** What was known of the cluster when it was looked last and nearly all nodes served. */
-    private volatile @Nullable RedisTopology seen;
+    /** The most recent topology in which at most one node was unavailable. */
+    private volatile @Nullable RedisTopology lastHealthyTopology;
 
     /**
-     * @param security null if security is off
-     * @param requestBytes the memory budget for long requests, shared with the node's other ports
+     * Creates the server without opening its port.
+     *
+     * @param security null if security is disabled
+     * @param requestBytes the memory budget for large requests, shared with the node's other ports
      * @param buffers the memory limit for slow clients, also shared
      * @param maxConnections returns the configured connection limit, reduced to the available file descriptors
-     * @param otherSockets the open connections to the node's cluster port, which {@link SocketKeeper} holds as well
+     * @param otherSockets the open connections to the node's cluster port, which {@link SocketKeeper} also holds
      */
     public RespPort(
             RespSettings settings,
@@ -119,19 +121,26 @@ public final class RespPort implements RespServer.Host {
         this.node = backend.node();
         this.channels = new Channels(backend.pubSub()::broadcast);
         backend.pubSub().listen(channels);
-        this.notices = new KeyNotices(channels::publish);
-        this.keyspace = new ClusterKeyspace(backend.data(), node, notices);
+        this.notifier = new KeyspaceNotifier(channels::publish);
+        this.keyspace = new ClusterKeyspace(backend.data(), node, notifier);
         Databases databases = new Databases(node.caches(), backend.cluster()::createDatabase, this::route);
         Keyspace keys = new CallKeyspace(keyspace, databases);
         this.scripts = new ScriptCommands(keys);
         this.commands = new Commands(groups(keys, databases, security));
         this.statistics = new Statistics(commands);
-        statistics.watch().slowMicros(node.profile().slowThreshold().toMillis() * 1000);
+        statistics.observer().slowMicros(node.profile().slowThreshold().toMillis() * 1000);
         this.server = new RespServer(
-                this, commands, statistics, security, maxConnections, requestBytes, buffers, new Pauses());
+                this,
+                commands,
+                statistics,
+                security,
+                maxConnections,
+                requestBytes,
+                buffers,
+                new ProcessPauseDetector());
         backend.changes().listen(server.tracking());
-        this.masterNotices = new MasterNotices(backend.cluster()::topology, server, node.clock()::unixMillis);
-        this.keeper = settings.holdsSockets() && SocketKeeper.isOfUse()
+        this.masterNotices = new SentinelNotifier(backend.cluster()::topology, server, node.clock()::unixMillis);
+        this.keeper = settings.holdsSockets() && SocketKeeper.canOutliveNode()
                 ? new SocketKeeper(server::listening, otherSockets)
                 : null;
         node.caches().onChanged(this::cachesChanged);
@@ -148,13 +157,13 @@ public final class RespPort implements RespServer.Host {
                 new LatencyCommands(this::statistics),
                 new MonitorCommand(this::statistics),
                 new HotKeysCommands(this::statistics),
-                new CommandPages(this::commands),
+                new CommandIntrospection(this::commands),
                 new AclCommands(this::commands, this::statistics, this, security),
                 new ClusterCommands(backend.cluster()::topology, backend.data()::visitLocalKeys, security != null),
-                new SentinelCommands(this::toldTopology, node.clock()::unixMillis),
-                new SubscribeCommands(this::channels, backend.pubSub()::capacity),
+                new SentinelCommands(this::sentinelTopology, node.clock()::unixMillis),
+                new PubSubCommands(this::channels, backend.pubSub()::capacity),
                 new MurmurCommands(node.caches()),
-                new WaitCommand(this::holders),
+                new WaitCommand(this::countReplicasWithVersion),
                 new TransactionCommands(keys),
                 scripts);
         List<CommandGroup> all = new ArrayList<>(groups);
@@ -164,33 +173,36 @@ public final class RespPort implements RespServer.Host {
     }
 
     private long accessCount(byte[] key) {
-        return statistics.watch().hotKeys().calls(key);
+        return statistics.observer().hotKeys().calls(key);
     }
 
     /** Publishes the keyspace notification for a key that has expired. */
     public void expired(Key key) {
-        notices.expired(listeners(key), key, events(key));
+        notifier.expired(subscriberCache(key), key, events(key));
     }
 
-    /** Returns the cache of those who hear of a key: who chooses by prefix is in the port's own. */
-    private String listeners(Key key) {
-        return settings.choosesByPrefix() && Database.of(key.cache()).index() == 0
+    /**
+     * Returns the cache whose subscribers are notified about a key. With prefix routing, subscribers of database 0 have
+     * selected the default cache.
+     */
+    private String subscriberCache(Key key) {
+        return settings.routesByPrefix() && Database.of(key.cache()).index() == 0
                 ? settings.cache().name()
                 : key.cache();
     }
 
-    /** What is kept for a cache beside its entries is nobody's. */
+    /** Returns the keyspace events that are enabled for a key. Reserved internal keys have none. */
     private Set<KeyEvent> events(Key key) {
         CacheSettings cache = node.caches().get(key.cache());
-        return cache == null || ReservedKey.is(key) ? Set.of() : cache.events();
+        return cache == null || ReservedKey.isReserved(key) ? Set.of() : cache.events();
     }
 
-    /** Tells Redis clients what a client of another protocol has written. From any thread. */
-    public void answered(ClientRequest request, ClientReply reply) {
-        ClientWrites.each(request, reply, (key, command, change) -> {
+    /** Publishes keyspace notifications for a completed request of a non-Redis client. Thread-safe. */
+    public void onRequestCompleted(ClientRequest request, ClientReply reply) {
+        NonRedisWrites.forEachWrite(request, reply, (key, command, change) -> {
             Set<KeyEvent> events = events(key);
             if (!events.isEmpty()) {
-                notices.changed(listeners(key), key, events, command, change);
+                notifier.changed(subscriberCache(key), key, events, command, change);
             }
         });
     }
@@ -214,44 +226,54 @@ public final class RespPort implements RespServer.Host {
             Executor worker)
             throws IOException {
         server.listen(acceptor, loops, keeper == null ? ignored -> {} : keeper::add, binding);
-        timer.scheduleWithFixedDelay(() -> look(worker), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(
+                () -> runPeriodicChecks(worker), CHECK_INTERVAL_MILLIS, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         Thread.ofPlatform().daemon().name("warm-up").start(() -> {
             MemoryCommands.warmUp();
             scripts.warmUp();
         });
     }
 
-    /** Who has gone, and for which slots clients are led here. */
-    private void look(Executor worker) {
-        statistics.look();
-        server.tracking().look(node.clock().wallMillis());
-        // Not on the shard that was asked last, whose calls would wait for the maps.
-        masterNotices.look().thenAcceptAsync(this::lead, worker);
+    /** Samples statistics, expires tracked keys, and checks the topology for failed nodes and changed slot maps. */
+    private void runPeriodicChecks(Executor worker) {
+        statistics.tick();
+        server.tracking().expireAndTrim(node.clock().wallMillis());
+        // Compute slot maps on the worker. The future completes on a shard, whose requests would be delayed.
+        masterNotices.refresh().thenAcceptAsync(this::updateRedirects, worker);
     }
 
-    private void lead(RedisTopology now) {
-        if (!now.equals(seen) && now.isNearlyWhole()) {
-            seen = now;
+    private void updateRedirects(RedisTopology topology) {
+        if (!topology.equals(lastHealthyTopology) && topology.isMostlyHealthy()) {
+            lastHealthyTopology = topology;
             int replicas = cache().replicas();
-            server.redirects().lead(SlotMap.ledHere(now, replicas), SlotMap.elsewhere(now, replicas));
+            server.redirects()
+                    .addSlotMap(
+                            SlotMap.localMasterSlots(topology, replicas),
+                            SlotMap.redirectAddresses(topology, replicas));
         }
     }
 
-    /** Has clients go to other nodes, takes no new ones, and ends their connections once they have their answers. Blocks. */
+    /**
+     * Redirects clients to other nodes, stops accepting connections, and closes each connection after its pending
+     * replies. Blocks the calling thread.
+     */
     public void drain() {
         if (keeper != null) {
-            keeper.nodeStops();
+            keeper.onNodeStopping();
         }
-        // Whoever is not told finds its connection closed.
+        // If the topology is not available in time, clients are disconnected without a redirect.
         RedisTopology last = masterNotices
-                .look()
+                .refresh()
                 .completeOnTimeout(null, 1, TimeUnit.SECONDS)
                 .exceptionally(failure -> null)
                 .join();
-        server.drain(last == null ? Collections.nCopies(Slots.COUNT, "") : SlotMap.elsewhere(last, cache().replicas()));
+        server.drain(
+                last == null
+                        ? Collections.nCopies(Slots.COUNT, "")
+                        : SlotMap.redirectAddresses(last, cache().replicas()));
     }
 
-    /** Ends whoever is left. */
+    /** Closes all remaining connections immediately. */
     public void closeConnections() {
         server.closeConnections();
         if (keeper != null) {
@@ -259,9 +281,9 @@ public final class RespPort implements RespServer.Host {
         }
     }
 
-    /** Has each connection go by what its cache is like now. */
+    /** Applies the current cache settings to every session. */
     private void cachesChanged() {
-        server.each(session -> session.renewCaches(this::newest));
+        server.forEachSession(session -> session.refreshCaches(this::currentSettings));
     }
 
     public Statistics statistics() {
@@ -282,11 +304,11 @@ public final class RespPort implements RespServer.Host {
         return commands;
     }
 
-    // ---- what the port asks
+    // ---- callbacks of RespServer
 
     @Override
     public CacheSettings cache() {
-        return newest(settings.cache());
+        return currentSettings(settings.cache());
     }
 
     @Override
@@ -295,7 +317,7 @@ public final class RespPort implements RespServer.Host {
     }
 
     private CacheSettings route(CacheSettings selected, byte[] key) {
-        CacheSettings named = settings.choosesByPrefix()
+        CacheSettings named = settings.routesByPrefix()
                         && selected.name().equals(settings.cache().name())
                 ? byPrefix(key)
                 : null;
@@ -311,9 +333,9 @@ public final class RespPort implements RespServer.Host {
         return null;
     }
 
-    private CacheSettings newest(CacheSettings cache) {
-        CacheSettings now = node.caches().getOrUnusedDatabase(cache.name());
-        return now == null ? cache : now;
+    private CacheSettings currentSettings(CacheSettings cache) {
+        CacheSettings current = node.caches().getOrUnusedDatabase(cache.name());
+        return current == null ? cache : current;
     }
 
     @Override
@@ -327,18 +349,18 @@ public final class RespPort implements RespServer.Host {
     }
 
     @Override
-    public void expect(ClientSession session, List<byte[]> keys) {
-        keyspace.expect(session, keys, key -> cacheOf(session, key).name());
+    public void prefetch(ClientSession session, List<byte[]> keys) {
+        keyspace.prefetch(session, keys, key -> cacheOf(session, key).name());
     }
 
     // ---- the cluster
 
     /** Returns the topology for Sentinel replies: subscribers are notified when a node in it fails later. */
-    private CompletableFuture<RedisTopology> toldTopology() {
-        return masterNotices.look();
+    private CompletableFuture<RedisTopology> sentinelTopology() {
+        return masterNotices.refresh();
     }
 
-    private CompletableFuture<Integer> holders(Key key, Version version) {
+    private CompletableFuture<Integer> countReplicasWithVersion(Key key, Version version) {
         CacheSettings cache = node.caches().get(key.cache());
         int replicas = cache == null ? settings.cache().replicas() : cache.replicas();
         return backend.data().countHolders(key, replicas, version);

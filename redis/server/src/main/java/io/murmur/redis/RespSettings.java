@@ -3,13 +3,13 @@ package io.murmur.redis;
 import io.murmur.model.CacheSettings;
 
 /**
- * The port for Redis clients.
+ * Configuration of the Redis port.
  *
- * @param port 0 picks a free one
- * @param cache that of clients that have not chosen another
- * @param maxConnections at once
- * @param choosesByPrefix whether a key that begins with a cache's name and a colon is in that cache
- * @param holdsSockets whether a second process holds the clients' sockets as well
+ * @param port the TCP port, or 0 to pick a free port
+ * @param cache the default cache of a new connection
+ * @param maxConnections the maximum number of concurrent connections
+ * @param routesByPrefix whether a key with the prefix {@code name:} is stored in the cache of that name
+ * @param holdsSockets whether a helper process holds the client sockets, to close them cleanly if the node is killed
  */
 public record RespSettings(
-        int port, CacheSettings cache, int maxConnections, boolean choosesByPrefix, boolean holdsSockets) {}
+        int port, CacheSettings cache, int maxConnections, boolean routesByPrefix, boolean holdsSockets) {}

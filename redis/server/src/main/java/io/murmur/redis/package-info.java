@@ -1,6 +1,6 @@
 /**
  * A Redis-compatible server (RESP2 and RESP3) on top of a Murmur cluster. {@link io.murmur.redis.RespPort} is the
- * entry point, and {@link io.murmur.redis.backend.Backend} is all that it needs from its host.
+ * entry point, and {@link io.murmur.redis.backend.Backend} is its only link to the node.
  *
  * <p>Each package depends only on packages above it in this list:
  *

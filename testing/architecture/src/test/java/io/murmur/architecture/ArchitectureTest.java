@@ -34,7 +34,8 @@ class ArchitectureTest {
             .withImportOption(location -> !location.contains("generated/"))
             .importPackages("io.murmur");
 
-    private static final JavaClasses CARELESS = new ClassFileImporter().importClasses(Careless.class, Exposed.class);
+    private static final JavaClasses VIOLATIONS =
+            new ClassFileImporter().importClasses(RuleViolations.class, Exposed.class);
 
     private static final List<String> PROTOCOL_MODULES = List.of(
             "core/model",
@@ -107,7 +108,7 @@ class ArchitectureTest {
     @Test
     void noClassAccessesTheFieldsOfAnother() {
         PRIVATE_STATE.check(MURMUR);
-        assertThat(PRIVATE_STATE.evaluate(CARELESS).hasViolation()).isTrue();
+        assertThat(PRIVATE_STATE.evaluate(VIOLATIONS).hasViolation()).isTrue();
     }
 
     @Test
@@ -135,7 +136,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void protocolCodeReadsNoClockStartsNoThreadTakesNoLockAndNoChance() {
+    void protocolCodeIsDeterministic() {
         Determinism.holdsFor(PROTOCOL).check(MURMUR);
     }
 
@@ -145,26 +146,26 @@ class ArchitectureTest {
                 "refersToAClock",
                 "readsAClock",
                 "readsAnInstant",
-                "takesAChance",
-                "makesAnId",
-                "drawsWithoutASeed",
+                "callsMathRandom",
+                "createsRandomUuid",
+                "createsUnseededRandom",
                 "shuffles",
-                "drawsFromTheThread",
+                "usesThreadLocalRandom",
                 "runsOnTheDefaultPool",
-                "goesParallel",
+                "usesParallelStream",
                 "startsAThread",
                 "locks",
                 "isSynchronized"
             })
-    void carelessnessIsNoticed(String method) {
+    void detectsNondeterministicCode(String method) {
         String found = String.join(
                 "\n",
-                Determinism.holdsFor(equivalentTo(Careless.class))
-                        .evaluate(CARELESS)
+                Determinism.holdsFor(equivalentTo(RuleViolations.class))
+                        .evaluate(VIOLATIONS)
                         .getFailureReport()
                         .getDetails());
 
-        assertThat(found).contains("Careless." + method + "(");
+        assertThat(found).contains(RuleViolations.class.getSimpleName() + "." + method + "(");
     }
 
     @Test
@@ -188,7 +189,7 @@ class ArchitectureTest {
                 .resideInAPackage("io.murmur.storage..")
                 .should()
                 .accessTargetWhere(DescribedPredicate.describe(
-                        "the target is a clock of the machine", access -> Determinism.isClock(access.getTarget())))
+                        "the target is a system clock", access -> Determinism.isClock(access.getTarget())))
                 .check(MURMUR);
     }
 
@@ -198,7 +199,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void theLibraryForS3IsUsedByTheClassesOfBucketsOnly() {
+    void onlyBucketClassesUseTheS3Library() {
         noClasses()
                 .that()
                 .haveNameNotMatching("io\\.murmur\\.node\\.backup\\.Bucket.*")
@@ -215,7 +216,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void nettyDoesNotShowInTheClientsApi() {
+    void clientApiDoesNotExposeNetty() {
         noMethods()
                 .that()
                 .arePublic()
@@ -227,7 +228,7 @@ class ArchitectureTest {
                 .haveRawReturnType(resideInAnyPackage("io.netty.."))
                 .orShould()
                 .haveRawParameterTypes(DescribedPredicate.describe(
-                        "any of Netty",
+                        "any Netty type",
                         types -> types.stream()
                                 .anyMatch(type -> type.getPackageName().startsWith("io.netty"))))
                 .check(MURMUR);
@@ -236,7 +237,7 @@ class ArchitectureTest {
     @Test
     void mapDbIsUsedInStorageOnly() {
         MAPDB.check(MURMUR);
-        assertThat(MAPDB.evaluate(CARELESS).hasViolation()).isTrue();
+        assertThat(MAPDB.evaluate(VIOLATIONS).hasViolation()).isTrue();
     }
 
     @Test

@@ -20,12 +20,12 @@ import java.util.random.RandomGenerator;
 import java.util.stream.BaseStream;
 
 /**
- * What would make two runs under one seed differ, or block an event loop: clocks, threads, locks, chance without a seed. Protocol code
- * gets time, threads and chance through injected interfaces instead.
+ * Defines the rule against system clocks, threads, locks and unseeded random numbers, which would make two runs of one
+ * seed differ or block an event loop. Protocol code uses injected interfaces instead.
  */
 final class Determinism {
 
-    private static final DescribedPredicate<JavaClass> THREADS_LOCKS_OR_CHANCE = DescribedPredicate.describe(
+    private static final DescribedPredicate<JavaClass> FORBIDDEN_TYPES = DescribedPredicate.describe(
             "threads, locks, executors or unseeded random",
             type -> type.isAssignableTo(Thread.class)
                     || type.getPackageName().equals("java.util.concurrent.locks")
@@ -40,24 +40,24 @@ final class Determinism {
                                     "java.security.SecureRandom")
                             .contains(type.getName()));
 
-    private static final DescribedPredicate<JavaAccess<?>> SOMETHING_OF_THE_PROCESS = DescribedPredicate.describe(
+    private static final DescribedPredicate<JavaAccess<?>> FORBIDDEN_CALLS = DescribedPredicate.describe(
             "the target is a clock, a default pool, a monitor or unseeded random",
-            access -> access.getTarget() instanceof CodeUnitAccessTarget target && isOfTheProcess(target));
+            access -> access.getTarget() instanceof CodeUnitAccessTarget target && isForbidden(target));
 
     private Determinism() {}
 
-    /** The rule for these classes. */
-    static ArchRule holdsFor(DescribedPredicate<JavaClass> which) {
-        return CompositeArchRule.of(noClasses().that(which).should().accessTargetWhere(SOMETHING_OF_THE_PROCESS))
-                .and(noClasses().that(which).should().dependOnClassesThat(THREADS_LOCKS_OR_CHANCE))
+    /** Returns the determinism rule for the matching classes. */
+    static ArchRule holdsFor(DescribedPredicate<JavaClass> classes) {
+        return CompositeArchRule.of(noClasses().that(classes).should().accessTargetWhere(FORBIDDEN_CALLS))
+                .and(noClasses().that(classes).should().dependOnClassesThat(FORBIDDEN_TYPES))
                 .and(noMethods()
                         .that()
-                        .areDeclaredInClassesThat(which)
+                        .areDeclaredInClassesThat(classes)
                         .should()
                         .haveModifier(JavaModifier.SYNCHRONIZED));
     }
 
-    /** Whether this reads one of the machine's clocks. */
+    /** Returns whether {@code target} reads a system clock. */
     static boolean isClock(AccessTarget target) {
         JavaClass owner = target.getOwner();
         return (owner.isEquivalentTo(System.class)
@@ -69,13 +69,13 @@ final class Determinism {
                                 || target.getName().startsWith("tick")));
     }
 
-    private static boolean isOfTheProcess(CodeUnitAccessTarget target) {
-        return isClock(target) || isChance(target) || isDefaultPool(target) || isMonitor(target);
+    private static boolean isForbidden(CodeUnitAccessTarget target) {
+        return isClock(target) || isUnseededRandom(target) || isDefaultPool(target) || isMonitor(target);
     }
 
-    private static boolean isChance(CodeUnitAccessTarget target) {
+    private static boolean isUnseededRandom(CodeUnitAccessTarget target) {
         JavaClass owner = target.getOwner();
-        boolean takesNothing = target.getRawParameterTypes().isEmpty();
+        boolean hasNoParameters = target.getRawParameterTypes().isEmpty();
         return switch (target.getName()) {
             case "random" -> owner.isEquivalentTo(Math.class);
             case "randomUUID" -> owner.isEquivalentTo(java.util.UUID.class);
@@ -83,20 +83,20 @@ final class Determinism {
             case "shuffle" -> target.getRawParameterTypes().size() == 1;
             case "getDefault", "of" -> owner.isEquivalentTo(RandomGenerator.class);
             case "<init>" ->
-                takesNothing && (owner.isEquivalentTo(Random.class) || owner.isEquivalentTo(SplittableRandom.class));
+                hasNoParameters && (owner.isEquivalentTo(Random.class) || owner.isEquivalentTo(SplittableRandom.class));
             default -> false;
         };
     }
 
     private static boolean isDefaultPool(CodeUnitAccessTarget target) {
-        boolean ofFuture = target.getOwner().isEquivalentTo(CompletableFuture.class);
-        boolean namesItsExecutor =
+        boolean isFutureMethod = target.getOwner().isEquivalentTo(CompletableFuture.class);
+        boolean hasExecutorParameter =
                 target.getRawParameterTypes().stream().anyMatch(type -> type.isAssignableTo(Executor.class));
         return switch (target.getName()) {
             case "parallelStream" -> true;
             case "parallel" -> target.getOwner().isAssignableTo(BaseStream.class);
-            case "orTimeout", "completeOnTimeout", "delayedExecutor" -> ofFuture;
-            default -> ofFuture && target.getName().endsWith("Async") && !namesItsExecutor;
+            case "orTimeout", "completeOnTimeout", "delayedExecutor" -> isFutureMethod;
+            default -> isFutureMethod && target.getName().endsWith("Async") && !hasExecutorParameter;
         };
     }
 

@@ -22,20 +22,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Pages that name classes, messages, invariants and planted bugs: what they name is there, and what is there is named. */
+/** Verifies that the classes, messages, invariants and mutants named in the documentation match the code. */
 class DocumentsTest {
 
     private static String page(String name) throws IOException {
         return Files.readString(Sources.ROOT.resolve("docs").resolve(name));
     }
 
-    private static Set<String> found(Pattern pattern, String text) {
+    private static Set<String> findAll(Pattern pattern, String text) {
         return pattern.matcher(text).results().map(MatchResult::group).collect(Collectors.toCollection(TreeSet::new));
     }
 
     @Test
-    void everyMessageHasARowAndNoOtherHas() throws IOException {
-        Set<String> rows = found(Pattern.compile("(?m)(?<=^\\| `)\\w+(?:\\.\\w+)?(?=` \\|)"), page("MESSAGES.md"));
+    void messageTableMatchesMessageTypes() throws IOException {
+        Set<String> rows =
+                findAll(Pattern.compile("(?m)(?<=^\\| `)\\w+(?:\\.\\w+)?(?=` \\|)"), page("internals/messages.md"));
 
         assertThat(rows)
                 .isEqualTo(Stream.of(Handshake.class, ClientRequest.class, ClientReply.class, PeerMessage.class)
@@ -51,37 +52,38 @@ class DocumentsTest {
     }
 
     @Test
-    void everyPlantedBugBreaksAnInvariantThatThePageNames() throws IOException, ClassNotFoundException {
-        Object[] bugs = Class.forName("io.murmur.scenarios.PlantedBug").getEnumConstants();
-        Set<String> planted = Arrays.stream(bugs)
+    void invariantsPageListsEveryMutant() throws IOException, ClassNotFoundException {
+        Object[] mutants = Class.forName("io.murmur.scenarios.Mutant").getEnumConstants();
+        Set<String> mutantNames = Arrays.stream(mutants)
                 .map(Object::toString)
-                .filter(bug -> !bug.equals("NONE"))
+                .filter(mutant -> !mutant.equals("NONE"))
                 .collect(Collectors.toCollection(TreeSet::new));
 
-        assertThat(found(Pattern.compile("\\b[A-Z]+(?:_[A-Z]+)+\\b"), page("INVARIANTS.md")))
-                .isEqualTo(planted);
+        assertThat(findAll(Pattern.compile("\\b[A-Z]+(?:_[A-Z]+)+\\b"), page("internals/invariants.md")))
+                .isEqualTo(mutantNames);
     }
 
     @Test
-    void everyInvariantThatTheCodeCitesIsOnThePage() throws IOException {
-        Set<String> numbered = found(Pattern.compile("(?m)(?<=^\\| )\\d+(?= \\| \\*\\*)"), page("INVARIANTS.md"));
+    void everyCitedInvariantIsDocumented() throws IOException {
+        Set<String> numbered =
+                findAll(Pattern.compile("(?m)(?<=^\\| )\\d+(?= \\| \\*\\*)"), page("internals/invariants.md"));
         Set<String> cited = new TreeSet<>();
         for (Path source : Sources.endingWith(".java")) {
-            found(Pattern.compile("[Ii]nvariants? \\d[\\d, and]*"), Files.readString(source))
-                    .forEach(citation -> cited.addAll(found(Pattern.compile("\\d+"), citation)));
+            findAll(Pattern.compile("[Ii]nvariants? \\d[\\d, and]*"), Files.readString(source))
+                    .forEach(citation -> cited.addAll(findAll(Pattern.compile("\\d+"), citation)));
         }
 
         assertThat(cited).isNotEmpty().isSubsetOf(numbered);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"INVARIANTS.md", "GLOSSARY.md", "../ARCHITECTURE.md"})
-    void everyClassThatAPageNamesIsThere(String name) throws IOException {
+    @ValueSource(strings = {"internals/invariants.md", "reference/glossary.md", "../ARCHITECTURE.md"})
+    void everyDocumentedClassExists(String name) throws IOException {
         Set<String> classes = Sources.endingWith(".java").stream()
                 .map(path -> path.getFileName().toString().replace(".java", ""))
                 .collect(Collectors.toSet());
 
-        assertThat(found(Pattern.compile("(?<=`)[A-Z][a-z]\\w+(?=[`.])"), page(name)))
+        assertThat(findAll(Pattern.compile("(?<=`)[A-Z][a-z]\\w+(?=[`.])"), page(name)))
                 .isNotEmpty()
                 .isSubsetOf(classes);
     }
@@ -91,7 +93,7 @@ class DocumentsTest {
         Pattern link = Pattern.compile("(?<=]\\()(?!https?:|mailto:)[^)#\\s]+");
         List<String> broken = new ArrayList<>();
         for (Path page : Sources.endingWith(".md")) {
-            for (String target : found(link, Files.readString(page))) {
+            for (String target : findAll(link, Files.readString(page))) {
                 if (!Files.exists(page.resolveSibling(target))) {
                     broken.add(Sources.ROOT.relativize(page) + " -> " + target);
                 }

@@ -1,10 +1,9 @@
 /**
- * The architecture's rules that Maven's edges between modules cannot hold, checked on the byte code of all modules.
- *
+ * Checks the architecture rules that Maven's module dependencies cannot express, on the bytecode of all modules.
  * <ul>
- *   <li>{@link io.murmur.architecture.Determinism}: what protocol code may not touch.
- *   <li>{@link io.murmur.architecture.ArchitectureTest}: the rules.
- *   <li>{@link io.murmur.architecture.Careless}: breaks each of them once, to show that they are noticed.
+ *   <li>{@link io.murmur.architecture.ArchitectureTest} defines the rules.
+ *   <li>{@link io.murmur.architecture.Determinism} lists the APIs that protocol code must not use.
+ *   <li>{@link io.murmur.architecture.RuleViolations} breaks rules on purpose, to verify that violations are detected.
  * </ul>
  */
 @NullMarked

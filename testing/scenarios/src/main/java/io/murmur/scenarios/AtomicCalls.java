@@ -19,7 +19,7 @@ import io.murmur.simulation.register.RegisterAction.Delete;
 import io.murmur.simulation.register.RegisterAction.Read;
 import io.murmur.simulation.register.RegisterAction.Write;
 import io.murmur.simulation.register.RegisterEffect;
-import io.murmur.simulation.register.RegisterEffect.Life;
+import io.murmur.simulation.register.RegisterEffect.Expiry;
 import io.murmur.simulation.register.RegisterOperation.Done;
 import io.murmur.simulation.register.RegisterOperation.NotDone;
 import io.murmur.simulation.register.RegisterOperation.Result;
@@ -29,30 +29,33 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What the actions of a history are to a node. */
+/** Translates the register actions of a linearizability test into requests to a node's engine. */
 final class AtomicCalls {
 
     private final Engine engine;
     private final NodeEnvironment environment;
-    private final boolean areReadsGets;
+    private final boolean usesSerialGets;
 
-    /** @param areReadsGets whether a read is a get at SERIAL; otherwise it is an atomic operation that changes nothing, and outbids those under way */
-    AtomicCalls(Engine engine, NodeEnvironment environment, boolean areReadsGets) {
-        this.areReadsGets = areReadsGets;
+    /**
+     * @param usesSerialGets whether reads are gets at SERIAL. Otherwise they are atomic operations that change nothing
+     *     and preempt the operations in flight
+     */
+    AtomicCalls(Engine engine, NodeEnvironment environment, boolean usesSerialGets) {
+        this.usesSerialGets = usesSerialGets;
         this.engine = engine;
         this.environment = environment;
     }
 
-    private void request(ClientRequest request, Consumer<Result> then) {
+    private void request(ClientRequest request, Consumer<Result> callback) {
         engine.call(
                 request,
                 environment.clock().monotonicNanos(),
                 environment.shard(),
-                reply -> then.accept(result(reply)));
+                reply -> callback.accept(result(reply)));
     }
 
-    /** @param origin null for what is sent once */
-    void call(Key key, RegisterAction action, long deadlineNanos, @Nullable Origin origin, Consumer<Result> then) {
+    /** @param origin identifies the operation across retries, or null if it is never retried */
+    void call(Key key, RegisterAction action, long deadlineNanos, @Nullable Origin origin, Consumer<Result> callback) {
         switch (action) {
             case Write write
             when !write.atomic() ->
@@ -68,41 +71,44 @@ final class AtomicCalls {
                                 false,
                                 false,
                                 origin),
-                        then);
+                        callback);
             case Delete delete
             when !delete.atomic() ->
-                request(new ClientRequest.Delete(0, 0, deadlineNanos, key, Level.QUORUM, false, false, origin), then);
+                request(
+                        new ClientRequest.Delete(0, 0, deadlineNanos, key, Level.QUORUM, false, false, origin),
+                        callback);
             case Read ignored
-            when areReadsGets -> request(new ClientRequest.Get(0, 0, deadlineNanos, key, Level.SERIAL), then);
-            case Clear ignored -> request(new ClientRequest.Clear(0, 0, deadlineNanos, key.cache(), origin), then);
+            when usesSerialGets -> request(new ClientRequest.Get(0, 0, deadlineNanos, key, Level.SERIAL), callback);
+            case Clear ignored -> request(new ClientRequest.Clear(0, 0, deadlineNanos, key.cache(), origin), callback);
             default -> {
-                Consumer<CasOutcome<Optional<String>>> told = outcome -> then.accept(result(outcome));
+                Consumer<CasOutcome<Optional<String>>> onOutcome = outcome -> callback.accept(result(outcome));
                 if (origin == null) {
                     engine.change(
                             key,
                             environment.clock().monotonicNanos(),
                             deadlineNanos,
-                            new Acted(action),
+                            new ActionFunction(action),
                             environment.shard(),
-                            told);
+                            onOutcome);
                 } else {
                     EngineShard shard = engine.shardOf(key);
                     shard.loop()
-                            .run(() -> shard.quorum().changeOnce(key, deadlineNanos, new Acted(action), origin, told));
+                            .run(() -> shard.quorum()
+                                    .changeOnce(key, deadlineNanos, new ActionFunction(action), origin, onOutcome));
                 }
             }
         }
     }
 
-    private record Acted(RegisterAction action) implements ChangeFunction<Optional<String>> {
+    private record ActionFunction(RegisterAction action) implements ChangeFunction<Optional<String>> {
 
         @Override
-        public byte @Nullable [] kept(Optional<String> answer) {
+        public byte @Nullable [] encodeResult(Optional<String> answer) {
             return answer.map(AtomicCalls::bytes).orElse(null);
         }
 
         @Override
-        public Optional<String> recalled(byte @Nullable [] kept) {
+        public Optional<String> decodeResult(byte @Nullable [] kept) {
             return kept == null ? Optional.empty() : Optional.of(new String(kept, StandardCharsets.UTF_8));
         }
 
@@ -110,29 +116,30 @@ final class AtomicCalls {
         public Step<Optional<String>> apply(Cell.@Nullable Live current, long wallMillis) {
             RegisterEffect effect = action.apply(text(current));
             return switch (effect) {
-                case RegisterEffect.Keep keep -> new ChangeFunction.Step.Keep<>(Optional.ofNullable(keep.answer()));
+                case RegisterEffect.Keep keep ->
+                    new ChangeFunction.Step.Keep<>(Optional.ofNullable(keep.returnValue()));
                 case RegisterEffect.Remove remove ->
-                    new ChangeFunction.Step.Remove<>(Optional.ofNullable(remove.answer()));
+                    new ChangeFunction.Step.Remove<>(Optional.ofNullable(remove.returnValue()));
                 case RegisterEffect.Put put ->
                     new ChangeFunction.Step.Put<>(
                             bytes(put.value()),
-                            expiresAtMillis(put.life(), current, wallMillis),
-                            Optional.ofNullable(put.answer()));
+                            expiresAtMillis(put.expiry(), current, wallMillis),
+                            Optional.ofNullable(put.returnValue()));
             };
         }
     }
 
-    private static long expiresAtMillis(Life life, Cell.@Nullable Live current, long wallMillis) {
-        return switch (life) {
-            case Life.AsBefore ignored -> current == null ? Cell.NEVER : current.expiresAtMillis();
-            case Life.Anew anew -> anew.timeToLiveMillis() > 0 ? wallMillis + anew.timeToLiveMillis() : Cell.NEVER;
+    private static long expiresAtMillis(Expiry expiry, Cell.@Nullable Live current, long wallMillis) {
+        return switch (expiry) {
+            case Expiry.KeepTtl ignored -> current == null ? Cell.NEVER : current.expiresAtMillis();
+            case Expiry.SetTtl ttl -> ttl.timeToLiveMillis() > 0 ? wallMillis + ttl.timeToLiveMillis() : Cell.NEVER;
         };
     }
 
     private static Result result(CasOutcome<Optional<String>> outcome) {
         return switch (outcome) {
             case CasOutcome.Done<Optional<String>> done ->
-                new Done(done.answer().orElse(null));
+                new Done(done.result().orElse(null));
             case CasOutcome.Failed<Optional<String>> failed -> failed(failed.failure());
         };
     }
@@ -141,10 +148,10 @@ final class AtomicCalls {
         return switch (((ClientReply.One) reply).result()) {
             case ClientReply.Value value -> new Done(text(value.cell()));
             case ClientReply.Written ignored -> new Done(null);
-            case ClientReply.Changed oddly -> throw new IllegalStateException("changed by a read or a write: " + oddly);
-            case ClientReply.Keys oddly -> throw new IllegalStateException("listed by a read or a write: " + oddly);
-            case ClientReply.ChangedKeys oddly ->
-                throw new IllegalStateException("listed by a read or a write: " + oddly);
+            case ClientReply.Changed unexpected -> throw new IllegalStateException("unexpected reply: " + unexpected);
+            case ClientReply.Keys unexpected -> throw new IllegalStateException("unexpected reply: " + unexpected);
+            case ClientReply.ChangedKeys unexpected ->
+                throw new IllegalStateException("unexpected reply: " + unexpected);
             case ClientReply.Failed failed -> failed(failed.failure());
         };
     }

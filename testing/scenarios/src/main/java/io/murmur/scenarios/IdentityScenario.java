@@ -24,42 +24,44 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of two clusters of the same name, and of a copy of a node's data folder. While nodes crash, stand still, restart and move and rings
- * change, a node of the one cluster comes to stand at the address of a dead node of the other, and the copy is started again and again. No
- * ring may ever name a node of the other cluster, nor the copy's address; in the end every node is in its place.
+ * Simulates two clusters with the same name, and a process started from a copy of one node's data directory.
+ *
+ * <p>While nodes crash, stall, restart and move and rings change, a node of one cluster takes the address of a dead
+ * node of the other, and the copy restarts repeatedly. No ring may ever contain a node of the other cluster or the
+ * copy's address. In the end, each ring must list its nodes at their current addresses.
  */
 final class IdentityScenario {
 
-    private static final Duration FOUNDING = Duration.ofMinutes(2);
-    private static final Duration TO_REST = Duration.ofMinutes(5);
+    private static final Duration FOUNDING_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration CONVERGENCE_TIMEOUT = Duration.ofMinutes(5);
 
-    /** A node that is away for longer at another address than its copy may be taken for it. */
-    private static final long MAX_AWAY_MILLIS = 20_000;
+    /** Limits downtime, because after a longer outage the cluster may mistake the original node for the copy. */
+    private static final long MAX_DOWNTIME_MILLIS = 20_000;
 
     private static final String COPY = "k";
 
-    /** What a machine is now. */
-    private record Place(NodeId node, String address) {}
+    /** The node ID and address that a machine currently uses. */
+    private record Assignment(NodeId node, String address) {}
 
     private final long seed;
-    private final PlantedBug bug;
+    private final Mutant mutant;
     private final World world;
     private final RandomGenerator random;
-    private final Map<NodeId, Place> places = new LinkedHashMap<>();
+    private final Map<NodeId, Assignment> assignments = new LinkedHashMap<>();
     private final List<List<NodeId>> clusters = List.of(new ArrayList<>(), new ArrayList<>());
     private final NodeId copy = id(COPY);
     private @Nullable NodeId original;
     private int moves;
 
-    private IdentityScenario(long seed, PlantedBug bug, Transcript transcript) {
+    private IdentityScenario(long seed, Mutant mutant, Transcript transcript) {
         this.seed = seed;
-        this.bug = bug;
+        this.mutant = mutant;
         this.world = new World(seed, WorldSettings.DEFAULT, this::start, transcript);
-        this.random = world.stream();
+        this.random = world.newRandom();
         for (String name : List.of("a", "b", "c", "x", "y", "z")) {
             int cluster = name.compareTo(COPY) < 0 ? 0 : 1;
             clusters.get(cluster).add(id(name));
-            places.put(id(name), new Place(id(name), name + ":7000"));
+            assignments.put(id(name), new Assignment(id(name), name + ":7000"));
             world.addNode(id(name), name);
         }
         world.addSpare(copy, COPY);
@@ -69,8 +71,8 @@ final class IdentityScenario {
         return new NodeId((long) name.charAt(0) << 56, 1);
     }
 
-    static Outcome run(long seed, PlantedBug bug, Transcript transcript) {
-        return new IdentityScenario(seed, bug, transcript).run();
+    static Outcome run(long seed, Mutant mutant, Transcript transcript) {
+        return new IdentityScenario(seed, mutant, transcript).run();
     }
 
     private int clusterOf(NodeId node) {
@@ -78,27 +80,27 @@ final class IdentityScenario {
     }
 
     private SimulatedProcess start(NodeEnvironment environment) throws IOException {
-        Place place = Objects.requireNonNull(places.get(environment.id()));
-        String host = place.address().substring(0, place.address().indexOf(':'));
-        String name = String.valueOf((char) (place.node().high() >>> 56));
-        int cluster = clusterOf(place.node());
-        return new GreetingProcess(
+        Assignment assignment = Objects.requireNonNull(assignments.get(environment.id()));
+        String host = assignment.address().substring(0, assignment.address().indexOf(':'));
+        String name = String.valueOf((char) (assignment.node().high() >>> 56));
+        int cluster = clusterOf(assignment.node());
+        return new HandshakeProcess(
                 environment,
-                new GreetingProcess.Plan(
-                        new Member(place.node(), name, host, 7000, "region", "zone", 1),
-                        // Whoever starts a node names where the others are now.
+                new HandshakeProcess.Plan(
+                        new Member(assignment.node(), name, host, 7000, "region", "zone", 1),
+                        // The operator configures the current addresses of the cluster's nodes as seeds.
                         clusters.get(cluster).stream()
-                                .map(node -> place(node).address())
+                                .map(node -> assignment(node).address())
                                 .toList(),
                         this::machineAt,
                         ring -> check(cluster, ring)),
-                bug);
+                mutant);
     }
 
     private @Nullable NodeId machineAt(String address) {
-        for (Map.Entry<NodeId, Place> place : places.entrySet()) {
-            if (place.getValue().address().equals(address)) {
-                return place.getKey();
+        for (Map.Entry<NodeId, Assignment> assignment : assignments.entrySet()) {
+            if (assignment.getValue().address().equals(address)) {
+                return assignment.getKey();
             }
         }
         return null;
@@ -107,27 +109,27 @@ final class IdentityScenario {
     private void check(int cluster, Ring ring) {
         for (Member member : ring.participants()) {
             if (!clusters.get(cluster).contains(member.id())) {
-                world.violation(new Violation("clusters stay apart", "one goes by " + ring + " with " + member));
+                world.violation(new Violation("clusters stay apart", "a node uses " + ring + " with " + member));
             }
             if (member.address().startsWith(COPY)) {
-                world.violation(new Violation("a copy does not take the place of the original", "by " + ring));
+                world.violation(new Violation("a copy never replaces the original node", "in " + ring));
             }
         }
     }
 
     private Outcome run() {
         world.startAll();
-        if (!world.runUntil(this::isAtRest, FOUNDING)) {
-            world.violation(new Violation("two clusters are founded", standing()));
+        if (!world.runUntil(this::hasConverged, FOUNDING_TIMEOUT)) {
+            world.violation(new Violation("two clusters are founded", describeRings()));
         }
         int events = random.nextInt(4, 14);
         for (int event = 0; event < events && world.violations().isEmpty(); event++) {
-            act();
+            injectEvent();
             world.run(Duration.ofMillis(random.nextLong(10, 12_000)));
         }
         world.heal();
-        if (world.violations().isEmpty() && !world.runUntil(this::isAtRest, TO_REST)) {
-            world.violation(new Violation("in the end every node is in its place", standing()));
+        if (world.violations().isEmpty() && !world.runUntil(this::hasConverged, CONVERGENCE_TIMEOUT)) {
+            world.violation(new Violation("rings converge to the current node addresses", describeRings()));
         }
         return new Outcome(
                 seed,
@@ -137,8 +139,8 @@ final class IdentityScenario {
                 world.counts());
     }
 
-    /** Every node has the ring of its cluster, in which it is reached where it is, and has heard of no other cluster's. */
-    private boolean isAtRest() {
+    /** Returns whether the nodes of each cluster agree on a ring that lists them at their current addresses. */
+    private boolean hasConverged() {
         for (List<NodeId> cluster : clusters) {
             Ring first = world.ringOf(cluster.getFirst());
             for (NodeId node : cluster) {
@@ -147,7 +149,7 @@ final class IdentityScenario {
                 if (ring == null
                         || !ring.equals(first)
                         || member == null
-                        || !member.address().equals(place(node).address())) {
+                        || !member.address().equals(assignment(node).address())) {
                     return false;
                 }
             }
@@ -155,16 +157,16 @@ final class IdentityScenario {
         return true;
     }
 
-    private Place place(NodeId machine) {
-        return Objects.requireNonNull(places.get(machine));
+    private Assignment assignment(NodeId machine) {
+        return Objects.requireNonNull(assignments.get(machine));
     }
 
-    private String standing() {
+    private String describeRings() {
         StringBuilder text = new StringBuilder();
         for (List<NodeId> cluster : clusters) {
             for (NodeId node : cluster) {
                 Ring ring = world.ringOf(node);
-                text.append(place(node))
+                text.append(assignment(node))
                         .append(": ")
                         .append(ring)
                         .append(ring == null ? "" : ring.members())
@@ -174,13 +176,14 @@ final class IdentityScenario {
         return text.toString();
     }
 
-    private void act() {
+    private void injectEvent() {
         List<NodeId> cluster = clusters.get(random.nextInt(2));
         NodeId node = cluster.get(random.nextInt(cluster.size()));
         switch (random.nextInt(6)) {
             case 0 -> restart(node);
-            case 1 -> world.stall(node, Duration.ofMillis(random.nextLong(MAX_AWAY_MILLIS)));
-            case 2 -> ask(node, new RingChange.Move(node, "zone-" + random.nextInt(9), 1 + random.nextInt(3)));
+            case 1 -> world.stall(node, Duration.ofMillis(random.nextLong(MAX_DOWNTIME_MILLIS)));
+            case 2 ->
+                requestChange(node, new RingChange.Move(node, "zone-" + random.nextInt(9), 1 + random.nextInt(3)));
             case 3 -> {
                 moves++;
                 move(node, "m" + moves + ":7000");
@@ -190,49 +193,52 @@ final class IdentityScenario {
         }
     }
 
-    private void ask(NodeId node, RingChange change) {
-        world.look(node, process -> ((GreetingProcess) process).change(change));
+    private void requestChange(NodeId node, RingChange change) {
+        world.runInProcess(node, process -> ((HandshakeProcess) process).change(change));
     }
 
     private void restart(NodeId node) {
         world.kill(node);
-        world.run(Duration.ofMillis(random.nextLong(MAX_AWAY_MILLIS)));
+        world.run(Duration.ofMillis(random.nextLong(MAX_DOWNTIME_MILLIS)));
         world.start(node);
     }
 
-    /** In order, with its folder. */
+    /** Stops a node gracefully and restarts it at a new address with the same data directory. */
     private void move(NodeId node, String address) {
-        world.look(node, process -> ((GreetingProcess) process).close());
+        world.runInProcess(node, process -> ((HandshakeProcess) process).close());
         world.run(Duration.ofMillis(100));
         world.kill(node);
-        places.put(node, new Place(node, address));
+        assignments.put(node, new Assignment(node, address));
         world.start(node);
     }
 
-    /** A node of the other cluster moves to the address of one that is down; that one returns elsewhere. */
+    /** Kills a node, gives its address to a node of the other cluster, and restarts it at a new address. */
     private void takeTheAddressOfADeadNode() {
         NodeId dead = clusters.get(0).get(random.nextInt(3));
         if (dead.equals(original)) {
             return;
         }
-        String address = place(dead).address();
+        String address = assignment(dead).address();
         world.kill(dead);
         moves++;
-        places.put(dead, new Place(dead, "m" + moves + ":7000"));
+        assignments.put(dead, new Assignment(dead, "m" + moves + ":7000"));
         move(clusters.get(1).get(random.nextInt(3)), address);
-        world.run(Duration.ofMillis(random.nextLong(MAX_AWAY_MILLIS)));
+        world.run(Duration.ofMillis(random.nextLong(MAX_DOWNTIME_MILLIS)));
         world.start(dead);
     }
 
-    /** Copies a node's disk as it is while the node runs, and starts a process on it; the world starts it again whenever it ends. */
+    /**
+     * Copies the identity and ring files of a running node and starts a process on them. The simulator restarts that
+     * process whenever it exits.
+     */
     private void copy() {
         NodeId node = clusters.get(0).get(random.nextInt(3));
         Ring ring = world.ringOf(node);
         Member member = ring == null ? null : ring.member(node);
         if (original != null
                 || member == null
-                || !member.address().equals(place(node).address())) {
-            // Of a node that crashed, moved and is in doubt itself, a copy cannot be told.
+                || !member.address().equals(assignment(node).address())) {
+            // If the node's new address is not in the ring yet, peers cannot distinguish the node from a copy.
             return;
         }
         original = node;
@@ -244,9 +250,9 @@ final class IdentityScenario {
                 world.disk(copy).syncFolder(folder);
             }
         } catch (IOException e) {
-            throw new IllegalStateException("no disk fails here", e);
+            throw new IllegalStateException("unexpected disk failure: this scenario injects none", e);
         }
-        places.put(copy, new Place(node, COPY + ":7000"));
+        assignments.put(copy, new Assignment(node, COPY + ":7000"));
         world.run(Duration.ofMillis(random.nextLong(5_000)));
         world.start(copy);
     }

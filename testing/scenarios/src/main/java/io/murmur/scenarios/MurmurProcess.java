@@ -1,7 +1,7 @@
 package io.murmur.scenarios;
 
 import io.murmur.antientropy.SyncSettings;
-import io.murmur.cache.eviction.CacheUse;
+import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.Liveness;
@@ -22,7 +22,7 @@ import io.murmur.engine.Engine;
 import io.murmur.engine.EngineEnvironment;
 import io.murmur.engine.EngineSettings;
 import io.murmur.engine.EngineShard;
-import io.murmur.engine.Interception;
+import io.murmur.engine.EngineTestHooks;
 import io.murmur.engine.KeyCount;
 import io.murmur.engine.Membership;
 import io.murmur.engine.MembershipListener;
@@ -70,77 +70,78 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Node of one to three shards in a simulated world: the {@link Engine} that ships. With a plan it finds the others and agrees on rings; without one it goes by
- * the ring and the liveness that the world tells it.
+ * Runs the production {@link Engine} as a simulated node with one to three shards. Given a plan, the node discovers its
+ * peers and agrees on rings with them. Otherwise it uses the ring and liveness that the simulator provides.
  */
 final class MurmurProcess implements SimulatedProcess {
 
-    /** So small that a run of a few hundred writes sees many segments, flushes and merges. */
-    private static final int FEW_BYTES = 4_000;
+    /** Small enough that a few hundred writes cause many log segments, flushes and compactions. */
+    private static final int SMALL_FILE_BYTES = 4_000;
 
     private static final int MAX_SHARDS = 3;
 
-    private static final int KEYS_A_PAGE = 3;
+    private static final int KEYS_PER_PAGE = 3;
 
     private final NodeEnvironment environment;
-    private final PlantedBug bug;
-    private final Memory memory;
+    private final Mutant mutant;
+    private final SimulationProfile profile;
     private final Caches caches;
     private final Caches quorumCaches;
     private final ChangeScenario.@Nullable Plan plan;
     private final int shards;
     private final boolean isPurgedOften;
     private final long syncBytesPerSecond;
-    private final int laziestMillis;
+    private final int maxCatchUpDelayMillis;
     private final Engine engine;
     private final AtomicCalls calls;
-    private final KeptValues kept;
+    private final SimulatedClientCache kept;
 
-    /** Whose requests are being served; some never are, for their coordinator has given up. */
-    private final Map<Asked, PeerRequest> asked = new HashMap<>();
+    /** Peer requests that await a reply. Some never get one, because their deadline has passed. */
+    private final Map<RequestId, PeerRequest> pendingRequests = new HashMap<>();
 
-    /** The last report of each node, with the bug in it. */
+    /** The last change report from each node, as altered by the mutant. */
     private final Map<NodeId, TrackingMessage.Changes> reports = new HashMap<>();
 
-    private record Asked(NodeId from, long id) {}
+    private record RequestId(NodeId from, long id) {}
 
-    private boolean hasBegun;
+    private boolean hasStarted;
     private boolean isStopping;
-    private @Nullable ClientRequest coordinated;
+    private @Nullable ClientRequest currentRequest;
 
-    private MurmurProcess(NodeEnvironment given, PlantedBug bug, Memory memory, ChangeScenario.@Nullable Plan plan)
+    private MurmurProcess(
+            NodeEnvironment given, Mutant mutant, SimulationProfile profile, ChangeScenario.@Nullable Plan plan)
             throws IOException {
-        this(given, bug, memory, plan, memory.caches(bug));
+        this(given, mutant, profile, plan, profile.caches(mutant));
     }
 
     /** Starts a node that has the given caches in its configuration. */
     MurmurProcess(
             NodeEnvironment given,
-            PlantedBug bug,
-            Memory memory,
+            Mutant mutant,
+            SimulationProfile profile,
             ChangeScenario.@Nullable Plan plan,
             Map<String, CacheSettings> configured)
             throws IOException {
-        this.memory = memory;
+        this.profile = profile;
         this.caches = Caches.of(configured);
-        this.quorumCaches = bug.inCaches(caches);
-        this.bug = bug;
+        this.quorumCaches = mutant.mutateCaches(caches);
+        this.mutant = mutant;
         this.plan = plan;
-        this.environment = bug.inEnvironment(given.withNetwork((to, message) -> send(given, to, message)), this);
-        this.laziestMillis = plan != null && environment.random().nextInt(3) == 0 ? 8_000 : 20;
+        this.environment = mutant.mutateEnvironment(given.withNetwork((to, message) -> send(given, to, message)), this);
+        this.maxCatchUpDelayMillis = plan != null && environment.random().nextInt(3) == 0 ? 8_000 : 20;
         this.isPurgedOften = environment.random().nextInt(4) == 0;
         this.syncBytesPerSecond = 20_000L + environment.random().nextInt(500_000);
-        int drawn = 1 + environment.random().nextInt(MAX_SHARDS);
-        // Planted mistakes look at what is under way on one thread.
-        this.shards = bug == PlantedBug.NONE ? drawn : 1;
-        this.engine = Engine.open(settings(), environment(), new Planted(), new Told());
+        int randomShards = 1 + environment.random().nextInt(MAX_SHARDS);
+        // Mutants assume that a single event loop handles all requests.
+        this.shards = mutant == Mutant.NONE ? randomShards : 1;
+        this.engine = Engine.open(settings(), environment(), new MutantInterception(), new RingListener());
         requireNoDamage(engine.store());
-        this.calls = new AtomicCalls(engine, environment, memory == Memory.YOUNG_MARKS);
-        this.kept = new KeptValues(engine, environment);
+        this.calls = new AtomicCalls(engine, environment, profile == SimulationProfile.YOUNG_MARKS);
+        this.kept = new SimulatedClientCache(engine, environment);
         engine.start(
                 member -> new EndpointAttributes(member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "simulated", 1));
         if (plan == null) {
-            begins();
+            onFirstRing();
         }
     }
 
@@ -165,10 +166,10 @@ final class MurmurProcess implements SimulatedProcess {
                 environment.background(),
                 environment.shards().stream()
                         .limit(shards)
-                        .map(loop -> new EngineEnvironment.OfShard(
-                                new KnowingLoop(loop), environment.network(), liveness, environment.random()))
+                        .map(loop -> new EngineEnvironment.ShardEnvironment(
+                                new RequestTrackingLoop(loop), environment.network(), liveness, environment.random()))
                         .toList(),
-                new EngineEnvironment.OfControl(
+                new EngineEnvironment.ControlEnvironment(
                         environment.control(),
                         environment.network(),
                         environment.random(),
@@ -177,24 +178,24 @@ final class MurmurProcess implements SimulatedProcess {
                         plan == null ? environment.ring() : null));
     }
 
-    /** A shard's loop that knows, when it is handed a client's request by another shard, which one it then coordinates. */
-    private final class KnowingLoop implements Loop {
+    /** An event loop that propagates the current client request when a task moves between shards. */
+    private final class RequestTrackingLoop implements Loop {
         private final Loop loop;
 
-        KnowingLoop(Loop loop) {
+        RequestTrackingLoop(Loop loop) {
             this.loop = loop;
         }
 
         @Override
         public void execute(Runnable task) {
-            ClientRequest handed = coordinated;
+            ClientRequest request = currentRequest;
             loop.execute(
-                    handed == null
+                    request == null
                             ? task
                             : () -> {
-                                coordinated = handed;
+                                currentRequest = request;
                                 task.run();
-                                coordinated = null;
+                                currentRequest = null;
                             });
         }
 
@@ -221,141 +222,143 @@ final class MurmurProcess implements SimulatedProcess {
 
     @Override
     public void connected(NodeId node) {
-        if (plan != null && bug.isNoticed(node)) {
+        if (plan != null && mutant.noticesReconnection(node)) {
             environment.control().execute(() -> engine.connected(node));
         }
     }
 
     private void send(NodeEnvironment given, NodeId to, Message message) {
-        PeerRequest request = message instanceof PeerReply reply ? asked.remove(new Asked(to, reply.id())) : null;
+        PeerRequest request =
+                message instanceof PeerReply reply ? pendingRequests.remove(new RequestId(to, reply.id())) : null;
         if (request != null && message instanceof PeerReply reply) {
             Storage storage = engine.store().shard(engine.shardOf(request.key()).index());
-            bug.inReply(request, reply, storage, altered -> given.network().send(to, altered));
+            mutant.mutatePeerReply(
+                    request, reply, storage, altered -> given.network().send(to, altered));
         } else {
             given.network().send(to, message);
         }
     }
 
-    /** It has a ring for the first time. */
-    private void begins() {
-        if (!hasBegun) {
-            hasBegun = true;
+    /** Runs the mutant's startup hook when the node gets its first ring. */
+    private void onFirstRing() {
+        if (!hasStarted) {
+            hasStarted = true;
             for (EngineShard shard : engine.shards()) {
-                bug.atStart(engine.store().purgeBoundaries(shard.index()), memory.purgeAfter(), environment);
+                mutant.onStart(engine.store().purgeBoundaries(shard.index()), profile.purgeAfter(), environment);
             }
         }
     }
 
     private static void requireNoDamage(ReplicaStore store) {
         if (!store.damage().isEmpty()) {
-            throw new IllegalStateException("no file is ever damaged here, yet the store says: " + store.damage());
+            throw new IllegalStateException("the store reports damage that was not injected: " + store.damage());
         }
     }
 
-    /** Looks on between the engine's parts, and plants the bug there. */
-    private final class Planted implements Interception {
+    /** Intercepts calls between the engine's components to apply the mutant and to add checks. */
+    private final class MutantInterception implements EngineTestHooks {
 
         @Override
         public Clock clock(Clock clock) {
-            return bug.inClock(clock, environment.clock());
+            return mutant.mutateClock(clock, environment.clock());
         }
 
         @Override
         public Storage storage(Storage storage) {
-            return new ArrivalOrder(bug.inStorage(
+            return new ArrivalOrderCheck(mutant.mutateStorage(
                     storage, slot -> engine.store().purgeBoundaries(0).of(slot)));
         }
 
         @Override
         public RingSource rings(RingSource rings) {
-            return bug.inRings(rings, () -> coordinated);
+            return mutant.mutateRings(rings, () -> currentRequest);
         }
 
         @Override
         public Hints hints(Hints hints) {
-            return bug.inHints(memory.hints(hints));
+            return mutant.mutateHints(profile.hints(hints));
         }
 
         @Override
         public CellObserver observer(CellObserver observer) {
-            return bug.inObserver(observer);
+            return mutant.mutateObserver(observer);
         }
 
-        /** Catch-ups take their time to begin, so that partitions move for a while though they hold little. */
+        /** Delays each catch-up at random, so that even nearly empty partitions take a while to move. */
         @Override
         public PartitionSyncs syncs(PartitionSyncs syncs) {
-            return bug.inSyncs(
-                    (int partition, Consumer<@Nullable String> then) -> {
-                        Lazy lazy = new Lazy();
+            return mutant.mutateSyncs(
+                    (int partition, Consumer<@Nullable String> callback) -> {
+                        DelayedCatchUp delayed = new DelayedCatchUp();
                         environment
                                 .control()
                                 .timers()
-                                .after(Duration.ofMillis(environment.random().nextInt(laziestMillis)), () -> {
-                                    if (!lazy.isCancelled) {
-                                        lazy.begun = syncs.catchUp(partition, then);
+                                .after(Duration.ofMillis(environment.random().nextInt(maxCatchUpDelayMillis)), () -> {
+                                    if (!delayed.isCancelled) {
+                                        delayed.delegate = syncs.catchUp(partition, callback);
                                     }
                                 });
-                        return lazy;
+                        return delayed;
                     },
                     environment);
         }
 
         @Override
-        public boolean hasRounds() {
-            return memory.hasRounds();
+        public boolean isAntiEntropyEnabled() {
+            return profile.hasAntiEntropy();
         }
     }
 
-    private static final class Lazy implements PartitionSyncs.Handle {
-        private PartitionSyncs.@Nullable Handle begun;
+    private static final class DelayedCatchUp implements PartitionSyncs.Handle {
+        private PartitionSyncs.@Nullable Handle delegate;
         private boolean isCancelled;
 
         @Override
         public void cancel() {
             isCancelled = true;
-            if (begun != null) {
-                begun.cancel();
+            if (delegate != null) {
+                delegate.cancel();
             }
         }
     }
 
-    private final class Told implements MembershipListener {
+    private final class RingListener implements MembershipListener {
         @Override
         public void adopted(Ring next) {
-            begins();
+            onFirstRing();
         }
 
         @Override
         public void addressesChanged() {}
 
         @Override
-        public void awaits(String what) {}
+        public void onWaiting(String what) {}
 
         @Override
-        public void copied(String why) {}
+        public void onDuplicateIdentity(String reason) {}
 
         @Override
-        public void refused(String why) {}
+        public void onJoinRejected(String reason) {}
 
         @Override
         public void generationRaised(long generation) {}
     }
 
-    static ProcessFactory with(PlantedBug bug, Memory memory) {
-        return environment -> new MurmurProcess(environment, bug, memory, null);
+    static ProcessFactory with(Mutant mutant, SimulationProfile profile) {
+        return environment -> new MurmurProcess(environment, mutant, profile, null);
     }
 
-    static ChangeScenario.ClusterFactory changing(PlantedBug bug, Memory memory) {
-        return (environment, plan) -> new MurmurProcess(environment, bug, memory, plan);
+    static ChangeScenario.ClusterFactory changing(Mutant mutant, SimulationProfile profile) {
+        return (environment, plan) -> new MurmurProcess(environment, mutant, profile, plan);
     }
 
-    /** Longer than clients wait: how long calls take is up to these. */
-    private static final Duration LONGEST_CALL = Duration.ofSeconds(20);
+    /** Longer than any client timeout, so that the client's deadline applies. */
+    private static final Duration MAX_REQUEST_TIMEOUT = Duration.ofSeconds(20);
 
-    /** So that rounds, and what they let be forgotten, come in the midst of everything. */
-    private static final Duration OFTEN = Duration.ofSeconds(6);
+    /** Short enough that repair rounds, and the purges that they allow, overlap with the workload. */
+    private static final Duration SHORT_REPAIR_INTERVAL = Duration.ofSeconds(6);
 
-    private static final Duration SELDOM = Duration.ofSeconds(15);
+    private static final Duration LONG_REPAIR_INTERVAL = Duration.ofSeconds(15);
 
     private EngineSettings settings() {
         Membership.Settings membership = membership();
@@ -364,14 +367,14 @@ final class MurmurProcess implements SimulatedProcess {
                 membership,
                 store(membership.partitions()),
                 index -> QuorumSettings.of(quorumCaches, index)
-                        .withForgottenAfter(memory.purgeAfter())
-                        .withTimeouts(LONGEST_CALL)
+                        .withMinPurgeAge(profile.purgeAfter())
+                        .withTimeouts(MAX_REQUEST_TIMEOUT)
                         .withShards(shards),
                 this::hints,
                 this::slowSync,
                 true,
-                LONGEST_CALL,
-                // Few keys change here; they come with their values all the same.
+                MAX_REQUEST_TIMEOUT,
+                // Include values in the change feed even though few keys change.
                 0);
     }
 
@@ -396,15 +399,16 @@ final class MurmurProcess implements SimulatedProcess {
         }
         return new Membership.Settings(
                 known.self(),
-                // Milliseconds, since a simulated node may live for less than a second; a clock that is set back is
-                // made up for by the others.
+                // The generation is in milliseconds, because a simulated process may run for less than a second. If the
+                // clock is set back, peers make the node raise its generation.
                 environment.clock().wallMillis(),
                 known.seeds().contains(environment.id()),
                 otherSeeds().size(),
                 known.initialNodes(),
                 known.partitions(),
                 known.replicas(),
-                bug.inFixedSettings(Map.of("hint-window", memory.hintWindow().toString())),
+                mutant.mutateFixedSettings(
+                        Map.of("hint-window", profile.hintWindow().toString())),
                 true,
                 known.replaces() == null ? "" : known.replaces().toString(),
                 caches,
@@ -413,34 +417,34 @@ final class MurmurProcess implements SimulatedProcess {
 
     private StoreSettings store(int partitions) {
         IntUnaryOperator shardOfSlot = slot -> slot / (Slots.COUNT / partitions) % shards;
-        StoreSettings usual = StoreSettings.of(shards, shardOfSlot);
+        StoreSettings defaults = StoreSettings.of(shards, shardOfSlot);
         return new StoreSettings(
                 shards,
                 shardOfSlot,
-                FEW_BYTES,
-                usual.rowCacheBytes(),
-                FEW_BYTES,
+                SMALL_FILE_BYTES,
+                defaults.rowCacheBytes(),
+                SMALL_FILE_BYTES,
                 4,
-                usual.syncInterval(),
-                usual.maxPendingBytes(),
-                usual.freeDiskFloor(),
+                defaults.syncInterval(),
+                defaults.maxPendingBytes(),
+                defaults.freeDiskFloor(),
                 Duration.ofSeconds(isPurgedOften ? 2 : 20));
     }
 
     private HintSettings hints(int index) {
-        HintSettings usual = HintSettings.of(index, shards);
+        HintSettings defaults = HintSettings.of(index, shards);
         return new HintSettings(
                 index,
                 shards,
-                bug.inHintWindow(memory.hintWindow()),
-                FEW_BYTES,
-                usual.hintsPerSecondToTheLiving(),
-                usual.bytesPerSecondToTheLiving(),
-                usual.bounds(),
-                usual.handover());
+                mutant.mutateHintWindow(profile.hintWindow()),
+                SMALL_FILE_BYTES,
+                defaults.liveTargetHintsPerSecond(),
+                defaults.liveTargetBytesPerSecond(),
+                defaults.bounds(),
+                defaults.delivery());
     }
 
-    /** So slow that a partition is moving for a while, in pages of few entries. */
+    /** Returns repair settings with low throughput and small pages, so that moving a partition takes a while. */
     private SyncSettings slowSync(int index) {
         return new SyncSettings(
                 index,
@@ -452,8 +456,8 @@ final class MurmurProcess implements SimulatedProcess {
                 Duration.ofSeconds(5),
                 16,
                 64,
-                isPurgedOften ? OFTEN : SELDOM,
-                memory.purgeAfter(),
+                isPurgedOften ? SHORT_REPAIR_INTERVAL : LONG_REPAIR_INTERVAL,
+                profile.purgeAfter(),
                 caches::replicas);
     }
 
@@ -472,7 +476,7 @@ final class MurmurProcess implements SimulatedProcess {
                 "values evicted",
                 engine.shards().stream()
                         .flatMap(shard -> shard.cache().uses().values().stream())
-                        .mapToLong(CacheUse::evicted)
+                        .mapToLong(CacheUsage::evicted)
                         .sum());
     }
 
@@ -483,8 +487,8 @@ final class MurmurProcess implements SimulatedProcess {
                 IntStream.range(0, shards).<Storage>mapToObj(store::shard).toList(), store.purgeBoundaries(0));
     }
 
-    /** A real node does not let clients in before it has a ring, nor when it stops. */
-    private static ClientReply notServed(ClientRequest request) {
+    /** Returns an "unavailable" reply. A real node serves no clients before it has a ring or during shutdown. */
+    private static ClientReply unavailableReply(ClientRequest request) {
         ClientReply.Result failed = new ClientReply.Failed(new Failure.Unavailable(0, 1));
         return switch (request) {
             case ClientRequest.GetAll all ->
@@ -502,53 +506,60 @@ final class MurmurProcess implements SimulatedProcess {
             RegisterAction action,
             Duration timeout,
             @Nullable Origin origin,
-            Consumer<RegisterOperation.Result> then) {
+            Consumer<RegisterOperation.Result> callback) {
         Ring ring = engine.ring();
         if (ring == null || isStopping) {
-            then.accept(new RegisterOperation.NotDone("not served"));
+            callback.accept(new RegisterOperation.NotDone("not served"));
         } else {
-            if (memory == Memory.OLD_MARKS) {
-                SuddenEvictions.behindThePurgeBoundary(key, ring, environment);
+            if (profile == SimulationProfile.OLD_MARKS) {
+                SuddenEvictions.evictBehindPurgeBoundary(key, ring, environment);
             }
             long now = environment.clock().monotonicNanos();
-            Origin here = origin == null ? null : bug.inOrigin(new Origin(origin.version(), now, origin.again()));
-            calls.call(key, action, now + timeout.toNanos(), here, then);
+            Origin here =
+                    origin == null ? null : mutant.mutateOrigin(new Origin(origin.version(), now, origin.isRetry()));
+            calls.call(key, action, now + timeout.toNanos(), here, callback);
         }
     }
 
     @Override
-    public void list(String cache, Duration timeout, Consumer<@Nullable List<Key>> then) {
+    public void list(String cache, Duration timeout, Consumer<@Nullable List<Key>> callback) {
         if (engine.ring() == null) {
-            then.accept(null);
+            callback.accept(null);
         } else {
             long deadlineNanos = environment.clock().monotonicNanos() + timeout.toNanos();
-            list(cache, 0, null, deadlineNanos, new ArrayList<>(), then);
+            list(cache, 0, null, deadlineNanos, new ArrayList<>(), callback);
         }
     }
 
-    /** A partition after the other, each in pages of a few keys. */
+    /** Lists keys one partition at a time, in small pages. */
     private void list(
             String cache,
             int firstSlot,
             @Nullable Key after,
             long deadlineNanos,
             List<Key> found,
-            Consumer<@Nullable List<Key>> then) {
+            Consumer<@Nullable List<Key>> callback) {
         int partitions = Objects.requireNonNull(engine.ring()).partitions();
         int next = firstSlot + Slots.COUNT / partitions;
         KeysCall call = new KeysCall(
-                cache, firstSlot, next - 1, after, KEYS_A_PAGE, bug.inListing(Level.QUORUM), deadlineNanos);
+                cache,
+                firstSlot,
+                next - 1,
+                after,
+                KEYS_PER_PAGE,
+                mutant.mutateListingLevel(Level.QUORUM),
+                deadlineNanos);
         engine.keys(call, environment.shard(), outcome -> {
             switch (outcome) {
-                case KeysOutcome.Failed ignored -> then.accept(null);
+                case KeysOutcome.Failed ignored -> callback.accept(null);
                 case KeysOutcome.Page page -> {
                     found.addAll(page.live());
                     if (page.last() != null) {
-                        list(cache, firstSlot, page.last(), deadlineNanos, found, then);
+                        list(cache, firstSlot, page.last(), deadlineNanos, found, callback);
                     } else if (next < Slots.COUNT) {
-                        list(cache, next, null, deadlineNanos, found, then);
+                        list(cache, next, null, deadlineNanos, found, callback);
                     } else {
-                        then.accept(found);
+                        callback.accept(found);
                     }
                 }
             }
@@ -556,28 +567,28 @@ final class MurmurProcess implements SimulatedProcess {
     }
 
     @Override
-    public void keep(Key key, Duration timeout) {
+    public void loadIntoClientCache(Key key, Duration timeout) {
         if (engine.ring() != null && !isStopping) {
-            kept.keep(key, timeout);
+            kept.load(key, timeout);
         }
     }
 
     @Override
-    public Operation.@Nullable Read kept(Key key) {
-        return kept.of(key);
+    public Operation.@Nullable Read clientCachedValue(Key key) {
+        return kept.get(key);
     }
 
     @Override
-    public void count(String cache, LongConsumer then) {
+    public void count(String cache, LongConsumer callback) {
         engine.keyCounts()
-                .thenAccept(counts ->
-                        then.accept(counts.getOrDefault(cache, KeyCount.NONE).keys()));
+                .thenAccept(counts -> callback.accept(
+                        counts.getOrDefault(cache, KeyCount.NONE).keys()));
     }
 
     @Override
-    public void stop(Runnable then) {
+    public void stop(Runnable callback) {
         isStopping = true;
-        engine.stop(then);
+        engine.stop(callback);
     }
 
     @Override
@@ -586,67 +597,72 @@ final class MurmurProcess implements SimulatedProcess {
         switch (message) {
             case PeerRequest request -> {
                 Ring ring = engine.ring();
-                if (ring != null && memory == Memory.YOUNG_MARKS && request instanceof PeerRequest.Accept accept) {
-                    SuddenEvictions.belowAPromise(accept, ring, environment, () -> serve(from, accept));
+                if (ring != null
+                        && profile == SimulationProfile.YOUNG_MARKS
+                        && request instanceof PeerRequest.Accept accept) {
+                    SuddenEvictions.evictDuringAccept(accept, ring, environment, () -> serve(from, accept));
                 } else if (ring != null) {
                     serve(from, request);
                 }
             }
             case StoreWrites batch when engine.ring() != null -> serve(from, batch);
             case SyncRequest request -> {
-                SyncRequest served = engine.ring() == null ? null : bug.inSyncRequest(request, from, environment);
+                SyncRequest served =
+                        engine.ring() == null ? null : mutant.mutateSyncRequest(request, from, environment);
                 if (served != null) {
                     engine.receive(from, served);
                 }
             }
             case ClientRequest request -> {
-                Consumer<ClientReply> reply = answer -> environment.network().send(from, bug.inAnswer(answer));
+                Consumer<ClientReply> reply =
+                        answer -> environment.network().send(from, mutant.mutateClientReply(answer));
                 if (engine.ring() == null || isStopping) {
-                    reply.accept(notServed(request));
+                    reply.accept(unavailableReply(request));
                 } else {
-                    coordinated = request;
+                    currentRequest = request;
                     engine.call(
-                            bug.inRequest(request, environment),
+                            mutant.mutateClientRequest(request, environment),
                             environment.clock().monotonicNanos(),
                             environment.shard(),
                             reply);
-                    coordinated = null;
+                    currentRequest = null;
                 }
             }
             case TrackingMessage.Changes report -> {
-                takeReport(from, report);
-                if (bug.isOneReportOfAll()) {
-                    List.copyOf(reports.keySet()).forEach(node -> takeReport(node, report));
+                deliverReport(from, report);
+                if (mutant.trustsSingleReport()) {
+                    List.copyOf(reports.keySet()).forEach(node -> deliverReport(node, report));
                 }
             }
-            case ClockMessage.Reading reading -> engine.receive(from, bug.inReading(reading, environment.clock()));
+            case ClockMessage.Reading reading ->
+                engine.receive(from, mutant.mutateClockReading(reading, environment.clock()));
             default -> engine.receive(from, message);
         }
     }
 
     private void serve(NodeId from, PeerRequest request) {
-        if (!bug.serves(request, engine.store().shard(0))) {
-            asked.put(new Asked(from, request.id()), request);
-            engine.receive(from, bug.inPeerRequest(request, new Rings()));
+        if (!mutant.intercepts(request, engine.store().shard(0))) {
+            pendingRequests.put(new RequestId(from, request.id()), request);
+            engine.receive(from, mutant.mutatePeerRequest(request, new Rings()));
         }
     }
 
     private void serve(NodeId from, StoreWrites batch) {
         List<PeerRequest.Write> writes = new ArrayList<>();
         for (PeerRequest.Write write : batch.writes()) {
-            asked.put(new Asked(from, write.id()), write);
-            writes.add((PeerRequest.Write) bug.inPeerRequest(write, new Rings()));
+            pendingRequests.put(new RequestId(from, write.id()), write);
+            writes.add((PeerRequest.Write) mutant.mutatePeerRequest(write, new Rings()));
         }
         engine.receive(from, new StoreWrites(batch.id(), batch.epoch(), batch.deadlineNanos(), writes));
     }
 
-    private void takeReport(NodeId from, TrackingMessage.Changes report) {
-        TrackingMessage.Changes taken = bug.inReport(reports.get(from), report);
-        reports.put(from, taken);
-        engine.receive(from, taken);
+    private void deliverReport(NodeId from, TrackingMessage.Changes report) {
+        TrackingMessage.Changes mutated = mutant.mutateReport(reports.get(from), report);
+        reports.put(from, mutated);
+        engine.receive(from, mutated);
     }
 
-    /** As this node sees them. */
+    /** Provides this node's current ring. */
     private final class Rings implements RingSource {
         @Override
         public Ring current() {
@@ -654,6 +670,6 @@ final class MurmurProcess implements SimulatedProcess {
         }
 
         @Override
-        public void newerAt(NodeId node) {}
+        public void fetchNewerFrom(NodeId node) {}
     }
 }

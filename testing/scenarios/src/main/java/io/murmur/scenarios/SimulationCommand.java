@@ -1,6 +1,6 @@
 package io.murmur.scenarios;
 
-import io.murmur.simulation.Seeds;
+import io.murmur.simulation.SeedRunner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -10,28 +10,29 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ./murmur simulate}: runs seeds of the simulator, or replays one with its transcript. Ends with 1 when a seed failed. */
+/**
+ * Implements {@code ./murmur simulate}: runs a range of seeds, or replays one and prints its transcript. Exits with
+ * status 1 if a seed fails.
+ */
 @Command(
         name = "murmur simulate",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Runs whole clusters under faults in one thread, one cluster for each seed, and checks every" + " promise.",
+            "Simulates one cluster per seed, injects faults and checks the invariants.",
             "",
             "  murmur simulate 1000         seeds 1 to 1000",
             "  murmur simulate 5000 6000    seeds 5000 to 6000",
-            "  murmur simulate replay 17    seed 17, with who sent what to whom",
+            "  murmur simulate replay 17    seed 17, with a transcript of all messages",
             "",
-            "With --healing owners become equal by hints alone, or by comparing what they hold alone.",
-            "With --atomic there are atomic operations, whose histories must be linearizable; the ring changes in"
-                    + " every",
-            "fifth seed, and with --changes in all.",
-            "With --cuts one node is cut off again and again, and every node must serve a second after each cut.",
-            "With --identity there are two clusters of one name, and a copy of a node's data folder.",
-            "With --bounded caches have a budget of few values, and evict the others; also together with --atomic.",
-            "With --kept clients keep what they have read until they are told that it has changed.",
-            "With --followed clients follow all changes, and must miss none; also with --atomic, --bounded, --cuts and --healing.",
-            "With --changes the ring changes as well: nodes join, leave, move, are lost, removed and replaced.",
+            "With --healing replicas must converge through hinted handoff only, or anti-entropy only.",
+            "With --atomic histories must be linearizable. The ring changes in every fifth seed (--changes: in all).",
+            "With --cuts one node is isolated repeatedly. All nodes must serve one second after each cut ends.",
+            "With --identity nodes must reject another cluster with the same name, and a copied data directory.",
+            "With --bounded caches hold only a few entries and evict the rest. Combines with --atomic.",
+            "With --kept clients cache values until they receive an invalidation.",
+            "With --followed consumers must see every change. Combines with --atomic, --bounded, --cuts and --healing.",
+            "With --changes nodes join, leave, move, fail permanently, and are removed or replaced.",
             ""
         })
 final class SimulationCommand implements Callable<Integer> {
@@ -39,87 +40,92 @@ final class SimulationCommand implements Callable<Integer> {
     @Parameters(
             arity = "1..2",
             paramLabel = "SEED",
-            description = "The last seed; the first and the last; or 'replay' and one.")
+            description = "The seeds to run: LAST, FIRST LAST, or replay SEED.")
     private List<String> arguments = new ArrayList<>();
 
     @Option(
             names = "--bug",
             paramLabel = "BUG",
-            description = "Plant a bug, to see it caught: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
-    private PlantedBug bug = PlantedBug.NONE;
+            description = "Inject a mutant (a deliberate bug): ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+    private Mutant mutant = Mutant.NONE;
 
-    @Option(names = "--changes", description = "Let the ring change, as those bugs need that are about it.")
+    @Option(names = "--changes", description = "Change the ring membership during the run.")
     private boolean changes;
 
-    @Option(names = "--atomic", description = "Let clients do atomic operations on few keys.")
+    @Option(names = "--atomic", description = "Run atomic operations on a few contended keys.")
     private boolean atomic;
 
-    @Option(names = "--cuts", description = "Cut one node off again and again; all serve a second after each cut.")
+    @Option(names = "--cuts", description = "Isolate one node repeatedly and check the recovery time.")
     private boolean cuts;
 
     @Option(
             names = "--healing",
             paramLabel = "BY",
-            description = "One node is away and must be brought up to date: HINTS_ALONE or ROUNDS_ALONE.")
-    private @Nullable Memory healing;
+            description = "Repair a node after downtime: HINTS_ALONE (hinted handoff) or ROUNDS_ALONE (anti-entropy).")
+    private @Nullable SimulationProfile healing;
 
-    @Option(names = "--identity", description = "Two clusters and a copied data folder, without any data.")
+    @Option(names = "--identity", description = "Run two clusters and a copied data directory (membership only).")
     private boolean identity;
 
-    @Option(names = "--bounded", description = "Caches that evict; the ring changes in every fifth seed.")
+    @Option(names = "--bounded", description = "Use size-limited caches; the ring changes in every fifth seed.")
     private boolean bounded;
 
-    @Option(names = "--kept", description = "Clients keep what they read; the ring changes in every fifth seed.")
-    private boolean kept;
+    @Option(names = "--kept", description = "Use client-side caching; the ring changes in every fifth seed.")
+    private boolean clientCaching;
 
-    @Option(names = "--followed", description = "Clients follow all changes; the ring changes in every fifth seed.")
-    private boolean followed;
+    @Option(names = "--followed", description = "Consume the change feed; the ring changes in every fifth seed.")
+    private boolean changeFeed;
 
     @Override
     public Integer call() {
-        if (followed && (changes || kept)) {
+        if (changeFeed && (changes || clientCaching)) {
             System.err.println(
-                    "--followed goes with neither --changes nor --kept; the ring changes in every fifth seed");
+                    "--followed cannot be combined with --changes or --kept; it changes the ring in every fifth seed");
             return CommandLine.ExitCode.USAGE;
         }
         int failed = seeds().execute(arguments.toArray(String[]::new));
         return failed == 0 ? 0 : 1;
     }
 
-    private Seeds seeds() {
+    private SeedRunner seeds() {
         String command = "./murmur simulate" + (changes ? " --changes" : "")
                 + (atomic ? " --atomic" : "")
                 + (cuts ? " --cuts" : "")
                 + (identity ? " --identity" : "")
                 + (bounded ? " --bounded" : "")
-                + (kept ? " --kept" : "")
-                + (followed ? " --followed" : "")
+                + (clientCaching ? " --kept" : "")
+                + (changeFeed ? " --followed" : "")
                 + (healing == null ? "" : " --healing " + healing)
-                + (bug == PlantedBug.NONE ? "" : " --bug " + bug);
+                + (mutant == Mutant.NONE ? "" : " --bug " + mutant);
         if (identity) {
-            return new Seeds(command, PlantedBug.Scenario.IDENTITY.with(bug), System.out);
+            return new SeedRunner(command, Mutant.Scenario.IDENTITY.with(mutant), System.out);
         }
         if (healing != null) {
-            return new Seeds(command, healing.healing(bug, followed), System.out);
+            return new SeedRunner(command, healing.healing(mutant, changeFeed), System.out);
         }
         if (cuts) {
-            return new Seeds(command, Memory.cuts(bug, followed), System.out);
+            return new SeedRunner(command, SimulationProfile.cuts(mutant, changeFeed), System.out);
         }
-        if (followed) {
-            return new Seeds(command, Memory.followed(bug, atomic, bounded), System.out);
+        if (changeFeed) {
+            return new SeedRunner(command, SimulationProfile.changeFeed(mutant, atomic, bounded), System.out);
         }
         if (bounded) {
-            return new Seeds(command, atomic ? Memory.atomicBounded(bug) : Memory.bounded(bug), System.out);
+            return new SeedRunner(
+                    command,
+                    atomic ? SimulationProfile.atomicBounded(mutant) : SimulationProfile.bounded(mutant),
+                    System.out);
         }
-        if (kept) {
-            return new Seeds(command, Memory.kept(bug), System.out);
+        if (clientCaching) {
+            return new SeedRunner(command, SimulationProfile.clientCaching(mutant), System.out);
         }
 
         if (!atomic && !changes) {
-            return new Seeds(command, bug.applied(), System.out);
+            return new SeedRunner(command, mutant.applied(), System.out);
         }
-        Seeds.Scenario asked = atomic ? changes ? Memory.atomicChanges(bug) : Memory.atomic(bug) : Memory.changes(bug);
-        return new Seeds(command, asked, System.out);
+        SeedRunner.Scenario scenario = atomic
+                ? changes ? SimulationProfile.atomicChanges(mutant) : SimulationProfile.atomic(mutant)
+                : SimulationProfile.changes(mutant);
+        return new SeedRunner(command, scenario, System.out);
     }
 
     public static void main(String[] arguments) {

@@ -4,7 +4,7 @@ import io.murmur.cluster.Disk;
 import io.murmur.simulation.ForwardingDisk;
 import java.io.IOException;
 
-/** A disk whose new files of one folder are never synced, though their writers ask for it. */
+/** A disk that silently skips fsync for the files created in one directory. */
 final class UnsyncedDisk extends ForwardingDisk {
 
     private final String folder;

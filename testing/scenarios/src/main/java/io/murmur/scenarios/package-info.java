@@ -1,7 +1,7 @@
 /**
- * The code that a real node runs, in the simulator: {@link io.murmur.scenarios.MurmurProcess} binds a shard's quorum and store to
- * simulated seams; {@link io.murmur.scenarios.PlantedBug} are the mistakes that the simulator has to notice; {@link
- * io.murmur.scenarios.SimulationCommand} is {@code ./murmur simulate}.
+ * Runs the production engine in the simulator. {@link io.murmur.scenarios.MurmurProcess} connects the engine to the
+ * simulated network, disk and clock, {@link io.murmur.scenarios.PlantedBug} lists the deliberate bugs that the
+ * simulator must detect, and {@link io.murmur.scenarios.SimulationCommand} implements {@code ./murmur simulate}.
  */
 @NullMarked
 package io.murmur.scenarios;

@@ -41,7 +41,7 @@ class ClockErrorsTest {
     /** Long enough for a repair round, which moves the purge boundaries. */
     private static final int PURGE_SECONDS = 20;
 
-    private PlantedBug mutant = PlantedBug.NONE;
+    private Mutant mutant = Mutant.NONE;
 
     @ParameterizedTest
     @CsvSource({"3, 5", "3, -5", "2, 5", "2, -5", "5, 9000"})
@@ -179,7 +179,7 @@ class ClockErrorsTest {
 
     @Test
     void killsMutantThatUsesTheSystemClock() {
-        mutant = PlantedBug.USE_THE_SYSTEM_CLOCK;
+        mutant = Mutant.USE_THE_SYSTEM_CLOCK;
         assertThatThrownBy(() -> nodeWhoseClockStepsRejectsWritesUntilItIsCorrected(3, 5))
                 .hasMessageContaining("the lease at");
         assertThatThrownBy(() -> clusterRecoversWhenAllClocksAreCorrected(3, 10))
@@ -188,14 +188,14 @@ class ClockErrorsTest {
 
     @Test
     void killsMutantThatAgreesWithEveryClock() {
-        mutant = PlantedBug.AGREE_WITH_EVERY_CLOCK;
+        mutant = Mutant.AGREE_WITH_EVERY_CLOCK;
         assertThatThrownBy(() -> nodeThatRestartsWithAWrongClockIssuesNoVersion(3, 5))
                 .hasMessageContaining("Written");
     }
 
     @Test
     void killsMutantThatIgnoresHighWaterMarks() {
-        mutant = PlantedBug.IGNORE_HIGH_WATER_MARKS;
+        mutant = Mutant.IGNORE_HIGH_WATER_MARKS;
         assertThatThrownBy(this::keyWrittenByAnIsolatedNodeWithAWrongClockStaysWritable)
                 .hasMessageContaining("ClockDrift");
     }
@@ -207,8 +207,8 @@ class ClockErrorsTest {
 
     private final class Cluster {
 
-        private final World world =
-                new World(1, WorldSettings.DEFAULT, MurmurProcess.with(mutant, Memory.BRIEF), Transcript.NONE);
+        private final World world = new World(
+                1, WorldSettings.DEFAULT, MurmurProcess.with(mutant, SimulationProfile.BRIEF), Transcript.NONE);
         private final Queue<Message> replies = new ArrayDeque<>();
         private final ClientEnvironment client =
                 world.addClient(new NodeId(9, 9), "client", (from, reply) -> replies.add(reply));

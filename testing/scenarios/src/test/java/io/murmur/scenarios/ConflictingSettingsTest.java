@@ -38,13 +38,13 @@ class ConflictingSettingsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int LOCKS = 30;
 
-    private record Configuration(int partitions, int replicas, int cacheReplicas, Memory memory) {}
+    private record Configuration(int partitions, int replicas, int cacheReplicas, SimulationProfile profile) {}
 
-    private static final Configuration USUAL = new Configuration(4, 3, 3, Memory.LONG);
-    private static final Configuration OTHER_PARTITIONS = new Configuration(8, 3, 3, Memory.LONG);
-    private static final Configuration OTHER_REPLICAS = new Configuration(4, 1, 1, Memory.LONG);
-    private static final Configuration OTHER_CACHE = new Configuration(4, 3, 1, Memory.LONG);
-    private static final Configuration OTHER_HINT_WINDOW = new Configuration(4, 3, 3, Memory.BRIEF);
+    private static final Configuration USUAL = new Configuration(4, 3, 3, SimulationProfile.LONG);
+    private static final Configuration OTHER_PARTITIONS = new Configuration(8, 3, 3, SimulationProfile.LONG);
+    private static final Configuration OTHER_REPLICAS = new Configuration(4, 1, 1, SimulationProfile.LONG);
+    private static final Configuration OTHER_CACHE = new Configuration(4, 3, 1, SimulationProfile.LONG);
+    private static final Configuration OTHER_HINT_WINDOW = new Configuration(4, 3, 3, SimulationProfile.BRIEF);
 
     /** When the deviant node first runs with a different configuration. */
     enum Moment {
@@ -56,12 +56,12 @@ class ConflictingSettingsTest {
     @ParameterizedTest
     @EnumSource
     void grantsEachLockOnceDespiteDifferentCacheDefinition(Moment moment) {
-        assertThat(new Cluster(moment, OTHER_CACHE, PlantedBug.NONE).grants()).isEqualTo(LOCKS);
+        assertThat(new Cluster(moment, OTHER_CACHE, Mutant.NONE).grants()).isEqualTo(LOCKS);
     }
 
     @Test
     void mutantGrantsLocksTwice() {
-        assertThat(new Cluster(Moment.RESTART, OTHER_CACHE, PlantedBug.USE_CONFIGURED_CACHES).grants())
+        assertThat(new Cluster(Moment.RESTART, OTHER_CACHE, Mutant.USE_CONFIGURED_CACHES).grants())
                 .isGreaterThan(LOCKS);
     }
 
@@ -69,7 +69,7 @@ class ConflictingSettingsTest {
     @EnumSource
     void nodeWithDifferentFixedSettingServesOnlyAfterCorrection(Moment moment) {
         for (Configuration deviant : List.of(OTHER_PARTITIONS, OTHER_REPLICAS, OTHER_HINT_WINDOW)) {
-            Cluster cluster = new Cluster(moment, deviant, PlantedBug.NONE);
+            Cluster cluster = new Cluster(moment, deviant, Mutant.NONE);
 
             assertThat(cluster.deviantServes()).as("%s", deviant).isFalse();
             assertThat(Objects.requireNonNull(cluster.world.ringOf(FIRST)).epoch())
@@ -82,8 +82,7 @@ class ConflictingSettingsTest {
 
     @Test
     void mutantAdmitsNodeWithDifferentHintWindow() {
-        assertThat(new Cluster(Moment.JOINING, OTHER_HINT_WINDOW, PlantedBug.FOUND_WITHOUT_FIXED_SETTINGS)
-                        .deviantServes())
+        assertThat(new Cluster(Moment.JOINING, OTHER_HINT_WINDOW, Mutant.OMIT_FIXED_SETTINGS).deviantServes())
                 .isTrue();
     }
 
@@ -94,7 +93,7 @@ class ConflictingSettingsTest {
         private final ClientEnvironment client;
         private long lastId;
 
-        Cluster(Moment moment, Configuration deviant, PlantedBug mutant) {
+        Cluster(Moment moment, Configuration deviant, Mutant mutant) {
             List<NodeId> founders = moment == Moment.JOINING ? List.of(FIRST, SECOND) : List.of(FIRST, SECOND, DEVIANT);
             world = new World(1, WorldSettings.DEFAULT, node -> start(node, founders.size(), mutant), Transcript.NONE);
             List.of(FIRST, SECOND, DEVIANT).forEach(node -> world.addNode(node, "n" + node.low()));
@@ -106,15 +105,15 @@ class ConflictingSettingsTest {
             restartDeviant(deviant);
         }
 
-        private MurmurProcess start(NodeEnvironment node, int founders, PlantedBug mutant) throws IOException {
-            Configuration own = configurations.getOrDefault(node.id(), USUAL);
+        private MurmurProcess start(NodeEnvironment node, int founders, Mutant mutant) throws IOException {
+            Configuration configuration = configurations.getOrDefault(node.id(), USUAL);
             Member self = new Member(
                     node.id(), "n" + node.id().low(), "host" + node.id().low(), 7000, "region", "zone", 1);
-            ChangeScenario.Plan plan =
-                    new ChangeScenario.Plan(self, List.of(FIRST), founders, own.partitions(), own.replicas(), null);
-            CacheSettings cache =
-                    new CacheSettings("locks", own.cacheReplicas(), Level.QUORUM, Level.QUORUM, Durability.FSYNC, null);
-            return new MurmurProcess(node, mutant, own.memory(), plan, Map.of(cache.name(), cache));
+            ChangeScenario.Plan plan = new ChangeScenario.Plan(
+                    self, List.of(FIRST), founders, configuration.partitions(), configuration.replicas(), null);
+            CacheSettings cache = new CacheSettings(
+                    "locks", configuration.cacheReplicas(), Level.QUORUM, Level.QUORUM, Durability.FSYNC, null);
+            return new MurmurProcess(node, mutant, configuration.profile(), plan, Map.of(cache.name(), cache));
         }
 
         void restartDeviant(Configuration configuration) {

@@ -41,7 +41,7 @@ class DurablePromiseTest {
     @Test
     void rejectsLowerBallotAfterPowerCut() {
         for (long seed = 1; seed <= 20; seed++) {
-            Race race = new Race(seed, PlantedBug.NONE);
+            Race race = new Race(seed, Mutant.NONE);
 
             assertThat(race.accept(race.lower)).as("seed %d", seed).isInstanceOf(PeerReply.BallotRejected.class);
         }
@@ -49,7 +49,7 @@ class DurablePromiseTest {
 
     @Test
     void mutantGrantsTheLockTwice() {
-        Race race = new Race(1, PlantedBug.BALLOT_NOT_DURABLE);
+        Race race = new Race(1, Mutant.BALLOT_NOT_DURABLE);
 
         assertThat(race.accept(race.lower)).isInstanceOf(PeerReply.Accepted.class);
         assertThat(race.accept(race.higher)).isInstanceOf(PeerReply.Accepted.class);
@@ -64,8 +64,9 @@ class DurablePromiseTest {
         private final Version higher;
         private long lastId;
 
-        Race(long seed, PlantedBug mutant) {
-            world = new World(seed, WorldSettings.DEFAULT, MurmurProcess.with(mutant, Memory.BRIEF), Transcript.NONE);
+        Race(long seed, Mutant mutant) {
+            world = new World(
+                    seed, WorldSettings.DEFAULT, MurmurProcess.with(mutant, SimulationProfile.BRIEF), Transcript.NONE);
             world.addNode(REPLICA, "replica");
             world.publish(RING);
             proposers = world.addClient(new NodeId(9, 9), "proposers", (from, reply) -> replies.add(reply));

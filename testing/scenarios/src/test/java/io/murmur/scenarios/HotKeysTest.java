@@ -2,8 +2,8 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.model.CacheBudget;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
@@ -52,8 +52,8 @@ class HotKeysTest {
 
     @ParameterizedTest
     @CsvSource({"SLOW_MACHINES, LRU, 3, 2", "STALLS, LFU, 3, 1", "BURST, LFU, 5, 1", "CUT, LFU, 3, 1"})
-    void hotKeysSurvive(Fault fault, CacheBudget.Eviction eviction, int nodes, long seed) {
-        Cluster cluster = new Cluster(seed, eviction, nodes, PlantedBug.NONE);
+    void hotKeysSurvive(Fault fault, CacheSizeLimit.Eviction eviction, int nodes, long seed) {
+        Cluster cluster = new Cluster(seed, eviction, nodes, Mutant.NONE);
 
         cluster.run(fault);
 
@@ -63,7 +63,7 @@ class HotKeysTest {
 
     @Test
     void mutantEvictsHotKeys() {
-        Cluster cluster = new Cluster(1, CacheBudget.Eviction.LRU, 3, PlantedBug.SKIP_RENEWALS_WHEN_BEHIND);
+        Cluster cluster = new Cluster(1, CacheSizeLimit.Eviction.LRU, 3, Mutant.SKIP_RENEWALS_WHEN_BEHIND);
 
         cluster.run(Fault.BURST);
 
@@ -77,9 +77,9 @@ class HotKeysTest {
         private final ClientEnvironment client;
         private long lastId;
 
-        Cluster(long seed, CacheBudget.Eviction eviction, int size, PlantedBug mutant) {
+        Cluster(long seed, CacheSizeLimit.Eviction eviction, int size, Mutant mutant) {
             CacheSettings cache =
-                    CacheSettings.named(CACHE).within(new CacheBudget(Long.MAX_VALUE, MAX_ENTRIES, eviction));
+                    CacheSettings.named(CACHE).withSizeLimit(new CacheSizeLimit(Long.MAX_VALUE, MAX_ENTRIES, eviction));
             List<Member> members = IntStream.rangeClosed(1, size)
                     .mapToObj(n -> new Member(new NodeId(n, n), "n" + n, "host", 7000, "region", "zone", 1))
                     .toList();
@@ -87,7 +87,7 @@ class HotKeysTest {
             world = new World(
                     seed,
                     WorldSettings.DEFAULT,
-                    node -> new MurmurProcess(node, mutant, Memory.HINTS_ALONE, null, Map.of(CACHE, cache)),
+                    node -> new MurmurProcess(node, mutant, SimulationProfile.HINTS_ALONE, null, Map.of(CACHE, cache)),
                     Transcript.NONE);
             members.forEach(member -> world.addNode(member.id(), member.name()));
             world.publish(RingPlanner.first(16, 3, members));
@@ -155,7 +155,7 @@ class HotKeysTest {
         /** Returns the number of entries on the first node. */
         long entries() {
             List<Long> counts = new ArrayList<>();
-            world.look(nodes.getFirst(), process -> process.count(CACHE, counts::add));
+            world.runInProcess(nodes.getFirst(), process -> process.count(CACHE, counts::add));
             world.runUntil(() -> !counts.isEmpty(), Duration.ofSeconds(10));
             return counts.getFirst();
         }

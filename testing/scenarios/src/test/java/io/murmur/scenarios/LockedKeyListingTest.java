@@ -12,7 +12,7 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.protocol.Message;
-import io.murmur.quorum.paxos.GroupLock;
+import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.simulation.ClientEnvironment;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.Transcript;
@@ -37,16 +37,17 @@ class LockedKeyListingTest {
 
     @Test
     void listsOnlyTheKeyThatHasAValue() {
-        assertThat(listLockedKeys(PlantedBug.NONE)).containsExactly(PRESENT);
+        assertThat(listLockedKeys(Mutant.NONE)).containsExactly(PRESENT);
     }
 
     @Test
     void mutantListsTheAbsentKey() {
-        assertThat(listLockedKeys(PlantedBug.LIST_LOCKS_AS_VALUES)).contains(ABSENT);
+        assertThat(listLockedKeys(Mutant.LIST_LOCKS_AS_VALUES)).contains(ABSENT);
     }
 
-    private static List<Key> listLockedKeys(PlantedBug mutant) {
-        World world = new World(1, WorldSettings.DEFAULT, MurmurProcess.with(mutant, Memory.BRIEF), Transcript.NONE);
+    private static List<Key> listLockedKeys(Mutant mutant) {
+        World world = new World(
+                1, WorldSettings.DEFAULT, MurmurProcess.with(mutant, SimulationProfile.BRIEF), Transcript.NONE);
         world.addNode(REPLICA, "replica");
         world.publish(RING);
         List<Message> replies = new ArrayList<>();
@@ -58,8 +59,8 @@ class LockedKeyListingTest {
         Version ballot = Version.before(coordinator.clock().wallMillis());
         long deadline = coordinator.clock().monotonicNanos() + TIMEOUT.toNanos();
         for (Key key : List.of(ABSENT, PRESENT)) {
-            Cell.Live former = key.equals(ABSENT) ? null : new Cell.Live(ballot, Cell.NEVER, new byte[] {1});
-            Cell lock = new Cell.Live(ballot, Cell.NEVER, new GroupLock(ballot, former).value());
+            Cell.Live previous = key.equals(ABSENT) ? null : new Cell.Live(ballot, Cell.NEVER, new byte[] {1});
+            Cell lock = new Cell.Live(ballot, Cell.NEVER, new TransactionLock(ballot, previous).value());
             List<PeerReply.Link> lineage = List.of(new PeerReply.Link(ballot, null, List.of()));
             coordinator
                     .network()
@@ -69,7 +70,7 @@ class LockedKeyListingTest {
         assertThat(replies).hasSize(2).hasOnlyElementsOfType(PeerReply.Accepted.class);
 
         List<List<Key>> listings = new ArrayList<>();
-        world.look(
+        world.runInProcess(
                 REPLICA,
                 process -> process.list(ABSENT.cache(), TIMEOUT, keys -> listings.add(Objects.requireNonNull(keys))));
         assertThat(world.runUntil(() -> !listings.isEmpty(), TIMEOUT)).isTrue();

@@ -2,7 +2,7 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.simulation.Seeds;
+import io.murmur.simulation.SeedRunner;
 import io.murmur.simulation.Transcript;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Verifies that the simulator kills every mutant in {@link PlantedBug}.
+ * Verifies that the simulator kills every mutant in {@link Mutant}.
  *
  * <p>The test replays the seed stored for the mutant in {@code killing-seeds.properties}. A change to the protocol can
  * alter what a seed does. If the stored seed no longer kills its mutant, the test searches for another one and prints
@@ -38,30 +38,30 @@ class MutantsTest {
         }
     }
 
-    static Set<PlantedBug> mutants() {
+    static Set<Mutant> mutants() {
         return EnumSet.complementOf(EnumSet.of(
-                PlantedBug.NONE,
+                Mutant.NONE,
                 // Killed by RetriedOperationTest.
-                PlantedBug.OMIT_KEY_HISTORY,
-                PlantedBug.IGNORE_OVERWRITTEN_RESULTS,
+                Mutant.OMIT_KEY_HISTORY,
+                Mutant.IGNORE_OVERWRITTEN_RESULTS,
                 // Killed by ConflictingSettingsTest.
-                PlantedBug.USE_CONFIGURED_CACHES,
-                PlantedBug.FOUND_WITHOUT_FIXED_SETTINGS,
+                Mutant.USE_CONFIGURED_CACHES,
+                Mutant.OMIT_FIXED_SETTINGS,
                 // Killed by WatchTest.
-                PlantedBug.WATCH_COMPARES_VALUES,
-                PlantedBug.REWRITE_COUNTS_AS_CHANGE,
+                Mutant.WATCH_COMPARES_VALUES,
+                Mutant.REWRITE_COUNTS_AS_CHANGE,
                 // Killed by ClockErrorsTest.
-                PlantedBug.USE_THE_SYSTEM_CLOCK,
-                PlantedBug.AGREE_WITH_EVERY_CLOCK,
-                PlantedBug.IGNORE_HIGH_WATER_MARKS,
+                Mutant.USE_THE_SYSTEM_CLOCK,
+                Mutant.AGREE_WITH_EVERY_CLOCK,
+                Mutant.IGNORE_HIGH_WATER_MARKS,
                 // Killed by HotKeysTest.
-                PlantedBug.SKIP_RENEWALS_WHEN_BEHIND,
+                Mutant.SKIP_RENEWALS_WHEN_BEHIND,
                 // Killed by LockedKeyListingTest.
-                PlantedBug.LIST_LOCKS_AS_VALUES,
+                Mutant.LIST_LOCKS_AS_VALUES,
                 // Killed by OldHintTest.
-                PlantedBug.TAKE_A_HINT_OLDER_THAN_THE_PURGE_BOUNDARY,
+                Mutant.ACCEPT_EXPIRED_HINT,
                 // Killed by DurablePromiseTest.
-                PlantedBug.BALLOT_NOT_DURABLE));
+                Mutant.BALLOT_NOT_DURABLE));
     }
 
     @Test
@@ -69,13 +69,13 @@ class MutantsTest {
         assertThat(STORED_SEEDS.stringPropertyNames())
                 .as("mutants in %s (store seed 1 for a new mutant; this test class prints a better one)", FILE)
                 .containsExactlyInAnyOrderElementsOf(
-                        mutants().stream().map(PlantedBug::name).toList());
+                        mutants().stream().map(Mutant::name).toList());
     }
 
     @ParameterizedTest
     @MethodSource("mutants")
     @Tag("slow")
-    void mutantIsKilled(PlantedBug mutant) {
+    void mutantIsKilled(Mutant mutant) {
         if (fails(mutant.applied(), storedSeed(mutant))) {
             return;
         }
@@ -91,16 +91,16 @@ class MutantsTest {
     @ParameterizedTest
     @MethodSource("mutants")
     @Tag("soak")
-    void storedSeedPassesWithoutTheMutant(PlantedBug mutant) {
+    void storedSeedPassesWithoutTheMutant(Mutant mutant) {
         assertThat(mutant.baseline().run(storedSeed(mutant), Transcript.NONE).violations())
                 .isEmpty();
     }
 
-    private static long storedSeed(PlantedBug mutant) {
+    private static long storedSeed(Mutant mutant) {
         return Long.parseLong(STORED_SEEDS.getProperty(mutant.name(), "1"));
     }
 
-    private static boolean fails(Seeds.Scenario scenario, long seed) {
+    private static boolean fails(SeedRunner.Scenario scenario, long seed) {
         return !scenario.run(seed, Transcript.NONE).violations().isEmpty();
     }
 }

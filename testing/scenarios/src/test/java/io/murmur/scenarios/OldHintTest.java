@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * A value whose only surviving copy is a hint, on a node that comes back when the value has been deleted and its deletion forgotten by all
- * owners (invariant 5).
+ * Verifies that an old hint does not resurrect a deleted value (invariant 5). The node with the hint returns after all
+ * replicas have purged the tombstone.
  */
 class OldHintTest {
 
@@ -38,13 +38,13 @@ class OldHintTest {
     private static final Ring RING =
             RingPlanner.first(16, 3, NODES.stream().map(OldHintTest::member).toList());
 
-    /** Its last owner misses the write, and who is no owner coordinates it. */
+    /** The third replica of this key misses the write, and a node that is not a replica coordinates it. */
     private final Key key = Key.of(ClusterScenario.CACHE.name(), "key");
 
-    private final List<NodeId> owners = RING.owners(RING.partitionOf(key.slot()));
-    private final NodeId absentee = owners.get(2);
-    private final NodeId keeper =
-            NODES.stream().filter(node -> !owners.contains(node)).findFirst().orElseThrow();
+    private final List<NodeId> replicas = RING.owners(RING.partitionOf(key.slot()));
+    private final NodeId downReplica = replicas.get(2);
+    private final NodeId hintHolder =
+            NODES.stream().filter(node -> !replicas.contains(node)).findFirst().orElseThrow();
     private final List<Message> replies = new ArrayList<>();
     private long lastId;
     private @Nullable ClientEnvironment client;
@@ -54,64 +54,66 @@ class OldHintTest {
     }
 
     @Test
-    void aHintFromBeforeThePurgeBoundaryBringsNothingBack() {
-        World world = hintThatComesLate(PlantedBug.NONE);
+    void hintOlderThanPurgeBoundaryDoesNotResurrectValue() {
+        World world = runWithLateHint(Mutant.NONE);
 
-        assertThat(valueRead(world)).isNull();
-        assertThat(held(world, absentee)).isEmpty();
+        assertThat(readValue(world)).isNull();
+        assertThat(storedCells(world, downReplica)).isEmpty();
     }
 
     @Test
-    void takingItAllTheSameIsCaught() {
-        World world = hintThatComesLate(PlantedBug.TAKE_A_HINT_OLDER_THAN_THE_PURGE_BOUNDARY);
+    void mutantResurrectsDeletedValue() {
+        World world = runWithLateHint(Mutant.ACCEPT_EXPIRED_HINT);
 
-        assertThat(valueRead(world)).isNotNull();
+        assertThat(readValue(world)).isNotNull();
     }
 
-    private World hintThatComesLate(PlantedBug bug) {
-        World world = new World(1, WorldSettings.DEFAULT, MurmurProcess.with(bug, Memory.BRIEF), Transcript.NONE);
+    private World runWithLateHint(Mutant mutant) {
+        World world = new World(
+                1, WorldSettings.DEFAULT, MurmurProcess.with(mutant, SimulationProfile.BRIEF), Transcript.NONE);
         NODES.forEach(node -> world.addNode(node, member(node).name()));
         world.publish(RING);
         ClientEnvironment client = world.addClient(new NodeId(9, 9), "client", (from, reply) -> replies.add(reply));
         world.startAll();
         world.run(Duration.ofSeconds(1));
 
-        world.kill(absentee);
+        world.kill(downReplica);
         world.run(Duration.ofSeconds(1));
-        ClientReply.Result written = ask(
+        ClientReply.Result written = send(
                 world,
                 client,
-                keeper,
+                hintHolder,
                 id -> new ClientRequest.Put(
                         id, RING.epoch(), deadline(client), key, new byte[] {1}, ClientRequest.TTL_NONE, Level.QUORUM));
         assertThat(written).isInstanceOf(ClientReply.Written.class);
         world.run(Duration.ofSeconds(3));
-        world.kill(keeper);
-        world.start(absentee);
+        world.kill(hintHolder);
+        world.start(downReplica);
         world.run(Duration.ofSeconds(2));
-        ClientReply.Result deleted = ask(
+        ClientReply.Result deleted = send(
                 world,
                 client,
-                owners.get(0),
+                replicas.get(0),
                 id -> new ClientRequest.Delete(id, RING.epoch(), deadline(client), key, Level.ALL));
         assertThat(deleted).isInstanceOf(ClientReply.Written.class);
 
         world.run(Duration.ofMinutes(2));
-        owners.forEach(
-                owner -> assertThat(held(world, owner)).as("all have forgotten").isEmpty());
+        replicas.forEach(owner -> assertThat(storedCells(world, owner))
+                .as("cells left after the purge")
+                .isEmpty());
 
-        world.start(keeper);
+        world.start(hintHolder);
         world.run(Duration.ofSeconds(30));
         this.client = client;
         return world;
     }
 
-    private byte @Nullable [] valueRead(World world) {
+    private byte @Nullable [] readValue(World world) {
         ClientEnvironment reader = Objects.requireNonNull(client);
-        ClientReply.Result read = ask(
+        ClientReply.Result read = send(
                 world,
                 reader,
-                owners.get(0),
+                replicas.get(0),
                 id -> new ClientRequest.Get(id, RING.epoch(), deadline(reader), key, Level.ALL));
         assertThat(read).isInstanceOf(ClientReply.Value.class);
         Cell.Live live = ((ClientReply.Value) read).cell();
@@ -122,7 +124,7 @@ class OldHintTest {
         return client.clock().monotonicNanos() + 1_000_000_000L;
     }
 
-    private ClientReply.Result ask(
+    private ClientReply.Result send(
             World world, ClientEnvironment client, NodeId node, LongFunction<ClientRequest> request) {
         replies.clear();
         client.network().send(node, request.apply(++lastId));
@@ -131,9 +133,9 @@ class OldHintTest {
         return ((ClientReply.One) replies.get(0)).result();
     }
 
-    private List<Cell> held(World world, NodeId node) {
+    private List<Cell> storedCells(World world, NodeId node) {
         List<List<Cell>> found = new ArrayList<>();
-        world.look(
+        world.runInProcess(
                 node,
                 process -> Objects.requireNonNull(process.replica())
                         .storages()

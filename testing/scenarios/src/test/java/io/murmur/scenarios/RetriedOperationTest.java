@@ -25,7 +25,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Verifies that a retried atomic operation takes effect exactly once when plain writes to its key precede or follow it. */
+/**
+ * Verifies that a retried atomic operation takes effect exactly once when plain writes to its key precede or follow it.
+ */
 class RetriedOperationTest {
 
     private static final List<Member> MEMBERS = IntStream.rangeClosed(1, 5)
@@ -64,7 +66,7 @@ class RetriedOperationTest {
 
     private static void assertSucceedsOnceAfter(String sum, RegisterAction... earlier) {
         for (long seed = 1; seed <= SEEDS; seed++) {
-            Client client = new Client(seed, PlantedBug.NONE);
+            Client client = new Client(seed, Mutant.NONE);
             List.of(earlier).forEach(client::run);
 
             assertThat(client.incrementDuringPause()).as("seed %d", seed).isEqualTo(new Done(sum));
@@ -75,7 +77,7 @@ class RetriedOperationTest {
     @Test
     void isNotAppliedAgainAfterPutReplacedItsResult() {
         for (long seed = 1; seed <= SEEDS; seed++) {
-            Client client = new Client(seed, PlantedBug.NONE);
+            Client client = new Client(seed, Mutant.NONE);
 
             assertThat(client.retryAfterOverwrite()).as("seed %d", seed).isInstanceOf(Unknown.class);
             assertThat(client.run(READ)).as("seed %d", seed).isEqualTo(new Done("10"));
@@ -84,7 +86,7 @@ class RetriedOperationTest {
 
     @Test
     void mutantWithoutHistoryCannotDetermineTheOutcome() {
-        Client client = new Client(1, PlantedBug.OMIT_KEY_HISTORY);
+        Client client = new Client(1, Mutant.OMIT_KEY_HISTORY);
         client.run(PUT);
 
         assertThat(client.incrementDuringPause()).isInstanceOf(Unknown.class);
@@ -92,7 +94,7 @@ class RetriedOperationTest {
 
     @Test
     void mutantThatIgnoresOverwrittenResultsIncrementsTwice() {
-        assertThat(new Client(1, PlantedBug.IGNORE_OVERWRITTEN_RESULTS).retryAfterOverwrite())
+        assertThat(new Client(1, Mutant.IGNORE_OVERWRITTEN_RESULTS).retryAfterOverwrite())
                 .isEqualTo(new Done("11"));
     }
 
@@ -103,8 +105,9 @@ class RetriedOperationTest {
         private final World world;
         private final ClientEnvironment environment;
 
-        Client(long seed, PlantedBug mutant) {
-            world = new World(seed, WorldSettings.DEFAULT, MurmurProcess.with(mutant, Memory.BRIEF), Transcript.NONE);
+        Client(long seed, Mutant mutant) {
+            world = new World(
+                    seed, WorldSettings.DEFAULT, MurmurProcess.with(mutant, SimulationProfile.BRIEF), Transcript.NONE);
             MEMBERS.forEach(member -> world.addNode(member.id(), member.name()));
             world.publish(RING);
             environment = world.addClient(ID, "client", (from, reply) -> {});
@@ -112,7 +115,9 @@ class RetriedOperationTest {
             world.run(Duration.ofSeconds(3));
         }
 
-        /** Sends one increment through two coordinators while the replicas are paused, and returns the retry's result. */
+        /**
+         * Sends one increment through two coordinators while the replicas are paused, and returns the retry's result.
+         */
         Result incrementDuringPause() {
             Version name = newName();
             REPLICAS.forEach(node -> world.stall(node, Duration.ofMillis(300)));
@@ -143,7 +148,7 @@ class RetriedOperationTest {
 
         private CompletableFuture<Result> send(int coordinator, RegisterAction action, @Nullable Origin origin) {
             CompletableFuture<Result> result = new CompletableFuture<>();
-            world.look(
+            world.runInProcess(
                     COORDINATORS.get(coordinator), node -> node.change(KEY, action, TIMEOUT, origin, result::complete));
             return result;
         }

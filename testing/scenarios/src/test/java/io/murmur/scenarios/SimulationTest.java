@@ -1,9 +1,9 @@
 package io.murmur.scenarios;
 
-import static io.murmur.scenarios.PlantedBug.NONE;
+import static io.murmur.scenarios.Mutant.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.simulation.Seeds;
+import io.murmur.simulation.SeedRunner;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -25,33 +25,37 @@ class SimulationTest {
      *
      * @param options the options of {@code ./murmur simulate} that select the scenario
      */
-    record Run(String options, Seeds.Scenario scenario, int lastGateSeed, int lastSoakSeed) {
+    record Run(String options, SeedRunner.Scenario scenario, int lastGateSeed, int lastSoakSeed) {
         @Override
         public String toString() {
             return ("./murmur simulate " + options).strip();
         }
     }
 
-    private static final Run CHANGES = new Run("--changes", Memory.changes(NONE), 12, 100);
+    private static final Run CHANGES = new Run("--changes", SimulationProfile.changes(NONE), 12, 100);
 
     static List<Run> runs() {
         return List.of(
-                new Run("", Memory.cluster(NONE), 25, 80),
+                new Run("", SimulationProfile.cluster(NONE), 25, 80),
                 CHANGES,
-                new Run("--healing HINTS_ALONE", Memory.HINTS_ALONE.healing(NONE), 15, 60),
-                new Run("--healing ROUNDS_ALONE", Memory.ROUNDS_ALONE.healing(NONE), 15, 60),
-                new Run("--cuts", Memory.cuts(NONE), 30, 100),
-                new Run("--identity", PlantedBug.Scenario.IDENTITY.with(NONE), 60, 200),
-                new Run("--atomic", Memory.atomic(NONE), 15, 250),
-                new Run("--bounded", Memory.bounded(NONE), 10, 35),
-                new Run("--atomic --bounded", Memory.atomicBounded(NONE), 10, 35),
-                new Run("--kept", Memory.kept(NONE), 7, 20),
-                new Run("--followed", Memory.followed(NONE, false, false), 7, 20),
-                new Run("--followed --atomic", Memory.followed(NONE, true, false), 6, 10),
-                new Run("--followed --bounded", Memory.followed(NONE, false, true), 6, 10),
-                new Run("--followed --cuts", Memory.cuts(NONE, true), 6, 10),
-                new Run("--followed --healing HINTS_ALONE", Memory.HINTS_ALONE.healing(NONE, true), 6, 10),
-                new Run("--followed --healing ROUNDS_ALONE", Memory.ROUNDS_ALONE.healing(NONE, true), 6, 10));
+                new Run("--healing HINTS_ALONE", SimulationProfile.HINTS_ALONE.healing(NONE), 15, 60),
+                new Run("--healing ROUNDS_ALONE", SimulationProfile.ROUNDS_ALONE.healing(NONE), 15, 60),
+                new Run("--cuts", SimulationProfile.cuts(NONE), 30, 100),
+                new Run("--identity", Mutant.Scenario.IDENTITY.with(NONE), 60, 200),
+                new Run("--atomic", SimulationProfile.atomic(NONE), 15, 250),
+                new Run("--bounded", SimulationProfile.bounded(NONE), 10, 35),
+                new Run("--atomic --bounded", SimulationProfile.atomicBounded(NONE), 10, 35),
+                new Run("--kept", SimulationProfile.clientCaching(NONE), 7, 20),
+                new Run("--followed", SimulationProfile.changeFeed(NONE, false, false), 7, 20),
+                new Run("--followed --atomic", SimulationProfile.changeFeed(NONE, true, false), 6, 10),
+                new Run("--followed --bounded", SimulationProfile.changeFeed(NONE, false, true), 6, 10),
+                new Run("--followed --cuts", SimulationProfile.cuts(NONE, true), 6, 10),
+                new Run("--followed --healing HINTS_ALONE", SimulationProfile.HINTS_ALONE.healing(NONE, true), 6, 10),
+                new Run(
+                        "--followed --healing ROUNDS_ALONE",
+                        SimulationProfile.ROUNDS_ALONE.healing(NONE, true),
+                        6,
+                        10));
     }
 
     @ParameterizedTest
@@ -82,7 +86,8 @@ class SimulationTest {
 
     private static void assertPasses(Run run, int firstSeed, int lastSeed) {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
-        Seeds seeds = new Seeds(run.toString(), run.scenario(), new PrintStream(output, true, StandardCharsets.UTF_8));
+        SeedRunner seeds =
+                new SeedRunner(run.toString(), run.scenario(), new PrintStream(output, true, StandardCharsets.UTF_8));
 
         int failed = seeds.run(firstSeed, lastSeed);
 

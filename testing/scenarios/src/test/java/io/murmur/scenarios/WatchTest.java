@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
-import io.murmur.cluster.atomic.GroupFunction;
 import io.murmur.cluster.atomic.KeySnapshot;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -44,20 +44,18 @@ class WatchTest {
     @Test
     void detectsAllChangesAndNothingElse() {
         for (long seed = 1; seed <= 5; seed++) {
-            assertThat(new Run(seed, PlantedBug.NONE).errors())
-                    .as("seed %d", seed)
-                    .isEmpty();
+            assertThat(new Run(seed, Mutant.NONE).errors()).as("seed %d", seed).isEmpty();
         }
     }
 
     @Test
     void mutantThatComparesValuesMissesChanges() {
-        assertThat(new Run(1, PlantedBug.WATCH_COMPARES_VALUES).errors()).contains(MISSED);
+        assertThat(new Run(1, Mutant.WATCH_COMPARES_VALUES).errors()).contains(MISSED);
     }
 
     @Test
     void mutantThatComparesVersionsAbortsAfterReads() {
-        assertThat(new Run(1, PlantedBug.REWRITE_COUNTS_AS_CHANGE).errors()).contains(ABORTED);
+        assertThat(new Run(1, Mutant.REWRITE_COUNTS_AS_CHANGE).errors()).contains(ABORTED);
     }
 
     private static final class Run {
@@ -66,10 +64,13 @@ class WatchTest {
         private final Random random;
         private NodeId down = MEMBERS.getFirst().id();
 
-        Run(long seed, PlantedBug mutant) {
+        Run(long seed, Mutant mutant) {
             random = new Random(seed);
             world = new World(
-                    seed, WorldSettings.DEFAULT, MurmurProcess.with(mutant, Memory.ROUNDS_ALONE), Transcript.NONE);
+                    seed,
+                    WorldSettings.DEFAULT,
+                    MurmurProcess.with(mutant, SimulationProfile.ROUNDS_ALONE),
+                    Transcript.NONE);
             MEMBERS.forEach(member -> world.addNode(member.id(), member.name()));
             world.publish(RingPlanner.first(16, 3, MEMBERS));
             world.startAll();
@@ -132,12 +133,13 @@ class WatchTest {
                 found.add(cell);
                 return alone;
             };
-            GroupFunction<Boolean> group = (cells, now) -> {
+            TransactionFunction<Boolean> transaction = (cells, now) -> {
                 found.add(cells.get(0));
-                return new GroupFunction.Changed<>(List.of(inTransaction.apply(cells.get(0)), cells.get(1)), true);
+                return new TransactionFunction.Changed<>(
+                        List.of(inTransaction.apply(cells.get(0)), cells.get(1)), true);
             };
             List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
-            world.look(liveNode(), process -> {
+            world.runInProcess(liveNode(), process -> {
                 MurmurProcess node = (MurmurProcess) process;
                 long now = node.monotonicNanos();
                 long deadline = now + TIMEOUT.toNanos();
@@ -146,7 +148,8 @@ class WatchTest {
                 } else {
                     node.engine()
                             .shardOf(KEY)
-                            .changeAll(List.of(KEY, NEIGHBOUR), now, deadline, group, Runnable::run, outcomes::add);
+                            .changeAll(
+                                    List.of(KEY, NEIGHBOUR), now, deadline, transaction, Runnable::run, outcomes::add);
                 }
             });
             world.runUntil(() -> !outcomes.isEmpty(), TIMEOUT);

@@ -17,14 +17,16 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Client that has nodes do atomic operations, one at a time, and writes down what it knows. It stands beside the node it asks: what it asks for and
- * what it is told takes its time but is not lost, unless the node ends meanwhile. Every other client asks another node for the same when it hears
- * nothing for a moment, or that the outcome is unknown. When it has no patience any more, it is unknown.
+ * A simulated client that runs atomic operations one at a time and records their outcomes.
+ *
+ * <p>It calls nodes directly, so requests and replies are delayed, but lost only if the node dies. If retries are
+ * enabled, about half of the clients resend an operation to a random node when it has not succeeded after a short
+ * delay. An operation that times out has an unknown outcome.
  */
 final class AtomicClient {
 
-    private static final long MAX_WAY_NANOS = 2_000_000;
-    private static final Duration ASK_AGAIN = Duration.ofMillis(50);
+    private static final long MAX_LATENCY_NANOS = 2_000_000;
+    private static final Duration NODE_DOWN_BACKOFF = Duration.ofMillis(50);
     private static final int MAX_ATTEMPTS = 5;
 
     private final World world;
@@ -32,51 +34,51 @@ final class AtomicClient {
     private final Script script;
     private final RandomGenerator random;
     private final Supplier<List<NodeId>> coordinators;
-    private final boolean isStubborn;
+    private final boolean isRetrying;
     private final long skewMillis;
     private long lastTimestamp;
     private int attempts;
-    private int asked;
-    private @Nullable Timer givingUp;
+    private int operationNumber;
+    private @Nullable Timer timeoutTimer;
     private boolean done;
 
     /**
-     * What it is about to ask.
+     * An operation to run.
      *
-     * @param coordinator whom
+     * @param coordinator the node that receives the first attempt
      */
     record Call(NodeId coordinator, Key key, RegisterAction action) {}
 
-    /** What it does, one call after the other. */
+    /** Generates the client's sequence of operations. */
     interface Script {
 
-        /** The next call, or null when there is none; another one when the former could not even be asked, since the node is down. */
+        /** Returns the next operation, or null at the end. Called again if the operation's coordinator is down. */
         @Nullable
         Call next();
 
-        /** How long to wait before it. */
+        /** Returns the delay before the next operation. */
         long pauseNanos();
 
-        void ended(Call call, RegisterOperation operation);
+        void onComplete(Call call, RegisterOperation operation);
     }
 
     /**
-     * @param coordinators who may be asked when one does not answer, at any time
-     * @param isSentAgain whether anybody may be
+     * @param coordinators supplies the nodes currently available for retries
+     * @param allowsRetries whether retries are enabled
      */
     AtomicClient(
             World world,
             String name,
             Script script,
             Supplier<List<NodeId>> coordinators,
-            boolean isSentAgain,
+            boolean allowsRetries,
             RandomGenerator random) {
         this.world = world;
         this.name = name;
         this.script = script;
         this.coordinators = coordinators;
         this.random = random;
-        this.isStubborn = random.nextBoolean() && isSentAgain;
+        this.isRetrying = random.nextBoolean() && allowsRetries;
         this.skewMillis = random.nextLong(-100, 100);
     }
 
@@ -93,26 +95,26 @@ final class AtomicClient {
         if (call == null) {
             done = true;
         } else if (world.isUp(call.coordinator())) {
-            ask(call);
+            invoke(call);
         } else {
-            world.after(ASK_AGAIN, this::call);
+            world.after(NODE_DOWN_BACKOFF, this::call);
         }
     }
 
-    private void ask(Call call) {
-        int number = ++asked;
+    private void invoke(Call call) {
+        int number = ++operationNumber;
         long invokedNanos = world.nowNanos();
         Duration timeout = Duration.ofMillis(random.nextLong(
-                200, ClusterScenario.CLIENT_PATIENCE.minusMillis(100).toMillis()));
-        world.note(
+                200, ClusterScenario.CLIENT_TIMEOUT.minusMillis(100).toMillis()));
+        world.log(
                 name,
-                call.action() + " of " + Names.text(call.key()) + " by "
-                        + world.names().of(call.coordinator()));
-        givingUp = world.after(
-                ClusterScenario.CLIENT_PATIENCE, () -> end(call, number, invokedNanos, new Unknown("no answer")));
+                call.action() + " of " + TranscriptFormatter.text(call.key()) + " by "
+                        + world.formatter().of(call.coordinator()));
+        timeoutTimer = world.after(
+                ClusterScenario.CLIENT_TIMEOUT, () -> complete(call, number, invokedNanos, new Unknown("no reply")));
         long millis = SimulatedClock.GENESIS_MILLIS + invokedNanos / 1_000_000 + skewMillis;
         lastTimestamp = Math.max(lastTimestamp + 1, millis << 16 | 1 << 15 | random.nextInt(1 << 15));
-        // In the client's own name, as of real clients: others may choose the same timestamp.
+        // As with real clients, the version includes the client's ID, because timestamps may collide.
         Version version = new Version(lastTimestamp, new NodeId(1, name.hashCode()));
         attempt(new Attempt(call, number, invokedNanos, version, timeout), call.coordinator(), 1);
     }
@@ -122,67 +124,67 @@ final class AtomicClient {
     private void attempt(Attempt attempt, NodeId coordinator, int count) {
         attempts = count;
         Call call = attempt.call();
-        Origin origin = isStubborn ? new Origin(attempt.version(), 0, count > 1) : null;
-        onTheWay(() -> world.look(
+        Origin origin = isRetrying ? new Origin(attempt.version(), 0, count > 1) : null;
+        afterLatency(() -> world.runInProcess(
                 coordinator,
                 process -> process.change(
                         call.key(),
                         call.action(),
                         attempt.timeout(),
                         origin,
-                        result -> onTheWay(() -> answered(attempt, count, result)))));
-        if (isStubborn && count < MAX_ATTEMPTS) {
-            world.after(Duration.ofMillis(random.nextLong(50, 400)), () -> askOther(attempt, count + 1));
+                        result -> afterLatency(() -> onReply(attempt, count, result)))));
+        if (isRetrying && count < MAX_ATTEMPTS) {
+            world.after(Duration.ofMillis(random.nextLong(50, 400)), () -> retry(attempt, count + 1));
         }
     }
 
-    private void answered(Attempt attempt, int count, Result result) {
-        // Who was asked first, and found nothing to change, does not keep others from finding something later.
-        boolean isOutdated = count == 1 && attempts > 1 && attempt.number() == asked;
-        if ((result instanceof RegisterOperation.Done && !isOutdated) || !isStubborn) {
-            end(attempt.call(), attempt.number(), attempt.invokedNanos(), result);
-        } else if (count == 1 && result instanceof RegisterOperation.NotDone && asked == attempt.number()) {
-            // It may have been asked of another by now.
-            world.count("operations refused at first");
+    private void onReply(Attempt attempt, int count, Result result) {
+        // Ignore the first attempt's reply after a retry: it may have changed nothing while a retry still applies.
+        boolean isOutdated = count == 1 && attempts > 1 && attempt.number() == operationNumber;
+        if ((result instanceof RegisterOperation.Done && !isOutdated) || !isRetrying) {
+            complete(attempt.call(), attempt.number(), attempt.invokedNanos(), result);
+        } else if (count == 1 && result instanceof RegisterOperation.NotDone && operationNumber == attempt.number()) {
+            // The rejection is not final, because a retry may already be in flight.
+            world.count("operations rejected on the first attempt");
         }
     }
 
-    private void askOther(Attempt attempt, int count) {
-        if (attempt.number() == asked && givingUp != null) {
-            world.count("operations asked for again");
+    private void retry(Attempt attempt, int count) {
+        if (attempt.number() == operationNumber && timeoutTimer != null) {
+            world.count("operations retried");
             List<NodeId> others = coordinators.get();
             attempt(attempt, others.get(random.nextInt(others.size())), count);
         }
     }
 
-    private void onTheWay(Runnable arrival) {
-        world.after(Duration.ofNanos(random.nextLong(MAX_WAY_NANOS)), arrival);
+    private void afterLatency(Runnable arrival) {
+        world.after(Duration.ofNanos(random.nextLong(MAX_LATENCY_NANOS)), arrival);
     }
 
-    private void end(Call call, int number, long invokedNanos, Result result) {
-        if (number != asked || givingUp == null) {
+    private void complete(Call call, int number, long invokedNanos, Result result) {
+        if (number != operationNumber || timeoutTimer == null) {
             return;
         }
-        givingUp.cancel();
-        givingUp = null;
+        timeoutTimer.cancel();
+        timeoutTimer = null;
         RegisterOperation operation = new RegisterOperation(
-                name + " at " + world.names().of(call.coordinator()),
+                name + " at " + world.formatter().of(call.coordinator()),
                 call.action(),
                 invokedNanos,
                 world.nowNanos(),
                 result);
-        world.note(name, operation.toString());
-        world.count(counted(call.action())
+        world.log(name, operation.toString());
+        world.count(counterName(call.action())
                 + switch (result) {
                     case RegisterOperation.Done ignored -> " done";
-                    case RegisterOperation.NotDone not -> " not done: " + not.why();
-                    case Unknown unknown -> " unknown: " + unknown.why();
+                    case RegisterOperation.NotDone notDone -> " not done: " + notDone.reason();
+                    case Unknown unknown -> " unknown: " + unknown.reason();
                 });
-        script.ended(call, operation);
+        script.onComplete(call, operation);
         start();
     }
 
-    private static String counted(RegisterAction action) {
+    private static String counterName(RegisterAction action) {
         return switch (action) {
             case Read ignored -> "reads at SERIAL";
             case RegisterAction.Write write when !write.atomic() -> "plain writes";

@@ -18,50 +18,56 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Atomic operations on few keys, with linearizable reads and, in every other run, plain writes and deletes at a majority, by way of any
- * node. In the end every key is read by way of some. The history of each key must be linearizable: so nothing acknowledged is lost, and
- * nothing is done twice.
+ * A workload of atomic operations and linearizable reads on a few keys, through random coordinators. About half of the
+ * runs add plain writes and deletes at QUORUM. Every key is read again at the end.
+ *
+ * <p>The history of each key must be linearizable, so no acknowledged operation is lost and no atomic operation is
+ * applied twice.
  */
 final class AtomicLoad implements Load {
 
-    /** How far expiry may be off: clocks differ, and are rounded to milliseconds. */
+    /** The tolerance for expiry times, which covers clock skew and rounding to milliseconds. */
     private static final Duration DRIFT = ClusterScenario.MAX_CLOCK_DRIFT.plusMillis(2);
 
-    private static final int LAST_READS = 2;
+    private static final int FINAL_READS = 2;
 
-    /** More, since a value that one read has found evicted might come back with a later one. */
-    private static final int LAST_READS_WITH_EVICTION = 6;
+    /** Eviction needs more final reads, to detect an evicted value that reappears. */
+    private static final int FINAL_READS_WITH_EVICTION = 6;
 
     private static final int MAX_TRIES = 40;
     private static final long PAUSE_MILLIS = 100;
 
-    /** In one seed of so many, one call of so many clears a cache. */
-    private static final int CLEARS_EVERY = 3;
+    /** One in this many seeds includes cache clears. */
+    private static final int CLEAR_SEED_INTERVAL = 3;
 
-    private static final int CLEARS = 25;
+    private static final int OPERATIONS_PER_CLEAR = 25;
 
-    /** Where values are evicted there are so many keys more, and all clients stay with one for so long: each lies idle, and then calls meet at it. */
+    /**
+     * Extra keys for runs with eviction. All clients move from key to key together, so each key alternates between
+     * being idle and being contended.
+     */
     private static final int IDLE_KEYS = 19;
 
-    private static final long STAY_NANOS = 150_000_000;
+    private static final long NANOS_PER_KEY = 150_000_000;
 
-    private final Place place;
+    private final Context context;
     private final List<Key> keys;
     private final int clientCount;
-    private final int calls;
+    private final int operationCount;
     private final long pauseNanos;
     private final AtomicMix mix;
     private final Map<Key, List<RegisterOperation>> history = new LinkedHashMap<>();
     private final List<AtomicClient> clients = new ArrayList<>();
-    private final List<Follower> followers = new ArrayList<>();
+    private final List<SimulatedFeedConsumer> consumers = new ArrayList<>();
 
-    AtomicLoad(Place place) {
-        this.place = place;
-        RandomGenerator random = place.random();
-        this.keys = keys(place.seed(), random.nextInt(1, 4) + (place.settings().areValuesEvicted() ? IDLE_KEYS : 0));
+    AtomicLoad(Context context) {
+        this.context = context;
+        RandomGenerator random = context.random();
+        this.keys =
+                keys(context.seed(), random.nextInt(1, 4) + (context.settings().areValuesEvicted() ? IDLE_KEYS : 0));
         this.clientCount = random.nextInt(2, 6);
-        this.calls = random.nextInt(150, 400);
-        this.pauseNanos = random.nextLong(5, 25) * 1_000_000_000 * clientCount / calls;
+        this.operationCount = random.nextInt(150, 400);
+        this.pauseNanos = random.nextLong(5, 25) * 1_000_000_000 * clientCount / operationCount;
         this.mix = AtomicMix.draw(random);
         keys.forEach(key -> history.put(key, new ArrayList<>()));
     }
@@ -77,25 +83,30 @@ final class AtomicLoad implements Load {
     @Override
     public void start() {
         for (int number = 1; number <= clientCount; number++) {
-            start("client-" + number, new Calls(number, calls / clientCount, place.world().stream()));
+            start(
+                    "client-" + number,
+                    new Calls(
+                            number,
+                            operationCount / clientCount,
+                            context.world().newRandom()));
         }
-        followers.addAll(Follower.startAll(place, keys, read -> {}));
+        consumers.addAll(SimulatedFeedConsumer.startAll(context, keys, read -> {}));
     }
 
     @Override
-    public void startAudit(List<NodeId> coordinators) {
-        place.world().countOfProcesses();
-        start("auditor", new Audit(coordinators, place.world().stream()));
+    public void startFinalReads(List<NodeId> coordinators) {
+        context.world().collectProcessCounters();
+        start("auditor", new Audit(coordinators, context.world().newRandom()));
     }
 
     private void start(String name, AtomicClient.Script script) {
         AtomicClient client = new AtomicClient(
-                place.world(),
+                context.world(),
                 name,
                 script,
-                place.coordinators(),
-                place.settings().isSentAgain(),
-                place.world().stream());
+                context.coordinators(),
+                context.settings().allowsRetries(),
+                context.world().newRandom());
         clients.add(client);
         client.start();
     }
@@ -108,15 +119,16 @@ final class AtomicLoad implements Load {
     @Override
     public List<Violation> check(long healedNanos) {
         LinearizabilityCheck check =
-                new LinearizabilityCheck(DRIFT, place.settings().eviction());
+                new LinearizabilityCheck(DRIFT, context.settings().eviction());
         List<Violation> violations = new ArrayList<>();
         history.forEach((key, operations) -> {
             Verdict verdict = check.check(operations);
             if (!(verdict instanceof Verdict.Linearizable)) {
-                violations.add(new Violation("atomic operations are linearizable", Names.text(key) + ": " + verdict));
+                violations.add(new Violation(
+                        "atomic operations are linearizable", TranscriptFormatter.text(key) + ": " + verdict));
             }
         });
-        followers.forEach(follower -> violations.addAll(follower.end()));
+        consumers.forEach(consumer -> violations.addAll(consumer.finishAndCheck()));
         return violations;
     }
 
@@ -130,54 +142,56 @@ final class AtomicLoad implements Load {
     }
 
     private RegisterAction action(AtomicMix.Values values, @Nullable String lastSeen, RandomGenerator random) {
-        return place.settings().areCachesCleared() && place.seed() % CLEARS_EVERY == 1 && random.nextInt(CLEARS) == 0
+        return context.settings().areCachesCleared()
+                        && context.seed() % CLEAR_SEED_INTERVAL == 1
+                        && random.nextInt(OPERATIONS_PER_CLEAR) == 0
                 ? new RegisterAction.Clear()
                 : mix.action(values, lastSeen, random);
     }
 
     @Override
     public String toString() {
-        return clientCount + " clients, " + calls + " atomic calls of " + keys.size() + " keys, " + mix;
+        return clientCount + " clients, " + operationCount + " atomic operations on " + keys.size() + " keys, " + mix;
     }
 
     private final class Calls implements AtomicClient.Script {
         private final RandomGenerator random;
         private final AtomicMix.Values values;
         private final Map<Key, @Nullable String> lastSeen = new LinkedHashMap<>();
-        private int left;
+        private int remaining;
 
-        Calls(int number, int calls, RandomGenerator random) {
+        Calls(int number, int operationCount, RandomGenerator random) {
             this.random = random;
             this.values = mix.values(number, random);
-            this.left = calls;
+            this.remaining = operationCount;
         }
 
         @Override
         public AtomicClient.@Nullable Call next() {
-            if (left == 0) {
+            if (remaining == 0) {
                 return null;
             }
-            List<NodeId> askable = place.coordinators().get();
+            List<NodeId> candidates = context.coordinators().get();
             Key key = keys.get(
-                    place.settings().areValuesEvicted()
-                            ? (int) (place.world().nowNanos() / STAY_NANOS % keys.size())
+                    context.settings().areValuesEvicted()
+                            ? (int) (context.world().nowNanos() / NANOS_PER_KEY % keys.size())
                             : random.nextInt(keys.size()));
             return new AtomicClient.Call(
-                    askable.get(random.nextInt(askable.size())), key, action(values, lastSeen.get(key), random));
+                    candidates.get(random.nextInt(candidates.size())), key, action(values, lastSeen.get(key), random));
         }
 
-        /** Mostly none to speak of, so that calls meet; now and then a long one. */
+        /** Returns a delay that is usually very short, so that operations overlap, and occasionally long. */
         @Override
         public long pauseNanos() {
             return random.nextInt(8) == 0 ? random.nextLong(16 * pauseNanos) : random.nextLong(2_000_000);
         }
 
         @Override
-        public void ended(AtomicClient.Call call, RegisterOperation operation) {
-            left--;
+        public void onComplete(AtomicClient.Call call, RegisterOperation operation) {
+            remaining--;
             add(call.key(), operation);
             if (operation.result() instanceof RegisterOperation.Done done && !isBlind(operation.action())) {
-                lastSeen.put(call.key(), done.answer());
+                lastSeen.put(call.key(), done.returnValue());
             }
         }
 
@@ -188,25 +202,25 @@ final class AtomicLoad implements Load {
         }
     }
 
-    /** Reads each key a few times, until it has answered. */
+    /** Reads each key a few times at the end of the run, and retries failed reads. */
     private final class Audit implements AtomicClient.Script {
         private final List<NodeId> coordinators;
         private final RandomGenerator random;
-        private final Deque<Key> left = new ArrayDeque<>();
+        private final Deque<Key> remaining = new ArrayDeque<>();
         private int tries;
 
         Audit(List<NodeId> coordinators, RandomGenerator random) {
             this.coordinators = coordinators;
             this.random = random;
-            int reads = place.settings().areValuesEvicted() ? LAST_READS_WITH_EVICTION : LAST_READS;
+            int reads = context.settings().areValuesEvicted() ? FINAL_READS_WITH_EVICTION : FINAL_READS;
             for (int i = 0; i < reads; i++) {
-                left.addAll(keys);
+                remaining.addAll(keys);
             }
         }
 
         @Override
         public AtomicClient.@Nullable Call next() {
-            Key key = left.peek();
+            Key key = remaining.peek();
             return key == null
                     ? null
                     : new AtomicClient.Call(coordinators.get(random.nextInt(coordinators.size())), key, new Read());
@@ -218,15 +232,15 @@ final class AtomicLoad implements Load {
         }
 
         @Override
-        public void ended(AtomicClient.Call call, RegisterOperation operation) {
+        public void onComplete(AtomicClient.Call call, RegisterOperation operation) {
             add(call.key(), operation);
             boolean isRead = operation.result() instanceof RegisterOperation.Done;
             tries = isRead ? 0 : tries + 1;
             if (tries >= MAX_TRIES) {
-                place.world().violation(new Violation("after faults end, reads succeed", operation.toString()));
+                context.world().violation(new Violation("after faults end, reads succeed", operation.toString()));
             }
             if (isRead || tries >= MAX_TRIES) {
-                left.poll();
+                remaining.poll();
                 tries = 0;
             }
         }

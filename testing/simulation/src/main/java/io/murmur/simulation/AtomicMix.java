@@ -16,11 +16,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mix of what a run's clients do atomically. Each run leaves out some kinds: where nothing overwrites, every increment counts; where nothing is
- * deleted, nothing may vanish.
+ * The mix of atomic operations in a run. Each run omits some kinds, because one kind can mask bugs in another: an
+ * overwrite hides a lost increment, and a delete hides a lost value.
  *
- * @param plain share of the calls that are plain writes and deletes
- * @param expiring share of the values with a time to live
+ * @param plain the fraction of updates that are plain writes and deletes
+ * @param expiring the fraction of values with a TTL
  */
 record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) {
 
@@ -35,8 +35,8 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
         DELETE
     }
 
-    /** Of what others have appended to, more is made out by overwriting it. */
-    private static final int LONG = 60;
+    /** A value longer than this is overwritten instead of appended to. */
+    private static final int MAX_APPEND_LENGTH = 60;
 
     static AtomicMix draw(RandomGenerator random) {
         List<Kind> kinds = new ArrayList<>();
@@ -55,7 +55,7 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
                 random.nextBoolean() ? 0.3 : 0);
     }
 
-    /** Values of one client, each of them new. */
+    /** Generates unique values for one client. */
     static final class Values {
         private final int client;
         private final boolean areNumbers;
@@ -66,7 +66,7 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
             this.areNumbers = areNumbers;
         }
 
-        /** A number far from all others, or a text that is contained in no other. */
+        /** Returns a number far from all other generated numbers, or a string that is not a substring of another. */
         private String next() {
             last++;
             return areNumbers ? Long.toString(client * 100_000_000L + last * 10_000L) : client + "." + last + ";";
@@ -81,9 +81,7 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
         return new Values(client, random.nextBoolean());
     }
 
-    /**
-     * @param lastSeen what the client has seen last in this place
-     */
+    /** @param lastSeen the last value that the client saw for the key, or null */
     RegisterAction action(Values values, @Nullable String lastSeen, RandomGenerator random) {
         if (random.nextDouble() < reads) {
             return new Read();
@@ -96,7 +94,7 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
         return switch (kinds.get(random.nextInt(kinds.size()))) {
             case INCREMENT -> new Increment(random.nextInt(1, 4));
             case APPEND ->
-                lastSeen != null && lastSeen.length() > LONG
+                lastSeen != null && lastSeen.length() > MAX_APPEND_LENGTH
                         ? new GetAndSet(values.next(), timeToLiveMillis(random))
                         : new Append(values.nextText());
             case COMPARE_AND_SET -> new CompareAndSet(lastSeen, values.next());
@@ -118,7 +116,7 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
                 + " expiring";
     }
 
-    private static String percent(double share) {
-        return Math.round(share * 100) + "%";
+    private static String percent(double fraction) {
+        return Math.round(fraction * 100) + "%";
     }
 }

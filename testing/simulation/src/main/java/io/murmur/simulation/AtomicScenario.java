@@ -1,18 +1,16 @@
 package io.murmur.simulation;
 
-/**
- * One run with an {@link AtomicLoad}: of a {@link ClusterScenario}, or of a {@link ChangeScenario}, where owners change meanwhile.
- */
+/** Runs an {@link AtomicLoad} in a {@link ClusterScenario} (fixed ring) or a {@link ChangeScenario} (changing ring). */
 public final class AtomicScenario {
 
     private AtomicScenario() {}
 
-    /** Runs a seed once, with a ring that rests. */
+    /** Runs one seed with a fixed ring. */
     public static Outcome run(long seed, ScenarioSettings settings, ProcessFactory factory, Transcript transcript) {
         return ClusterScenario.run(seed, settings, factory, AtomicLoad::new, transcript);
     }
 
-    /** Runs a seed once, with a ring that changes. */
+    /** Runs one seed with a changing ring. */
     public static Outcome run(
             long seed, ScenarioSettings settings, ChangeScenario.ClusterFactory factory, Transcript transcript) {
         return ChangeScenario.run(seed, settings, factory, AtomicLoad::new, transcript);

@@ -22,42 +22,41 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a cluster whose ring changes: it founds itself from its seeds, and while clients read and write and faults come, nodes join,
- * leave, move, are lost for good and are removed or replaced, now and then two at a time, and changes are given up halfway. Then all faults
- * and changes end; the ring must come to rest and be the same everywhere, every key is read, and the history is checked, as {@link
- * PlainLoad} or {@link AtomicLoad} says.
+ * Simulates a cluster whose ring changes. The cluster bootstraps from its seed nodes. Under client load and faults,
+ * nodes join, leave, move, fail permanently, and are removed or replaced. Some changes are requested concurrently, and
+ * some are aborted. After the faults end, all nodes must converge on one ring. Then every key is read, and
+ * {@link PlainLoad} or {@link AtomicLoad} checks the history.
  *
- * <p>Some runs are about one thing only, that chance alone would rarely bring about: a node leaves and hears nothing of it, and its clients
- * stay with it. It coordinates by a ring in which it is an owner, and what is an owner still by the newest ring gets its requests. With its
- * own copy, one such owner makes a majority of the old owners and none of the new: nothing but the epoch that a request carries is in the
- * way of a write that is acknowledged and lost.
+ * <p>Some seeds target a case that random faults rarely produce: a node leaves without receiving the new ring, and its
+ * clients keep using it. That node and one remaining replica form a majority of the old replicas but not of the new
+ * ones. Only the epoch check on requests then prevents the loss of an acknowledged write.
  *
- * <p>A node is lost for good only while no other lost one is a member: two losses may take a majority of a key's owners with them, against
- * which nothing helps.
+ * <p>At most one ring member is permanently lost at a time, because two losses could destroy a majority of a key's
+ * replicas.
  */
 public final class ChangeScenario {
 
     private static final int MAX_NODES = 15;
     private static final int REPLICAS = 3;
-    private static final Duration FOUNDING = Duration.ofMinutes(2);
-    private static final Duration LONGEST_RUN = Duration.ofMinutes(30);
-    private static final Duration LONGEST_RETURN = Duration.ofMinutes(1);
-    private static final Duration TO_REST = Duration.ofMinutes(10);
-    private static final Duration LONGEST_UNHEARD = Duration.ofMinutes(2);
+    private static final Duration FOUNDING_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(30);
+    private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration RING_CONVERGENCE_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration MAX_STALE_RING_TIME = Duration.ofMinutes(2);
 
-    /** One seed in so many is about a node that leaves and does not hear of it. */
-    private static final int LEAVES_UNHEARD_EVERY = 4;
+    /** In one of this many seeds, a node leaves without receiving the new ring. */
+    private static final int STALE_LEAVE_SEED_INTERVAL = 4;
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final long MAX_EVENTS = 20_000_000;
 
     /**
-     * What a process is told at its start, and not by the network.
+     * The startup configuration of a process.
      *
-     * @param self who and where it is
-     * @param seeds ids of the nodes to begin with, the same for all
-     * @param initialNodes the cluster is founded when the seeds have met so many
-     * @param replaces the dead member whose place it is to take, or null
+     * @param self the node's identity and location
+     * @param seeds the IDs of the seed nodes
+     * @param initialNodes the number of nodes that the seeds must discover before they create the cluster
+     * @param replaces the dead member that this node replaces, or null
      */
     public record Plan(
             Member self,
@@ -67,7 +66,7 @@ public final class ChangeScenario {
             int replicas,
             @Nullable NodeId replaces) {}
 
-    /** Starts a process over what its disk holds. */
+    /** Starts a process, which recovers its state from its disk. */
     @FunctionalInterface
     public interface ClusterFactory {
         SimulatedProcess start(NodeEnvironment environment, Plan plan) throws Exception;
@@ -77,7 +76,7 @@ public final class ChangeScenario {
     private final ScenarioSettings settings;
     private final World world;
     private final RandomGenerator random;
-    private final boolean leavesUnheard;
+    private final boolean hasStaleLeave;
     private final int initialNodes;
     private final int partitions;
     private final List<NodeId> seeds = new ArrayList<>();
@@ -88,10 +87,14 @@ public final class ChangeScenario {
     private final FaultSchedule faults;
     private final int zones;
     private final long gapMillis;
-    private boolean isOver;
+    private boolean isWorkloadDone;
 
     private ChangeScenario(
-            long seed, ScenarioSettings settings, ClusterFactory factory, Load.Draw draw, Transcript transcript) {
+            long seed,
+            ScenarioSettings settings,
+            ClusterFactory factory,
+            Load.Factory loadFactory,
+            Transcript transcript) {
         this.seed = seed;
         this.settings = settings;
         this.world = new World(
@@ -99,12 +102,12 @@ public final class ChangeScenario {
                 WorldSettings.DEFAULT,
                 environment -> factory.start(environment, plan(environment.id())),
                 transcript);
-        this.random = world.stream();
+        this.random = world.newRandom();
         this.zones = random.nextInt(1, 4);
-        this.leavesUnheard = seed % LEAVES_UNHEARD_EVERY == 0;
-        this.initialNodes = leavesUnheard ? REPLICAS + random.nextInt(1, 3) : random.nextInt(1, 8);
-        this.partitions = random.nextBoolean() || leavesUnheard ? 4 : 16;
-        this.gapMillis = random.nextLong(300, leavesUnheard ? 1_500 : 6_000);
+        this.hasStaleLeave = seed % STALE_LEAVE_SEED_INTERVAL == 0;
+        this.initialNodes = hasStaleLeave ? REPLICAS + random.nextInt(1, 3) : random.nextInt(1, 8);
+        this.partitions = random.nextBoolean() || hasStaleLeave ? 4 : 16;
+        this.gapMillis = random.nextLong(300, hasStaleLeave ? 1_500 : 6_000);
         int seedCount = random.nextInt(1, Math.min(3, initialNodes) + 1);
         for (int i = 0; i < MAX_NODES; i++) {
             String name = String.valueOf((char) ('a' + i));
@@ -121,20 +124,20 @@ public final class ChangeScenario {
                 seeds.add(id);
             }
         }
-        this.load = draw.at(new Load.Place(
+        this.load = loadFactory.create(new Load.Context(
                 seed,
                 world,
                 random,
-                leavesUnheard ? this::askable : world::nodes,
-                () -> LevelMix.MAJORITIES.withLoose(settings.looseShare(), random),
-                Quorum::ofAny,
+                hasStaleLeave ? this::coordinators : world::nodes,
+                () -> LevelMix.MAJORITIES.withSloppyWrites(settings.sloppyFraction(), random),
+                Quorum::onChangingRing,
                 false,
                 settings));
         long maxSkewMillis =
                 random.nextBoolean() ? ClusterScenario.MAX_CLOCK_DRIFT.toMillis() / 2 : random.nextLong(50);
-        this.faults = leavesUnheard
-                ? new FaultSchedule(world, world.stream(), maxSkewMillis, List.of(FaultSchedule.Kind.LOSS))
-                : new FaultSchedule(world, world.stream(), maxSkewMillis, true);
+        this.faults = hasStaleLeave
+                ? new FaultSchedule(world, world.newRandom(), maxSkewMillis, List.of(FaultSchedule.Kind.LOSS))
+                : new FaultSchedule(world, world.newRandom(), maxSkewMillis, true);
     }
 
     private Plan plan(NodeId id) {
@@ -142,7 +145,7 @@ public final class ChangeScenario {
         return new Plan(self, seedsFor(id), initialNodes, partitions, REPLICAS, replacements.get(id));
     }
 
-    /** Whoever starts a further node names members that are there; the founders keep the seeds they were told. */
+    /** Returns the seed nodes for a process. The original seeds keep their list; other nodes get current members. */
     private List<NodeId> seedsFor(NodeId id) {
         Ring ring = world.newestRingEver();
         if (ring == null || seeds.contains(id)) {
@@ -155,15 +158,19 @@ public final class ChangeScenario {
                 .toList();
     }
 
-    /** Whom clients may ask: any node, but half of the time those who hear of no ring, when there are any. Their clients do not either. */
-    private List<NodeId> askable() {
+    /**
+     * Returns the candidate coordinators, weighted so that nodes with blocked ring updates get about half of the
+     * requests.
+     */
+    private List<NodeId> coordinators() {
         List<NodeId> nodes = world.nodes();
-        List<NodeId> deaf = nodes.stream().filter(world::isDeaf).toList();
-        List<NodeId> askable = new ArrayList<>(nodes);
-        while (!deaf.isEmpty() && askable.size() < 2 * nodes.size()) {
-            askable.addAll(deaf);
+        List<NodeId> staleNodes =
+                nodes.stream().filter(world::areRingUpdatesBlocked).toList();
+        List<NodeId> coordinators = new ArrayList<>(nodes);
+        while (!staleNodes.isEmpty() && coordinators.size() < 2 * nodes.size()) {
+            coordinators.addAll(staleNodes);
         }
-        return askable;
+        return coordinators;
     }
 
     /** Runs a seed once. */
@@ -177,48 +184,53 @@ public final class ChangeScenario {
     }
 
     static Outcome run(
-            long seed, ScenarioSettings settings, ClusterFactory factory, Load.Draw draw, Transcript transcript) {
-        return new ChangeScenario(seed, settings, factory, draw, transcript).run();
+            long seed,
+            ScenarioSettings settings,
+            ClusterFactory factory,
+            Load.Factory loadFactory,
+            Transcript transcript) {
+        return new ChangeScenario(seed, settings, factory, loadFactory, transcript).run();
     }
 
     private Outcome run() {
-        int operators = leavesUnheard ? 1 : random.nextInt(1, 3);
-        String scenario = initialNodes + " nodes at first, " + seeds.size() + " seeds, " + zones + " zones, "
+        int operators = hasStaleLeave ? 1 : random.nextInt(1, 3);
+        String scenario = initialNodes + " initial nodes, " + seeds.size() + " seeds, " + zones + " zones, "
                 + partitions + " partitions, " + operators + " operators, " + load + "; " + faults;
-        world.note("world", "seed " + seed + ": " + scenario);
+        world.log("world", "seed " + seed + ": " + scenario);
         world.startAll();
-        if (!world.runUntil(() -> world.newestRing() != null, FOUNDING)) {
-            violate("a cluster is founded", "no ring after " + FOUNDING);
+        if (!world.runUntil(() -> world.newestRing() != null, FOUNDING_TIMEOUT)) {
+            violate("a cluster is founded", "no ring after " + FOUNDING_TIMEOUT);
             return outcome(scenario);
         }
-        faults.begin();
+        faults.start();
         for (int number = 1; number <= operators; number++) {
             new Operator(number).start();
         }
         load.start();
-        finish("the workload");
-        isOver = true;
+        awaitClients("the workload");
+        isWorkloadDone = true;
         faults.end();
         world.heal();
-        if (!world.runUntil(() -> world.nodes().stream().allMatch(world::isUp), LONGEST_RETURN)) {
+        if (!world.runUntil(() -> world.nodes().stream().allMatch(world::isUp), RESTART_TIMEOUT)) {
             violate("after faults end, nodes return", "not all nodes could be started");
         }
-        if (!world.runUntil(this::isAtRest, TO_REST)) {
-            violate("after faults end, the ring comes to rest and is the same everywhere (invariant 7)", standing());
+        if (!world.runUntil(this::hasRingConverged, RING_CONVERGENCE_TIMEOUT)) {
+            violate("after faults end, all nodes converge on one ring (invariant 7)", describeRings());
         }
-        new Equality(world, () -> isAtRest() ? world.newestRing() : null).await(ClusterScenario.TO_EQUALITY);
-        world.run(settings.settling());
+        new ConvergenceCheck(world, () -> hasRingConverged() ? world.newestRing() : null)
+                .await(ClusterScenario.CONVERGENCE_TIMEOUT);
+        world.run(settings.finalReadDelay());
         Ring ring = world.newestRing();
         if (ring != null) {
             List<NodeId> members = ring.members().stream().map(Member::id).toList();
-            load.startAudit(members);
-            finish("the audit");
+            load.startFinalReads(members);
+            awaitClients("the final reads");
         }
         return outcome(scenario);
     }
 
-    /** Every node that is there has the same ring, no change is under way, nobody lost is a member, and who was started to join has. */
-    private boolean isAtRest() {
+    /** Returns whether all nodes have the same ring, with no change in progress and no permanently lost member. */
+    private boolean hasRingConverged() {
         Ring newest = world.newestRing();
         if (newest == null || newest.transition() != null) {
             return false;
@@ -231,28 +243,28 @@ public final class ChangeScenario {
         return world.nodes().stream().allMatch(node -> newest.equals(world.ringOf(node)));
     }
 
-    private String standing() {
+    private String describeRings() {
         StringBuilder text = new StringBuilder("newest " + world.newestRing());
         for (NodeId node : world.nodes()) {
             Ring ring = world.ringOf(node);
             text.append(", ")
-                    .append(world.names().of(node))
+                    .append(world.formatter().of(node))
                     .append(world.isUp(node) ? " at " : " down at ")
                     .append(ring == null ? 0 : ring.epoch());
         }
         return text.toString();
     }
 
-    private void finish(String what) {
-        long mostEvents = world.events() + MAX_EVENTS;
-        boolean ended = world.runUntil(() -> load.isDone() || world.events() > mostEvents, LONGEST_RUN);
-        if (!ended || world.events() > mostEvents) {
-            violate("runs end", what + " does not");
+    private void awaitClients(String phase) {
+        long maxEvents = world.events() + MAX_EVENTS;
+        boolean ended = world.runUntil(() -> load.isDone() || world.events() > maxEvents, RUN_TIMEOUT);
+        if (!ended || world.events() > maxEvents) {
+            violate("the run terminates", phase + " did not finish");
         }
     }
 
-    private void violate(String promise, String evidence) {
-        world.violation(new Violation(promise, evidence));
+    private void violate(String invariant, String evidence) {
+        world.violation(new Violation(invariant, evidence));
     }
 
     private Outcome outcome(String scenario) {
@@ -260,24 +272,24 @@ public final class ChangeScenario {
         return new Outcome(seed, scenario, world.violations(), world.digest(), world.counts());
     }
 
-    /** Somebody at a terminal: looks at the newest ring, and has it changed by way of any node. */
+    /** A simulated administrator who inspects the newest ring and requests changes through random nodes. */
     private final class Operator {
 
         private final ClientEnvironment environment;
-        private final RandomGenerator chance = world.stream();
+        private final RandomGenerator operatorRandom = world.newRandom();
         private long lastId;
 
         Operator(int number) {
             String name = "operator-" + number;
             environment = world.addClient(Topology.idOf("}", number), name, (from, message) -> {
-                if (message instanceof RingMessage.ChangeAnswered answered) {
-                    world.count(answered.refusal() == null ? "changes begun" : "changes refused");
+                if (message instanceof RingMessage.ChangeReply answered) {
+                    world.count(answered.rejection() == null ? "ring changes started" : "ring changes rejected");
                 }
             });
         }
 
         void start() {
-            environment.timers().after(Duration.ofMillis(chance.nextLong(2 * gapMillis)), () -> {
+            environment.timers().after(Duration.ofMillis(operatorRandom.nextLong(2 * gapMillis)), () -> {
                 Ring ring = world.newestRing();
                 if (ring != null) {
                     act(ring);
@@ -287,33 +299,36 @@ public final class ChangeScenario {
         }
 
         private void act(Ring ring) {
-            RingChange mending = mending(ring);
-            if (mending != null) {
-                ask(mending);
-            } else if (!isOver && leavesUnheard && isNobodyDeaf() && ring.transition() == null) {
+            RingChange recoveryChange = recoveryChange(ring);
+            if (recoveryChange != null) {
+                requestChange(recoveryChange);
+            } else if (!isWorkloadDone && hasStaleLeave && allReceiveRingUpdates() && ring.transition() == null) {
                 List<Member> members = ring.members();
                 if (members.size() > REPLICAS) {
-                    leaveUnheard(members.get(chance.nextInt(members.size())).id());
+                    leaveWithStaleRing(
+                            members.get(operatorRandom.nextInt(members.size())).id());
                 } else {
                     startSpare(null);
                 }
-            } else if (!isOver && !(leavesUnheard && isAnyMemberDeaf(ring))) {
+            } else if (!isWorkloadDone && !(hasStaleLeave && hasBlockedMember(ring))) {
                 change(ring);
             }
         }
 
-        /** What must be done for those who are lost: nobody else will. */
-        private @Nullable RingChange mending(Ring ring) {
+        /**
+         * Returns the removal or abort that a permanently lost node requires, or null. Neither happens automatically.
+         */
+        private @Nullable RingChange recoveryChange(Ring ring) {
             Transition transition = ring.transition();
             if (transition != null) {
                 NodeId subject = transition.change().subject();
                 boolean isStuck = transition.members().stream().anyMatch(member -> world.isLost(member.id()))
                         && !(transition.change() instanceof Remove);
-                return isStuck && chance.nextInt(3) == 0 ? new Abort(subject) : null;
+                return isStuck && operatorRandom.nextInt(3) == 0 ? new Abort(subject) : null;
             }
             for (Member member : ring.members()) {
-                // A replacement whose joining was given up does not try again.
-                if (world.isLost(member.id()) && (isOver || !isBeingReplaced(member.id()))) {
+                // A replacement node does not retry after its join was aborted.
+                if (world.isLost(member.id()) && (isWorkloadDone || !isBeingReplaced(member.id()))) {
                     return new Remove(member.id());
                 }
             }
@@ -325,38 +340,40 @@ public final class ChangeScenario {
                     .anyMatch(entry -> entry.getValue().equals(dead) && !world.isLost(entry.getKey()));
         }
 
-        private void ask(RingChange change) {
+        private void requestChange(RingChange change) {
             List<NodeId> nodes = world.nodes();
-            NodeId node = nodes.get(chance.nextInt(nodes.size()));
+            NodeId node = nodes.get(operatorRandom.nextInt(nodes.size()));
             world.count("asked to " + change.getClass().getSimpleName());
             environment.network().send(node, new RingMessage.Change(++lastId, change));
         }
 
         private void change(Ring ring) {
             List<Member> members = ring.members();
-            Member some = members.get(chance.nextInt(members.size()));
+            Member target = members.get(operatorRandom.nextInt(members.size()));
             boolean anyLost = members.stream().anyMatch(member -> world.isLost(member.id()));
-            switch (chance.nextInt(8)) {
+            switch (operatorRandom.nextInt(8)) {
                 case 0, 1 -> startSpare(null);
                 case 2 -> {
                     if (members.size() > 1) {
-                        ask(new Leave(some.id()));
+                        requestChange(new Leave(target.id()));
                     }
                 }
-                case 3 -> ask(new Move(some.id(), "zone-" + chance.nextInt(zones), 1 + chance.nextInt(3)));
+                case 3 ->
+                    requestChange(new Move(
+                            target.id(), "zone-" + operatorRandom.nextInt(zones), 1 + operatorRandom.nextInt(3)));
                 case 4 -> {
-                    // Of three voters one may be lost; of one, none.
+                    // Ring consensus needs at least three voters to survive the loss of one.
                     if (ring.transition() == null && !anyLost && members.size() >= 3) {
-                        world.lose(some.id());
-                        if (chance.nextBoolean()) {
-                            startSpare(some.id());
+                        world.lose(target.id());
+                        if (operatorRandom.nextBoolean()) {
+                            startSpare(target.id());
                         }
                     }
                 }
                 case 5 -> {
                     Transition transition = ring.transition();
-                    if (transition != null && chance.nextBoolean()) {
-                        ask(new Abort(transition.change().subject()));
+                    if (transition != null && operatorRandom.nextBoolean()) {
+                        requestChange(new Abort(transition.change().subject()));
                     }
                 }
                 case 6 -> {
@@ -373,40 +390,43 @@ public final class ChangeScenario {
         }
 
         /**
-         * Until some time after the node is a member no more it goes by the ring in which it was one. Most others it does not reach: they take
-         * it for dead and do without it, and do not see what it has the rest accept.
+         * Makes a node leave, and keeps it on the old ring until some time after it has left. The node is also cut off
+         * from most peers, which mark it dead and miss the writes that it coordinates.
          */
-        private void leaveUnheard(NodeId node) {
-            world.count("asked to leave unheard");
-            ask(new Leave(node));
-            Set<NodeId> away = new LinkedHashSet<>(world.nodes());
-            away.removeIf(other -> other.equals(node) || chance.nextInt(3) == 0);
-            List<Runnable> ends =
-                    List.of(world.deafen(node), world.cut(Set.of(node), away), world.cut(away, Set.of(node)));
-            long moreMillis = chance.nextLong(3_000, 15_000);
-            world.after(LONGEST_UNHEARD, () -> ends.forEach(Runnable::run));
-            endOnceGone(node, ends, moreMillis);
+        private void leaveWithStaleRing(NodeId node) {
+            world.count("asked to leave with a stale ring");
+            requestChange(new Leave(node));
+            Set<NodeId> unreachable = new LinkedHashSet<>(world.nodes());
+            unreachable.removeIf(other -> other.equals(node) || operatorRandom.nextInt(3) == 0);
+            List<Runnable> undoActions = List.of(
+                    world.blockRingUpdates(node),
+                    world.cut(Set.of(node), unreachable),
+                    world.cut(unreachable, Set.of(node)));
+            long moreMillis = operatorRandom.nextLong(3_000, 15_000);
+            world.after(MAX_STALE_RING_TIME, () -> undoActions.forEach(Runnable::run));
+            healAfterLeave(node, undoActions, moreMillis);
         }
 
-        private boolean isNobodyDeaf() {
-            return world.nodes().stream().noneMatch(world::isDeaf);
+        private boolean allReceiveRingUpdates() {
+            return world.nodes().stream().noneMatch(world::areRingUpdatesBlocked);
         }
 
-        private boolean isAnyMemberDeaf(Ring ring) {
-            return ring.members().stream().anyMatch(member -> world.isDeaf(member.id()));
+        private boolean hasBlockedMember(Ring ring) {
+            return ring.members().stream().anyMatch(member -> world.areRingUpdatesBlocked(member.id()));
         }
 
-        private void endOnceGone(NodeId node, List<Runnable> ends, long moreMillis) {
-            world.after(LOOK_AGAIN, () -> {
+        private void healAfterLeave(NodeId node, List<Runnable> undoActions, long moreMillis) {
+            world.after(POLL_INTERVAL, () -> {
                 Ring ring = world.newestRing();
                 if (ring != null && ring.member(node) == null) {
-                    world.count(isOver ? "left unheard, late" : "left unheard");
-                    world.after(Duration.ofMillis(moreMillis), () -> ends.forEach(Runnable::run));
-                } else if (world.isDeaf(node)) {
-                    if (ring != null && ring.transition() == null && !isOver) {
-                        ask(new Leave(node));
+                    world.count(
+                            isWorkloadDone ? "left with a stale ring after the workload" : "left with a stale ring");
+                    world.after(Duration.ofMillis(moreMillis), () -> undoActions.forEach(Runnable::run));
+                } else if (world.areRingUpdatesBlocked(node)) {
+                    if (ring != null && ring.transition() == null && !isWorkloadDone) {
+                        requestChange(new Leave(node));
                     }
-                    endOnceGone(node, ends, moreMillis);
+                    healAfterLeave(node, undoActions, moreMillis);
                 }
             });
         }
@@ -418,7 +438,7 @@ public final class ChangeScenario {
                     replacements.put(spare, dead);
                 }
                 world.count(dead == null ? "asked to join" : "asked to replace");
-                faults.arrive(spare);
+                faults.addNode(spare);
                 world.start(spare);
             }
         }

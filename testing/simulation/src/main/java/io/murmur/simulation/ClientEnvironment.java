@@ -6,8 +6,8 @@ import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 
 /**
- * Environment of a client. Clients do not crash, and their tasks take no time.
+ * The clock, timers and network of a simulated client. Clients never crash, and their tasks take no simulated time.
  *
- * @param clock without skew; its monotonic time is that of the world, so that histories of several clients can be compared
+ * @param clock has no skew and reports the global simulated time, so the histories of all clients are comparable
  */
 public record ClientEnvironment(NodeId id, Clock clock, Timers timers, Network network) {}

@@ -11,43 +11,43 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 
 /**
- * One run: a cluster, clients and faults, all drawn from the seed; then all faults end, every node returns, and every key is read.
- * Before that, all owners must have become equal by themselves (invariant 4). Afterwards the history is checked, as {@link PlainLoad} or
- * {@link AtomicLoad} says.
+ * Simulates a cluster with a fixed ring. The seed determines the topology, workload and faults. After the faults end
+ * and all nodes are up, the replicas must converge without client traffic (invariant 4). Then every key is read, and
+ * {@link PlainLoad} or {@link AtomicLoad} checks the history.
  */
 public final class ClusterScenario {
 
-    /** The cache most calls are about. */
+    /** The cache that most requests use. */
     public static final CacheSettings CACHE = CacheSettings.named("cache");
 
-    /** One of whose keys not every owner of a partition is an owner; every second cold key is in it, in runs of an even seed. */
+    /** A cache with fewer replicas than a partition has owners. Even seeds store every second cold key in it. */
     public static final CacheSettings SMALL =
             new CacheSettings("small", 2, Level.LOCAL_QUORUM, Level.LOCAL_QUORUM, Durability.FSYNC, null);
 
-    /** All caches; processes must know them. */
+    /** The caches that every process must define, by cache name. */
     public static final Map<String, CacheSettings> CACHES = Map.of(CACHE.name(), CACHE, SMALL.name(), SMALL);
 
-    /** How many owners a key has in each region. */
+    /** Returns the number of replicas of {@code key} per region. */
     public static int replicasOf(Key key) {
         return Objects.requireNonNull(CACHES.get(key.cache())).replicas();
     }
 
-    /** The cache of every second cold key. */
+    /** Returns the name of the cache that stores every second cold key. */
     static String coldCache(long seed) {
         return (seed % 2 == 0 ? SMALL : CACHE).name();
     }
 
-    /** No two wall clocks differ by more, ever; processes must tolerate that much. */
+    /** The maximum skew between two wall clocks, apart from injected clock steps. Processes must tolerate it. */
     public static final Duration MAX_CLOCK_DRIFT = Duration.ofMillis(500);
 
-    /** How long clients wait for an answer; coordinators must give up earlier. */
-    public static final Duration CLIENT_PATIENCE = Duration.ofMillis(1_500);
+    /** How long clients wait for a reply. Coordinators must time out earlier. */
+    public static final Duration CLIENT_TIMEOUT = Duration.ofMillis(1_500);
 
-    /** Within this all owners are equal when faults have ended, with processes that compare them every few seconds. */
-    static final Duration TO_EQUALITY = Duration.ofMinutes(1);
+    /** The time allowed for replicas to converge after the faults end, given repair rounds every few seconds. */
+    static final Duration CONVERGENCE_TIMEOUT = Duration.ofMinutes(1);
 
-    private static final Duration LONGEST_RUN = Duration.ofMinutes(30);
-    private static final Duration LONGEST_RETURN = Duration.ofSeconds(60);
+    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(30);
+    private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(60);
     private static final long MAX_EVENTS = 5_000_000;
 
     private final long seed;
@@ -59,27 +59,31 @@ public final class ClusterScenario {
     private final FaultSchedule faults;
 
     private ClusterScenario(
-            long seed, ScenarioSettings settings, ProcessFactory factory, Load.Draw draw, Transcript transcript) {
+            long seed,
+            ScenarioSettings settings,
+            ProcessFactory factory,
+            Load.Factory loadFactory,
+            Transcript transcript) {
         this.seed = seed;
         this.settings = settings;
         this.world = new World(seed, WorldSettings.DEFAULT, factory, transcript);
-        this.random = world.stream();
+        this.random = world.newRandom();
         this.topology = Topology.draw(random);
         for (Member member : topology.members()) {
             world.addNode(member.id(), member.name());
         }
         world.publish(topology.ring());
-        this.load = draw.at(new Load.Place(
+        this.load = loadFactory.create(new Load.Context(
                 seed,
                 world,
                 random,
                 topology::ids,
-                () -> LevelMix.draw(random, topology.regions()).withLoose(settings.looseShare(), random),
+                () -> LevelMix.draw(random, topology.regions()).withSloppyWrites(settings.sloppyFraction(), random),
                 operation -> Quorum.of(operation, topology.ring(), replicasOf(operation.key())),
                 true,
                 settings));
         long maxSkewMillis = random.nextBoolean() ? MAX_CLOCK_DRIFT.toMillis() / 2 : random.nextLong(50);
-        this.faults = new FaultSchedule(world, world.stream(), maxSkewMillis, false);
+        this.faults = new FaultSchedule(world, world.newRandom(), maxSkewMillis, false);
     }
 
     /** Runs a seed once. */
@@ -93,39 +97,43 @@ public final class ClusterScenario {
     }
 
     static Outcome run(
-            long seed, ScenarioSettings settings, ProcessFactory factory, Load.Draw draw, Transcript transcript) {
-        return new ClusterScenario(seed, settings, factory, draw, transcript).run();
+            long seed,
+            ScenarioSettings settings,
+            ProcessFactory factory,
+            Load.Factory loadFactory,
+            Transcript transcript) {
+        return new ClusterScenario(seed, settings, factory, loadFactory, transcript).run();
     }
 
     private Outcome run() {
         String scenario = topology + "; " + load + "; " + faults;
-        world.note("world", "seed " + seed + ": " + scenario);
-        faults.begin();
+        world.log("world", "seed " + seed + ": " + scenario);
+        faults.start();
         world.startAll();
         load.start();
-        finish("the workload");
+        awaitClients("the workload");
         faults.end();
         world.heal();
-        if (!world.runUntil(this::allAreUp, LONGEST_RETURN)) {
+        if (!world.runUntil(this::allAreUp, RESTART_TIMEOUT)) {
             world.violation(new Violation("after faults end, nodes return", "not all nodes could be started"));
         }
-        new Equality(world, topology::ring).await(TO_EQUALITY);
+        new ConvergenceCheck(world, topology::ring).await(CONVERGENCE_TIMEOUT);
         if (!settings.areValuesEvicted()) {
-            new CountCheck(world).run();
+            new KeyCountCheck(world).run();
         }
-        world.run(settings.settling());
+        world.run(settings.finalReadDelay());
         long healedNanos = world.nowNanos();
-        load.startAudit(topology.ids());
-        finish("the audit");
+        load.startFinalReads(topology.ids());
+        awaitClients("the final reads");
         load.check(healedNanos).forEach(world::violation);
         return new Outcome(seed, scenario, world.violations(), world.digest(), world.counts());
     }
 
-    private void finish(String what) {
-        long mostEvents = world.events() + MAX_EVENTS;
-        boolean ended = world.runUntil(() -> load.isDone() || world.events() > mostEvents, LONGEST_RUN);
-        if (!ended || world.events() > mostEvents) {
-            world.violation(new Violation("runs end", what + " does not"));
+    private void awaitClients(String phase) {
+        long maxEvents = world.events() + MAX_EVENTS;
+        boolean ended = world.runUntil(() -> load.isDone() || world.events() > maxEvents, RUN_TIMEOUT);
+        if (!ended || world.events() > maxEvents) {
+            world.violation(new Violation("the run terminates", phase + " did not finish"));
         }
     }
 

@@ -4,17 +4,17 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Counts of how often things happened, by name. */
+/** Named event counters of a simulation run. */
 final class Counts {
 
     private final SortedMap<String, Integer> counts = new TreeMap<>();
 
-    void add(String what) {
-        add(what, 1);
+    void add(String name) {
+        add(name, 1);
     }
 
-    void add(String what, long times) {
-        counts.merge(what, Math.toIntExact(times), Integer::sum);
+    void add(String name, long delta) {
+        counts.merge(name, Math.toIntExact(delta), Integer::sum);
     }
 
     SortedMap<String, Integer> all() {

@@ -21,24 +21,24 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * One run in which one node is cut off from the others again and again, both ways or one way, for moments or for as long as it takes to be
- * found dead. Each time, a second after the cut has ended, every node must do a write and a read at a majority: who has come and gone a lot is
- * needed as much as any other.
+ * Isolates one node repeatedly, in one or both directions, either briefly or long enough for it to be marked dead. One
+ * second after each cut ends, every node must complete a QUORUM write and read, however often it was isolated before.
  *
- * <p>What connections do, the network of a {@link World} does not have; so the processes are told when they would have been made anew.
+ * <p>The network of a {@link World} has no connections, so the scenario notifies the processes when they would have
+ * reconnected.
  */
 public final class CutsScenario {
 
     private static final int REPLICAS = 3;
     private static final int PARTITIONS = 4;
-    private static final Duration FOUNDING = Duration.ofMinutes(2);
-    private static final Duration TO_KNOW_ONE_ANOTHER = Duration.ofSeconds(20);
-    private static final Duration TO_SERVE_AGAIN = Duration.ofSeconds(1);
-    private static final int LONGEST_CUT_MILLIS = 20_000;
-    private static final int LONGEST_QUIET_MILLIS = 8_000;
+    private static final Duration FOUNDING_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration GOSSIP_WARMUP = Duration.ofSeconds(20);
+    private static final Duration RECOVERY_TIME = Duration.ofSeconds(1);
+    private static final int MAX_CUT_MILLIS = 20_000;
+    private static final int MAX_QUIET_MILLIS = 8_000;
 
     /** A node tries to connect twice a second. */
-    private static final int LONGEST_TO_CONNECT_MILLIS = 600;
+    private static final int MAX_RECONNECT_MILLIS = 600;
 
     private static final List<Key> KEYS = IntStream.range(0, 40)
             .mapToObj(number -> Key.of(ClusterScenario.CACHE.name(), "key-" + number))
@@ -48,7 +48,7 @@ public final class CutsScenario {
     private final World world;
     private final RandomGenerator random;
     private final Map<NodeId, Member> members = new LinkedHashMap<>();
-    private final Map<Long, Message> answers = new LinkedHashMap<>();
+    private final Map<Long, Message> replies = new LinkedHashMap<>();
     private final ClientEnvironment client;
     private long lastId;
 
@@ -59,7 +59,7 @@ public final class CutsScenario {
                 WorldSettings.DEFAULT,
                 environment -> factory.start(environment, plan(environment.id())),
                 transcript);
-        this.random = world.stream();
+        this.random = world.newRandom();
         int nodes = random.nextInt(REPLICAS, 6);
         for (int i = 0; i < nodes; i++) {
             String name = String.valueOf((char) ('a' + i));
@@ -68,7 +68,7 @@ public final class CutsScenario {
             world.addNode(id, name);
         }
         this.client =
-                world.addClient(Topology.idOf("~", 1), "client", (from, message) -> answers.put(message.id(), message));
+                world.addClient(Topology.idOf("~", 1), "client", (from, message) -> replies.put(message.id(), message));
     }
 
     private ChangeScenario.Plan plan(NodeId id) {
@@ -82,35 +82,36 @@ public final class CutsScenario {
     }
 
     /**
-     * Runs a seed once.
+     * Runs one seed.
      *
-     * @param isFollowed whether a {@link Follower} must be told of all changes as well
+     * @param hasConsumers whether to add a {@link SimulatedFeedConsumer}, which must receive every change
      */
     public static Outcome run(
-            long seed, boolean isFollowed, ChangeScenario.ClusterFactory factory, Transcript transcript) {
-        return new CutsScenario(seed, factory, transcript).run(isFollowed);
+            long seed, boolean hasConsumers, ChangeScenario.ClusterFactory factory, Transcript transcript) {
+        return new CutsScenario(seed, factory, transcript).run(hasConsumers);
     }
 
-    private Outcome run(boolean isFollowed) {
+    private Outcome run(boolean hasConsumers) {
         int cuts = random.nextInt(2, 7);
         String scenario = members.size() + " nodes, one of which is cut off " + cuts + " times";
-        world.note("world", "seed " + seed + ": " + scenario);
-        world.conditions(NetworkConditions.CALM);
+        world.log("world", "seed " + seed + ": " + scenario);
+        world.conditions(NetworkConditions.HEALTHY);
         world.startAll();
-        if (world.runUntil(this::isFounded, FOUNDING)) {
-            world.run(TO_KNOW_ONE_ANOTHER);
+        if (world.runUntil(this::isFounded, FOUNDING_TIMEOUT)) {
+            world.run(GOSSIP_WARMUP);
             List<NodeId> nodes = List.copyOf(members.keySet());
             NodeId node = nodes.get(random.nextInt(nodes.size()));
-            List<Follower> followers = isFollowed ? Follower.startAll(world, nodes, KEYS) : List.of();
+            List<SimulatedFeedConsumer> consumers =
+                    hasConsumers ? SimulatedFeedConsumer.startAll(world, nodes, KEYS) : List.of();
             for (int i = 0; i < cuts; i++) {
                 cutOff(node);
-                world.run(TO_SERVE_AGAIN);
+                world.run(RECOVERY_TIME);
                 nodes.forEach(this::requireService);
-                world.run(Duration.ofMillis(random.nextInt(LONGEST_QUIET_MILLIS)));
+                world.run(Duration.ofMillis(random.nextInt(MAX_QUIET_MILLIS)));
             }
-            followers.forEach(follower -> follower.end().forEach(world::violation));
+            consumers.forEach(consumer -> consumer.finishAndCheck().forEach(world::violation));
         } else {
-            world.violation(new Violation("a cluster is founded", "no ring after " + FOUNDING));
+            world.violation(new Violation("a cluster is founded", "no ring after " + FOUNDING_TIMEOUT));
         }
         return new Outcome(seed, scenario, world.violations(), world.digest(), world.counts());
     }
@@ -123,16 +124,16 @@ public final class CutsScenario {
     private void cutOff(NodeId node) {
         Set<NodeId> others = new LinkedHashSet<>(members.keySet());
         others.remove(node);
-        int ways = random.nextInt(4);
-        List<Runnable> ends = new ArrayList<>();
-        if (ways != 0) {
-            ends.add(world.cut(Set.of(node), others));
+        int directions = random.nextInt(4);
+        List<Runnable> undoActions = new ArrayList<>();
+        if (directions != 0) {
+            undoActions.add(world.cut(Set.of(node), others));
         }
-        if (ways != 1) {
-            ends.add(world.cut(others, Set.of(node)));
+        if (directions != 1) {
+            undoActions.add(world.cut(others, Set.of(node)));
         }
-        world.run(Duration.ofMillis(random.nextInt(LONGEST_CUT_MILLIS)));
-        ends.forEach(Runnable::run);
+        world.run(Duration.ofMillis(random.nextInt(MAX_CUT_MILLIS)));
+        undoActions.forEach(Runnable::run);
         for (NodeId other : others) {
             connect(node, other);
             connect(other, node);
@@ -141,14 +142,14 @@ public final class CutsScenario {
 
     private void connect(NodeId from, NodeId to) {
         world.after(
-                Duration.ofMillis(random.nextInt(LONGEST_TO_CONNECT_MILLIS)),
-                () -> world.look(from, process -> process.connected(to)));
+                Duration.ofMillis(random.nextInt(MAX_RECONNECT_MILLIS)),
+                () -> world.runInProcess(from, process -> process.connected(to)));
     }
 
     private void requireService(NodeId node) {
         Key key = KEYS.get(random.nextInt(KEYS.size()));
         byte[] value = "value".getBytes(StandardCharsets.UTF_8);
-        long deadline = client.clock().monotonicNanos() + ClusterScenario.CLIENT_PATIENCE.toNanos();
+        long deadline = client.clock().monotonicNanos() + ClusterScenario.CLIENT_TIMEOUT.toNanos();
         long epoch = world.ringEpoch();
         require(
                 node,
@@ -158,12 +159,12 @@ public final class CutsScenario {
 
     private void require(NodeId node, ClientRequest request) {
         client.network().send(node, request);
-        world.runUntil(() -> answers.containsKey(request.id()), ClusterScenario.CLIENT_PATIENCE);
-        Message answer = answers.remove(request.id());
-        if (!(answer instanceof ClientReply.One one) || one.result() instanceof ClientReply.Failed) {
+        world.runUntil(() -> replies.containsKey(request.id()), ClusterScenario.CLIENT_TIMEOUT);
+        Message reply = replies.remove(request.id());
+        if (!(reply instanceof ClientReply.One one) || one.result() instanceof ClientReply.Failed) {
             world.violation(new Violation(
-                    "a second after a cut has ended every node serves",
-                    world.names().of(node) + " answers " + answer));
+                    "every node serves requests one second after a cut ends",
+                    world.formatter().of(node) + " replied " + reply));
         }
     }
 }

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** A disk that does all as another does; those that do something else extend it. */
+/** A disk that forwards every method to another disk. Subclasses override methods to inject faults. */
 public abstract class ForwardingDisk implements Disk {
 
     private final Disk disk;
@@ -66,7 +66,7 @@ public abstract class ForwardingDisk implements Disk {
         return disk.path(name);
     }
 
-    /** A file of such a disk. */
+    /** An appender that forwards every method to another appender. */
     public abstract static class ForwardingAppender implements Appender {
 
         private final Appender file;

@@ -15,18 +15,19 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scenario in which nothing else can hide whether a replica that was away is brought up to date: one node is away while there are writes and no
- * reads; power is cut to all others when they have said that they keep what it missed; it returns over a lossy network. Then all owners must
- * become equal without any call (invariant 4). With processes that only keep hints it is proved of these, and with such as only compare what they
- * hold, of that.
+ * Verifies that a replica catches up after downtime without read repair (invariant 4).
+ *
+ * <p>One node is down while clients only write. In about half of the runs, the other nodes then lose power after
+ * storing their hints. The node returns, possibly over a lossy network, and all replicas must converge without client
+ * traffic. Disabling either hinted handoff or anti-entropy in the processes tests the other in isolation.
  */
 public final class HealingScenario {
 
-    private static final Duration TO_EQUALITY = Duration.ofMinutes(2);
-    private static final Duration LONGEST_RUN = Duration.ofMinutes(10);
+    private static final Duration CONVERGENCE_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(10);
 
-    /** All calls have ended by then, and what they left behind is on disk. */
-    private static final Duration AFTERMATH = Duration.ofSeconds(4);
+    /** Long enough for all writes to complete and for their hints to reach the disk. */
+    private static final Duration HINT_SYNC_WAIT = Duration.ofSeconds(4);
 
     private static final List<Key> KEYS = IntStream.range(0, 40)
             .mapToObj(number -> Key.of(ClusterScenario.CACHE.name(), "key-" + number))
@@ -41,7 +42,7 @@ public final class HealingScenario {
     private HealingScenario(long seed, ProcessFactory factory, Transcript transcript) {
         this.seed = seed;
         this.world = new World(seed, WorldSettings.DEFAULT, factory, transcript);
-        this.random = world.stream();
+        this.random = world.newRandom();
         this.topology = Topology.draw(random);
         this.loss = random.nextBoolean() ? 0 : random.nextDouble(0.3);
         for (Member member : topology.members()) {
@@ -51,44 +52,47 @@ public final class HealingScenario {
     }
 
     /**
-     * Runs a seed once.
+     * Runs one seed.
      *
-     * @param isFollowed whether a {@link Follower} must be told of all changes; its reads bring owners up to date too
+     * @param hasConsumers whether to add a {@link SimulatedFeedConsumer}, which must receive every change. Its reads
+     *     also repair replicas
      */
-    public static Outcome run(long seed, boolean isFollowed, ProcessFactory factory, Transcript transcript) {
-        return new HealingScenario(seed, factory, transcript).run(isFollowed);
+    public static Outcome run(long seed, boolean hasConsumers, ProcessFactory factory, Transcript transcript) {
+        return new HealingScenario(seed, factory, transcript).run(hasConsumers);
     }
 
-    private Outcome run(boolean isFollowed) {
+    private Outcome run(boolean hasConsumers) {
         List<NodeId> nodes = topology.ids();
-        NodeId absentee = nodes.get(random.nextInt(nodes.size()));
+        NodeId downNode = nodes.get(random.nextInt(nodes.size()));
         List<NodeId> others =
-                nodes.stream().filter(node -> !node.equals(absentee)).toList();
-        String scenario = topology + "; one away; " + Math.round(loss * 100) + "% of messages lost when it returns";
-        world.note("world", "seed " + seed + ": " + scenario);
+                nodes.stream().filter(node -> !node.equals(downNode)).toList();
+        String scenario =
+                topology + "; one node down; " + Math.round(loss * 100) + "% of messages lost when it returns";
+        world.log("world", "seed " + seed + ": " + scenario);
         world.startAll();
         world.run(Duration.ofSeconds(1));
-        List<Follower> followers = isFollowed ? Follower.startAll(world, nodes, KEYS) : List.of();
+        List<SimulatedFeedConsumer> consumers =
+                hasConsumers ? SimulatedFeedConsumer.startAll(world, nodes, KEYS) : List.of();
         write(nodes, "before");
         if (random.nextBoolean()) {
-            world.kill(absentee);
+            world.kill(downNode);
         } else {
-            world.crash(absentee);
+            world.crash(downNode);
         }
         world.run(Duration.ofSeconds(random.nextInt(3)));
         write(others, "meanwhile");
-        world.run(AFTERMATH);
+        world.run(HINT_SYNC_WAIT);
         if (random.nextBoolean()) {
             others.forEach(world::crash);
             world.run(Duration.ofMillis(random.nextInt(3_000)));
             others.forEach(world::start);
         }
-        world.conditions(NetworkConditions.CALM.withLoss(loss));
-        world.start(absentee);
+        world.conditions(NetworkConditions.HEALTHY.withLoss(loss));
+        world.start(downNode);
         world.run(Duration.ofSeconds(20));
         world.heal();
-        new Equality(world, topology::ring).await(TO_EQUALITY);
-        followers.forEach(follower -> follower.end().forEach(world::violation));
+        new ConvergenceCheck(world, topology::ring).await(CONVERGENCE_TIMEOUT);
+        consumers.forEach(consumer -> consumer.finishAndCheck().forEach(world::violation));
         return new Outcome(seed, scenario, world.violations(), world.digest(), world.counts());
     }
 
@@ -99,29 +103,29 @@ public final class HealingScenario {
                 name,
                 new History(),
                 new Writes(coordinators, name, 20 + random.nextInt(80)),
-                ClusterScenario.CLIENT_PATIENCE,
+                ClusterScenario.CLIENT_TIMEOUT,
                 () -> coordinators,
                 true);
         client.start();
-        if (!world.runUntil(client::isDone, LONGEST_RUN)) {
-            world.violation(new Violation("runs end", "the writes do not"));
+        if (!world.runUntil(client::isDone, RUN_TIMEOUT)) {
+            world.violation(new Violation("the run terminates", "the writes did not finish"));
         }
     }
 
-    private final class Writes implements Script {
+    private final class Writes implements ClientScript {
         private final List<NodeId> coordinators;
         private final String name;
-        private int left;
+        private int remaining;
 
-        Writes(List<NodeId> coordinators, String name, int left) {
+        Writes(List<NodeId> coordinators, String name, int remaining) {
             this.coordinators = coordinators;
             this.name = name;
-            this.left = left;
+            this.remaining = remaining;
         }
 
         @Override
         public @Nullable SimulatedCall next() {
-            if (left-- == 0) {
+            if (remaining-- == 0) {
                 return null;
             }
             NodeId coordinator = coordinators.get(random.nextInt(coordinators.size()));
@@ -130,7 +134,7 @@ public final class HealingScenario {
                     coordinator,
                     random.nextInt(4) == 0 ? Level.ONE : Level.QUORUM,
                     key,
-                    random.nextInt(4) == 0 ? new Delete() : new Put(name + "." + left, ClientRequest.TTL_NONE));
+                    random.nextInt(4) == 0 ? new Delete() : new Put(name + "." + remaining, ClientRequest.TTL_NONE));
         }
 
         @Override
@@ -139,6 +143,6 @@ public final class HealingScenario {
         }
 
         @Override
-        public void ended(SimulatedCall call, List<Result> results) {}
+        public void onComplete(SimulatedCall call, List<Result> results) {}
     }
 }

@@ -20,7 +20,7 @@ public final class History {
         return List.copyOf(operations);
     }
 
-    /** The operations of each key, keys in order. */
+    /** Returns the operations grouped by key, in key order. */
     Collection<List<Operation>> byKey() {
         Map<Key, List<Operation>> byKey = new TreeMap<>();
         for (Operation operation : operations) {

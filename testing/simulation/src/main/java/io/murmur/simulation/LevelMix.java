@@ -5,18 +5,20 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The levels of a run. The main ones are chosen so that reads meet writes; a share of weak ones, which few others meet, disturbs them.
+ * The consistency levels used in a run. Most requests use levels whose read and write quorums intersect, and a fraction
+ * use weak levels that interfere with them.
  *
- * @param weakShare of the calls, 0 to 1
- * @param looseShare of the writes, 0 to 1: at ANY, or sloppy at their level, so that hints count
+ * @param weakFraction the fraction of requests at ONE or LOCAL_ONE, from 0 to 1
+ * @param sloppyFraction the fraction of writes that count hints as acknowledgements (ANY or a sloppy quorum), from 0 to
+ *     1
  */
-record LevelMix(List<Level> writes, List<Level> reads, double weakShare, double looseShare) {
+record LevelMix(List<Level> writes, List<Level> reads, double weakFraction, double sloppyFraction) {
 
     private static final List<Level> WEAK = List.of(Level.ONE, Level.LOCAL_ONE);
 
-    /** A level and whether stand-ins may count. */
+    /** A consistency level, and whether acknowledgements from fallback nodes count towards it. */
     record WriteLevel(Level level, boolean sloppy) {
-        boolean isLoose() {
+        boolean countsHints() {
             return sloppy || level.equals(Level.ANY);
         }
     }
@@ -40,29 +42,29 @@ record LevelMix(List<Level> writes, List<Level> reads, double weakShare, double 
             new Pair(List.of(Level.EACH_QUORUM, Level.QUORUM), List.of(Level.LOCAL_QUORUM, Level.QUORUM)),
             new Pair(List.of(Level.ALL), List.of(Level.LOCAL_ONE)));
 
-    /** Majorities, which meet whatever the owners are: for a ring that changes. */
+    /** The levels for a changing ring: majorities, which intersect for any set of replicas. */
     static final LevelMix MAJORITIES = new LevelMix(
             List.of(Level.QUORUM, Level.QUORUM, Level.ALL), List.of(Level.QUORUM, Level.LOCAL_QUORUM), 0.1, 0);
 
     static LevelMix draw(RandomGenerator random, int regions) {
         List<Pair> pairs = regions == 1 ? IN_ONE_REGION : IN_TWO_REGIONS;
         Pair pair = pairs.get(random.nextInt(pairs.size()));
-        double weakShare = switch (random.nextInt(4)) {
+        double weakFraction = switch (random.nextInt(4)) {
             case 0 -> 0.25;
             case 1 -> 0.05;
             default -> 0;
         };
-        return new LevelMix(pair.writes(), pair.reads(), weakShare, 0);
+        return new LevelMix(pair.writes(), pair.reads(), weakFraction, 0);
     }
 
-    /** The same, and in every other run such a share of loose writes: where there are none, what they hide shows. */
-    LevelMix withLoose(double share, RandomGenerator random) {
-        return share > 0 && random.nextBoolean() ? new LevelMix(writes, reads, weakShare, share) : this;
+    /** Adds sloppy writes in about half of the runs. The other runs expose bugs that sloppy writes would mask. */
+    LevelMix withSloppyWrites(double fraction, RandomGenerator random) {
+        return fraction > 0 && random.nextBoolean() ? new LevelMix(writes, reads, weakFraction, fraction) : this;
     }
 
     WriteLevel write(RandomGenerator random) {
         Level level = pick(random, writes);
-        if (looseShare == 0 || random.nextDouble() >= looseShare) {
+        if (sloppyFraction == 0 || random.nextDouble() >= sloppyFraction) {
             return new WriteLevel(level, false);
         }
         return random.nextBoolean() ? new WriteLevel(Level.ANY, false) : new WriteLevel(level, true);
@@ -73,13 +75,13 @@ record LevelMix(List<Level> writes, List<Level> reads, double weakShare, double 
     }
 
     private Level pick(RandomGenerator random, List<Level> main) {
-        List<Level> from = random.nextDouble() < weakShare ? WEAK : main;
+        List<Level> from = random.nextDouble() < weakFraction ? WEAK : main;
         return from.get(random.nextInt(from.size()));
     }
 
     @Override
     public String toString() {
-        return "writes at " + writes + ", reads at " + reads + ", " + Math.round(weakShare * 100) + "% weak"
-                + (looseShare == 0 ? "" : ", " + Math.round(looseShare * 100) + "% of the writes loose");
+        return "writes at " + writes + ", reads at " + reads + ", " + Math.round(weakFraction * 100) + "% weak"
+                + (sloppyFraction == 0 ? "" : ", " + Math.round(sloppyFraction * 100) + "% sloppy writes");
     }
 }

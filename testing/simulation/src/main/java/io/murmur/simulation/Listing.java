@@ -5,9 +5,9 @@ import io.murmur.model.NodeId;
 import java.util.Set;
 
 /**
- * Keys of a cache as a node has listed them at QUORUM.
+ * The result of listing a cache's keys at QUORUM.
  *
- * @param invokedNanos true time at which it was asked
- * @param completedNanos true time at which it had told the last of them
+ * @param invokedNanos the simulated time of the request
+ * @param completedNanos the simulated time at which the last page was returned
  */
 record Listing(NodeId coordinator, String cache, Set<Key> keys, long invokedNanos, long completedNanos) {}

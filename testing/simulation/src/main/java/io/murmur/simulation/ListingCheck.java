@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Check of listed keys against the history: a key whose value was acknowledged by a majority before is in the list, and one whose deletion was is not (invariant 2).
- * Where anything else may have happened to a key meanwhile, nothing is said of it. Pure.
+ * Checks key listings against the history (invariant 2). A key must be listed if its last write was a put acknowledged
+ * by a majority, and must not be listed if it was such a delete. Skips keys whose state during the listing is
+ * ambiguous.
  */
 final class ListingCheck {
 
@@ -22,7 +23,7 @@ final class ListingCheck {
     private final History history;
     private final boolean areValuesEvicted;
 
-    /** @param areValuesEvicted whether values may go by themselves */
+    /** @param areValuesEvicted whether the cache evicts values */
     ListingCheck(History history, boolean areValuesEvicted) {
         this.history = history;
         this.areValuesEvicted = areValuesEvicted;
@@ -50,20 +51,21 @@ final class ListingCheck {
                     && MAJORITIES.contains(last.level())
                     && !last.sloppy()
                     && last.completedNanos() < listing.invokedNanos()
-                    && writes.stream().allMatch(other -> other.equals(last) || isOver(other, last, listing));
-            boolean isForGood = !(last.action() instanceof Put put)
+                    && writes.stream()
+                            .allMatch(other -> other.equals(last) || cannotAffectListing(other, last, listing));
+            boolean isPermanent = !(last.action() instanceof Put put)
                     || (put.timeToLiveMillis() == ClientRequest.TTL_NONE && !areValuesEvicted);
-            boolean isThere = last.action() instanceof Put;
-            if (isLast && isForGood && isThere != listing.keys().contains(key)) {
+            boolean shouldBeListed = last.action() instanceof Put;
+            if (isLast && isPermanent && shouldBeListed != listing.keys().contains(key)) {
                 violations.add(new Violation(
-                        "what is listed is what is there (invariant 2)",
-                        key + (isThere ? " is missing from " : " is in ") + listing + " after " + last));
+                        "key listings match acknowledged writes (invariant 2)",
+                        key + (shouldBeListed ? " is missing from " : " is in ") + listing + " after " + last));
             }
         }
     }
 
-    /** Whether a write has taken effect before another began, or began when the keys had been listed. */
-    private static boolean isOver(Operation write, Operation last, Listing listing) {
+    /** Returns whether {@code write} succeeded before {@code last} started, or started after the listing completed. */
+    private static boolean cannotAffectListing(Operation write, Operation last, Listing listing) {
         boolean isKnown = !(write.result() instanceof Failed);
         return (isKnown && write.precedes(last)) || write.invokedNanos() > listing.completedNanos();
     }

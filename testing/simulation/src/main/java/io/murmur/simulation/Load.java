@@ -6,47 +6,47 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Load of a run: what clients do, whatever goes wrong meanwhile, and what must hold of it. */
+/** The client workload of a simulation run, together with the checks on its history. */
 interface Load {
 
     /** Starts all clients. */
     void start();
 
-    /** Starts one that reads everything in the end, by way of these. */
-    void startAudit(List<NodeId> coordinators);
+    /** Starts a client that performs the final reads of all keys through the given coordinators. */
+    void startFinalReads(List<NodeId> coordinators);
 
-    /** Whether all that were started have done what they were to do. */
+    /** Returns whether all started clients have finished. */
     boolean isDone();
 
     /**
-     * When all is done.
+     * Checks the history after all clients have finished.
      *
-     * @param healedNanos true time at which all owners had become equal
+     * @param healedNanos the simulated time by which all replicas had converged
      */
     List<Violation> check(long healedNanos);
 
     /**
-     * Where it takes place.
+     * The simulation that a workload runs in.
      *
-     * @param random what is drawn before the run is drawn from it
-     * @param coordinators who may be asked, at any time
-     * @param levels draws the levels of plain calls
-     * @param quorums what a level guarantees of the owners that took part
-     * @param ringRests whether owners are the same all the time
+     * @param random generates the workload's parameters
+     * @param coordinators supplies the nodes that may currently receive requests
+     * @param levels generates the consistency levels of plain reads and writes
+     * @param quorums returns the quorum that an operation's level guarantees
+     * @param isRingFixed whether the ring stays the same throughout the run
      */
-    record Place(
+    record Context(
             long seed,
             World world,
             RandomGenerator random,
             Supplier<List<NodeId>> coordinators,
             Supplier<LevelMix> levels,
             Function<Operation, Quorum> quorums,
-            boolean ringRests,
+            boolean isRingFixed,
             ScenarioSettings settings) {}
 
-    /** Draws one. */
+    /** Creates a random workload. */
     @FunctionalInterface
-    interface Draw {
-        Load at(Place place);
+    interface Factory {
+        Load create(Context context);
     }
 }

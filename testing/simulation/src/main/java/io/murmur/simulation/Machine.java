@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** The state of a simulated host that outlives a crash (disk, clock skew, speed), and the process that runs on it. */
 final class Machine {
 
-    private final Port port;
+    private final SimulatedPort port;
     private final SimulatedDisk disk;
     private final RandomGenerator random;
     private long skewMillis;
@@ -17,15 +17,15 @@ final class Machine {
     private boolean isInstalled;
     private boolean isLost;
     private @Nullable Ring lastRing;
-    private @Nullable Life life;
+    private @Nullable Incarnation incarnation;
 
-    Machine(Port port, SimulatedDisk disk, RandomGenerator random) {
+    Machine(SimulatedPort port, SimulatedDisk disk, RandomGenerator random) {
         this.port = port;
         this.disk = disk;
         this.random = random;
     }
 
-    Port port() {
+    SimulatedPort port() {
         return port;
     }
 
@@ -39,8 +39,8 @@ final class Machine {
 
     /** Returns the running process, or null while the machine is down. */
     @Nullable
-    Life life() {
-        return life;
+    Incarnation incarnation() {
+        return incarnation;
     }
 
     /** Makes a spare machine part of the cluster. */
@@ -62,23 +62,23 @@ final class Machine {
         return isLost;
     }
 
-    void begin(Life process) {
+    void start(Incarnation process) {
         install();
-        life = process;
+        incarnation = process;
     }
 
     /** Ends the running process, if there is one. */
     void end(long nowNanos) {
-        if (life != null) {
-            life.end();
-            life = null;
+        if (incarnation != null) {
+            incarnation.end();
+            incarnation = null;
         }
         downSinceNanos = nowNanos;
     }
 
     /** Returns whether the machine has been down since {@code nanos} or longer. */
     boolean isDownSince(long nanos) {
-        return life == null && downSinceNanos <= nanos;
+        return incarnation == null && downSinceNanos <= nanos;
     }
 
     /** Records the ring that the process uses, and returns whether it is another object than at the previous call. */

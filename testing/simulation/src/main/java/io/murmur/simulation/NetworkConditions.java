@@ -1,14 +1,14 @@
 package io.murmur.simulation;
 
 /**
- * Conditions of the network between nodes just now.
+ * The loss, duplication and latency of the simulated network.
  *
- * @param loss share of messages between nodes that vanish, 0 to 1
- * @param duplication share of messages between nodes that arrive twice
- * @param minDelayMicros the least time on the way
- * @param maxDelayMicros the most time on the way, but for stragglers; messages overtake one another within these bounds
- * @param stragglers share of messages that take up to {@code maxStragglerMicros}
- * @param maxStragglerMicros the most time any message is on the way
+ * @param loss the fraction of messages between nodes that are lost, from 0 to 1
+ * @param duplication the fraction of messages between nodes that arrive twice
+ * @param minDelayMicros the minimum latency
+ * @param maxDelayMicros the maximum latency, except for stragglers. Random latencies reorder messages
+ * @param stragglers the fraction of messages that take up to {@code maxStragglerMicros}
+ * @param maxStragglerMicros the maximum latency of any message
  */
 public record NetworkConditions(
         double loss,
@@ -18,8 +18,8 @@ public record NetworkConditions(
         double stragglers,
         long maxStragglerMicros) {
 
-    /** A quiet data centre. */
-    public static final NetworkConditions CALM = new NetworkConditions(0, 0, 100, 800, 0.002, 20_000);
+    /** A healthy data centre network, without loss or duplication. */
+    public static final NetworkConditions HEALTHY = new NetworkConditions(0, 0, 100, 800, 0.002, 20_000);
 
     public NetworkConditions {
         if (minDelayMicros < 0 || maxDelayMicros < minDelayMicros || maxStragglerMicros < maxDelayMicros) {
@@ -28,18 +28,18 @@ public record NetworkConditions(
         }
     }
 
-    public NetworkConditions withLoss(double share) {
+    public NetworkConditions withLoss(double fraction) {
         return new NetworkConditions(
-                share, duplication, minDelayMicros, maxDelayMicros, stragglers, maxStragglerMicros);
+                fraction, duplication, minDelayMicros, maxDelayMicros, stragglers, maxStragglerMicros);
     }
 
-    public NetworkConditions withDuplication(double share) {
-        return new NetworkConditions(loss, share, minDelayMicros, maxDelayMicros, stragglers, maxStragglerMicros);
+    public NetworkConditions withDuplication(double fraction) {
+        return new NetworkConditions(loss, fraction, minDelayMicros, maxDelayMicros, stragglers, maxStragglerMicros);
     }
 
-    public NetworkConditions withDelays(long delayMicros, double shareOfStragglers, long stragglerMicros) {
+    public NetworkConditions withDelays(long delayMicros, double stragglerFraction, long stragglerMicros) {
         return new NetworkConditions(
-                loss, duplication, minDelayMicros, minDelayMicros + delayMicros, shareOfStragglers, stragglerMicros);
+                loss, duplication, minDelayMicros, minDelayMicros + delayMicros, stragglerFraction, stragglerMicros);
     }
 
     public NetworkConditions withDelaysOf(NetworkConditions other) {

@@ -15,21 +15,21 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The world as one life of one simulated node sees it. After the node's crash none of it does anything any more: the next life gets
- * seams of its own, over the same disk.
+ * The simulated resources of one process. They stop working when the process exits. After a restart, the node gets a
+ * new environment with the same disk.
  *
- * @param id the node's, the same in all its lives
- * @param clock wall time with the node's skew and jumps; monotonic time with an origin of this life's own
- * @param network to nodes and clients
- * @param disk the node's; what was synced outlives a crash
- * @param shards event loops, as many as a process may want: what comes from the network is a task of the first
- * @param control the loop of what goes on once for the whole node
- * @param log the commit log's thread: one task at a time, each taking as long as an fsync
- * @param background the pool for table reads, flushes and compactions: tasks may overtake one another
- * @param random the life's own stream
- * @param fatal ends this life at once, by throwing out of the current task; the node is started again later
- * @param liveness the belief that lags behind the facts
- * @param ring the current ring
+ * @param id the node's ID, which is stable across restarts
+ * @param clock wall time with the node's skew and jumps, and monotonic time with a per-process origin
+ * @param network sends messages to nodes and clients
+ * @param disk the node's disk, on which synced data survives a crash
+ * @param shards the available event loops. Messages arrive on the first
+ * @param control the event loop for node-wide tasks
+ * @param log the commit log thread, on which each task takes as long as an fsync
+ * @param background the pool for SSTable reads, flushes and compactions, which may reorder tasks
+ * @param random the random generator of this process
+ * @param fatal terminates the process by throwing from the current task. The node restarts later
+ * @param liveness a failure detector that notices crashes and network cuts after a delay
+ * @param ring supplies the current ring
  */
 public record NodeEnvironment(
         NodeId id,
@@ -55,15 +55,15 @@ public record NodeEnvironment(
         return shard().timers();
     }
 
-    /** The same with another disk, one that makes a planted mistake. */
-    public NodeEnvironment withDisk(Disk another) {
+    /** Returns a copy with a different disk, for injecting a mutant. */
+    public NodeEnvironment withDisk(Disk replacement) {
         return new NodeEnvironment(
-                id, clock, network, another, shards, control, log, background, random, fatal, liveness, ring);
+                id, clock, network, replacement, shards, control, log, background, random, fatal, liveness, ring);
     }
 
-    /** The same with another network, one that makes a planted mistake. */
-    public NodeEnvironment withNetwork(Network another) {
+    /** Returns a copy with a different network, for injecting a mutant. */
+    public NodeEnvironment withNetwork(Network replacement) {
         return new NodeEnvironment(
-                id, clock, another, disk, shards, control, log, background, random, fatal, liveness, ring);
+                id, clock, replacement, disk, shards, control, log, background, random, fatal, liveness, ring);
     }
 }

@@ -1,6 +1,9 @@
 package io.murmur.simulation;
 
-/** Exception out of {@link io.murmur.cluster.Fatal#stop}, which does not return to the failed work; caught by the world alone. */
+/**
+ * Thrown by the simulated {@link io.murmur.cluster.Fatal#stop} to abort the current task. Only the simulator catches
+ * it.
+ */
 final class NodeStopped extends Error {
 
     private static final long serialVersionUID = 1L;

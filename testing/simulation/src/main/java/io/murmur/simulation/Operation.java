@@ -8,13 +8,14 @@ import io.murmur.protocol.Failure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operation of a client on one key, and what it knows came of it. A call of several keys is as many operations.
+ * A client operation on one key, with the result that the client observed. A multi-key request is recorded as one
+ * operation per key.
  *
- * @param client who, for people
- * @param coordinator whom it asked
- * @param sloppy whether it asked for a sloppy quorum
- * @param invokedNanos true time at which the request was sent
- * @param completedNanos true time at which the client knew the result, or gave up
+ * @param client the client's display name
+ * @param coordinator the node that received the first attempt
+ * @param sloppy whether the client allowed a sloppy quorum
+ * @param invokedNanos the simulated time at which the request was sent
+ * @param completedNanos the simulated time at which the client received the result or timed out
  */
 public record Operation(
         String client,
@@ -27,51 +28,53 @@ public record Operation(
         long completedNanos,
         Result result) {
 
-    /** What was asked. */
+    /** The requested read or write. */
     public sealed interface Action {}
 
     public record Get() implements Action {}
 
     /**
-     * @param value unique in the history
-     * @param timeToLiveMillis or {@link io.murmur.protocol.ClientRequest#TTL_NONE}
+     * A write of a value.
+     *
+     * @param value the value, which is unique in the history
+     * @param timeToLiveMillis the TTL, or {@link io.murmur.protocol.ClientRequest#TTL_NONE}
      */
     public record Put(String value, long timeToLiveMillis) implements Action {}
 
     public record Delete() implements Action {}
 
-    /** What came of it. */
+    /** The result that the client observed. */
     public sealed interface Result {}
 
     /**
-     * A read is done.
+     * A successful read.
      *
-     * @param value null when there is none
-     * @param seen the version the answer rests on, null when no owner asked held any cell
+     * @param value the value, or null if the key was absent
+     * @param seen the version of the cell that was read, or null if no queried replica had a cell
      */
     public record Read(@Nullable String value, @Nullable Version seen) implements Result {}
 
     /**
-     * A write is acknowledged.
+     * An acknowledged write.
      *
-     * @param version null when a whole cache was cleared: each key has its own
-     * @param standIns how many of those that acknowledged it hold it for owners that are away
+     * @param version the written version, or null for a cache clear, whose version differs between keys
+     * @param hintedAcks the number of acknowledgements from fallback nodes that stored a hint
      */
-    public record Written(@Nullable Version version, int standIns) implements Result {}
+    public record Written(@Nullable Version version, int hintedAcks) implements Result {}
 
     /**
-     * Not done, or unknown.
+     * An operation that failed or whose outcome is unknown.
      *
-     * @param why the failure's name, or {@code no answer}
+     * @param reason the failure's name, or {@code no reply}
      */
-    public record Failed(String why, Failure.Effect effect) implements Result {}
+    public record Failed(String reason, Failure.Effect effect) implements Result {}
 
-    /** Whether this was over before that began. */
+    /** Returns whether this operation completed before {@code that} started. */
     boolean precedes(Operation that) {
         return completedNanos < that.invokedNanos;
     }
 
-    /** The version an acknowledged write has or a read rests on; null when the operation failed or found nothing. */
+    /** Returns the version that was written or read, or null for a failure, a clear, or a read that found no cell. */
     @Nullable
     Version version() {
         return switch (result) {
@@ -85,16 +88,16 @@ public record Operation(
         return result instanceof Written;
     }
 
-    /** How many stand-ins were counted in the place of owners. */
-    int standIns() {
-        return result instanceof Written written ? written.standIns() : 0;
+    /** Returns the number of acknowledgements that came from fallback nodes. */
+    int hintedAcks() {
+        return result instanceof Written written ? written.hintedAcks() : 0;
     }
 
     boolean isDone() {
         return !(result instanceof Failed);
     }
 
-    /** The value a put was to write; null for what is no put. */
+    /** Returns the value of a put, or null for other actions. */
     @Nullable
     String valueToPut() {
         return action instanceof Put put ? put.value() : null;

@@ -8,95 +8,95 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Check that the order of versions is the order of time, where quorums meet. Pure.
+ * Checks that version order matches real-time order for operations whose quorums intersect.
  *
- * <p>Take two operations on one key, the first over before the second began, at levels whose quorums have an owner in common. Then the
- * second's version must not be below the first's:
- *
+ * <p>If one operation on a key completes before another starts and their quorums share a replica, the second must not
+ * have a lower version. A lower version means:
  * <ul>
- *   <li>write, read: or an acknowledged write was not read (invariants 1 and 2)
- *   <li>read, read: or reads went back in time (invariant 3)
- *   <li>write, write and read, write: or the second was acknowledged and is never seen, because its version loses (invariants 2 and 6)
+ *   <li>for a read after a write, that an acknowledged write was missed (invariants 1 and 2)
+ *   <li>for a read after a read, that reads are not monotonic (invariant 3)
+ *   <li>for a write after a read or write, that it was acknowledged but is never visible (invariants 2 and 6)
  * </ul>
  *
- * <p>But a deletion, or a value that has expired, is forgotten when it is old enough (invariant 5); then a read rests on nothing.
+ * <p>As an exception, a read may find no version once a tombstone or expired value is old enough to be purged
+ * (invariant 5).
  *
- * <p>And, whatever the versions say, a read must not return what had been overwritten: a value whose write was acknowledged before
- * another began that was itself acknowledged before the read began, all of them at levels that meet.
+ * <p>Regardless of versions, a read must not return an overwritten value. A value is overwritten if a second write
+ * started after it was acknowledged and completed before the read started, all with intersecting quorums.
  *
- * <p>Nor may it return a value at a version above that of its own write if a write in between was acknowledged by owners that every
- * majority meets: a value is accepted anew by majorities alone, and for that it must have been the greatest there. Of two writes that went on at the same
- * time either may be the last: one that its client has sent again may be stamped above the other while it goes on. But once that was read, it stays.
+ * <p>A value that is restamped must not jump over a write whose quorum intersects every majority, because only the
+ * newest value of a majority is accepted again. Concurrent writes are exempt, since a retry may be restamped above the
+ * other write, but their order is final once a read has observed it.
  */
 final class OrderCheck {
 
     private final Function<Operation, Quorum> quorums;
-    private final Function<Operation, String> words;
+    private final Function<Operation, String> formatter;
     private final Duration purgeAfter;
     private final boolean areValuesEvicted;
 
     /**
-     * @param quorums what each operation's level guarantees
-     * @param purgeAfter how old the dead must be, at least, to be forgotten
-     * @param areValuesEvicted whether values may go by themselves
-     * @param words how operations are described to people
+     * @param quorums returns the quorum that an operation's level guarantees
+     * @param purgeAfter the minimum age at which tombstones and expired values are purged
+     * @param areValuesEvicted whether the cache evicts values
+     * @param formatter formats an operation for violation reports
      */
     OrderCheck(
             Function<Operation, Quorum> quorums,
             Duration purgeAfter,
             boolean areValuesEvicted,
-            Function<Operation, String> words) {
+            Function<Operation, String> formatter) {
         this.quorums = quorums;
         this.purgeAfter = purgeAfter;
         this.areValuesEvicted = areValuesEvicted;
-        this.words = words;
+        this.formatter = formatter;
     }
 
-    /** The operation and what is known of its owners. */
-    private record Placed(Operation operation, Quorum quorum) {
-        boolean precedesAndMeets(Placed later) {
-            return operation.precedes(later.operation) && quorum.meets(later.quorum);
+    /** An operation and the quorum that its level guarantees. */
+    private record QuorumOperation(Operation operation, Quorum quorum) {
+        boolean precedesAndIntersects(QuorumOperation later) {
+            return operation.precedes(later.operation) && quorum.intersects(later.quorum);
         }
     }
 
     List<Violation> check(History history) {
         List<Violation> violations = new ArrayList<>();
         for (List<Operation> operations : history.byKey()) {
-            List<Placed> done = operations.stream()
+            List<QuorumOperation> done = operations.stream()
                     .filter(Operation::isDone)
-                    .map(operation -> new Placed(operation, quorums.apply(operation)))
+                    .map(operation -> new QuorumOperation(operation, quorums.apply(operation)))
                     .toList();
-            checkVersions(done, operations, new Forgetting(operations, purgeAfter, areValuesEvicted), violations);
+            checkVersions(done, operations, new PurgeRules(operations, purgeAfter, areValuesEvicted), violations);
             checkOverwritten(done, violations);
         }
         return violations;
     }
 
     private void checkVersions(
-            List<Placed> done, List<Operation> all, Forgetting forgetting, List<Violation> violations) {
-        for (Placed later : done) {
-            if (isClearedMeanwhile(all, later.operation)) {
+            List<QuorumOperation> done, List<Operation> all, PurgeRules purgeRules, List<Violation> violations) {
+        for (QuorumOperation later : done) {
+            if (overlapsClear(all, later.operation)) {
                 continue;
             }
-            Placed worst = null;
-            for (Placed earlier : done) {
-                if (earlier.precedesAndMeets(later)
-                        && isBelow(later.operation, earlier.operation)
-                        && !forgetting.mayExplain(earlier.operation, later.operation)
-                        && (worst == null || isBelow(worst.operation, earlier.operation))) {
+            QuorumOperation worst = null;
+            for (QuorumOperation earlier : done) {
+                if (earlier.precedesAndIntersects(later)
+                        && hasLowerVersion(later.operation, earlier.operation)
+                        && !purgeRules.mayExplain(earlier.operation, later.operation)
+                        && (worst == null || hasLowerVersion(worst.operation, earlier.operation))) {
                     worst = earlier;
                 }
             }
             if (worst != null) {
                 violations.add(new Violation(
-                        promise(worst.operation, later.operation),
-                        words.apply(worst.operation) + ", then " + words.apply(later.operation)));
+                        violatedInvariant(worst.operation, later.operation),
+                        formatter.apply(worst.operation) + ", then " + formatter.apply(later.operation)));
             }
         }
     }
 
-    /** Whether a clear of the cache went on at the same time as a write: it may have taken the write with all that was older, whatever their order. */
-    private static boolean isClearedMeanwhile(List<Operation> all, Operation write) {
+    /** Returns whether a cache clear was concurrent with {@code write}, and so may have removed it. */
+    private static boolean overlapsClear(List<Operation> all, Operation write) {
         return write.isAcknowledgedWrite()
                 && all.stream()
                         .anyMatch(other -> other.action() instanceof Operation.Delete
@@ -105,14 +105,14 @@ final class OrderCheck {
                                 && !write.precedes(other));
     }
 
-    private static boolean isBelow(Operation later, Operation earlier) {
+    private static boolean hasLowerVersion(Operation later, Operation earlier) {
         Version before = earlier.version();
         Version after = later.version();
-        boolean isOfNoVersion = after == null && later.isAcknowledgedWrite();
-        return before != null && !isOfNoVersion && (after == null || before.isAfter(after));
+        boolean isClear = after == null && later.isAcknowledgedWrite();
+        return before != null && !isClear && (after == null || before.isAfter(after));
     }
 
-    private static String promise(Operation earlier, Operation later) {
+    private static String violatedInvariant(Operation earlier, Operation later) {
         if (later.isAcknowledgedWrite()) {
             return "an acknowledged write is not lost to an earlier one (invariants 2, 6)";
         }
@@ -121,65 +121,68 @@ final class OrderCheck {
                 : "reads never go back in time (invariant 3)";
     }
 
-    private void checkOverwritten(List<Placed> done, List<Violation> violations) {
-        List<Placed> writes = done.stream()
-                .filter(placed -> placed.operation.isAcknowledgedWrite())
+    private void checkOverwritten(List<QuorumOperation> done, List<Violation> violations) {
+        List<QuorumOperation> writes = done.stream()
+                .filter(entry -> entry.operation.isAcknowledgedWrite())
                 .toList();
-        for (Placed read : done) {
+        for (QuorumOperation read : done) {
             if (!(read.operation.result() instanceof Operation.Read result) || result.value() == null) {
                 continue;
             }
-            Placed written = find(writes, result.value());
+            QuorumOperation written = find(writes, result.value());
             if (written == null) {
                 continue;
             }
-            for (Placed over : writes) {
-                if (written.precedesAndMeets(over) && over.precedesAndMeets(read)) {
+            for (QuorumOperation overwrite : writes) {
+                if (written.precedesAndIntersects(overwrite) && overwrite.precedesAndIntersects(read)) {
                     violations.add(new Violation(
-                            "what was overwritten or deleted does not come back (invariants 2, 5)",
-                            words.apply(written.operation) + ", then " + words.apply(over.operation) + ", then "
-                                    + words.apply(read.operation)));
+                            "overwritten or deleted values never reappear (invariants 2, 5)",
+                            formatter.apply(written.operation) + ", then " + formatter.apply(overwrite.operation)
+                                    + ", then " + formatter.apply(read.operation)));
                     break;
                 }
-                if (isBetween(over, written.operation.version(), result.seen())
-                        && (!isConcurrent(written, over) || isReadBetween(done, written, over, read))) {
+                if (isBetween(overwrite, written.operation.version(), result.seen())
+                        && (!isConcurrent(written, overwrite) || isReadBetween(done, written, overwrite, read))) {
                     violations.add(new Violation(
-                            "a value that is accepted anew hides no acknowledged write",
-                            words.apply(written.operation) + ", then " + words.apply(over.operation) + ", then "
-                                    + words.apply(read.operation)));
+                            "a restamped value hides no acknowledged write",
+                            formatter.apply(written.operation) + ", then " + formatter.apply(overwrite.operation)
+                                    + ", then " + formatter.apply(read.operation)));
                     break;
                 }
             }
         }
     }
 
-    private static boolean isConcurrent(Placed one, Placed other) {
+    private static boolean isConcurrent(QuorumOperation one, QuorumOperation other) {
         return !one.operation.precedes(other.operation) && !other.operation.precedes(one.operation);
     }
 
-    /** Whether somebody has read what was written over, when both were written and before this read. */
-    private static boolean isReadBetween(List<Placed> done, Placed written, Placed over, Placed read) {
+    /**
+     * Returns whether a client read the overwriting value after both writes completed and before {@code read} started.
+     */
+    private static boolean isReadBetween(
+            List<QuorumOperation> done, QuorumOperation written, QuorumOperation overwrite, QuorumOperation read) {
         return done.stream()
                 .anyMatch(each -> each.operation.result() instanceof Operation.Read seen
                         && seen.value() != null
-                        && seen.value().equals(over.operation.valueToPut())
+                        && seen.value().equals(overwrite.operation.valueToPut())
                         && written.operation.precedes(each.operation)
-                        && over.operation.precedes(each.operation)
+                        && overwrite.operation.precedes(each.operation)
                         && each.operation.precedes(read.operation));
     }
 
-    private static boolean isBetween(Placed write, @Nullable Version lower, @Nullable Version upper) {
+    private static boolean isBetween(QuorumOperation write, @Nullable Version lower, @Nullable Version upper) {
         Version version = write.operation.version();
         return version != null
                 && lower != null
                 && upper != null
                 && version.isAfter(lower)
                 && upper.isAfter(version)
-                && write.quorum.meetsMajorities();
+                && write.quorum.intersectsEveryMajority();
     }
 
-    private static @Nullable Placed find(List<Placed> writes, String value) {
-        for (Placed write : writes) {
+    private static @Nullable QuorumOperation find(List<QuorumOperation> writes, String value) {
+        for (QuorumOperation write : writes) {
             if (value.equals(write.operation.valueToPut())) {
                 return write;
             }

@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Outcome of one run of one seed.
+ * The result of simulating one seed.
  *
- * @param scenario what was drawn, for people
- * @param violations empty when all promises held
- * @param digest equal for every run of the seed, or the code under test depends on more than the seed
- * @param counts how often what happened, by name: {@code reads done}, {@code writes failed: timeout}, {@code crashes} and so on
+ * @param scenario a description of the generated topology, workload and faults
+ * @param violations the invariant violations, empty if the run passed
+ * @param digest a hash of all events, which differs between runs of a seed only if the code is nondeterministic
+ * @param counts event counters, such as {@code reads done}, {@code writes failed: timeout} and {@code crashes}
  */
 public record Outcome(
         long seed, String scenario, List<Violation> violations, long digest, SortedMap<String, Integer> counts) {
 
-    public int count(String what) {
-        return counts.getOrDefault(what, 0);
+    public int count(String name) {
+        return counts.getOrDefault(name, 0);
     }
 }

@@ -9,48 +9,50 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes at levels. The history is checked for invariants 1, 2, 3, 5 and 6, that all that was acknowledged is there, and that no
- * value was invented or came back.
+ * A workload of non-atomic reads and writes at various consistency levels. Checks the history for invariants 1, 2, 3, 5
+ * and 6, for lost acknowledged writes, and for values that were never written or were resurrected.
  */
 final class PlainLoad implements Load {
 
-    /** One seed in so many has a crowd besides. */
-    private static final int CROWD_EVERY = 4;
+    /** One in this many seeds adds bursts of requests for a hot key. */
+    private static final int BURST_SEED_INTERVAL = 4;
 
-    private static final int CROWD_AT = 2;
-    private static final int CROWD = 12;
+    private static final int BURST_SEED_OFFSET = 2;
+    private static final int BURST_CLIENTS = 12;
 
-    /** One seed in so many has caches cleared now and then. */
-    private static final int CLEARS_EVERY = 3;
+    /** One in this many seeds includes cache clears. */
+    private static final int CLEAR_SEED_INTERVAL = 3;
 
-    private static final double CLEARS = 0.02;
+    private static final double CLEAR_FRACTION = 0.02;
 
-    /** For clients that keep what they have read: what is written often is not old for long. */
+    /** Rarely written keys for runs with client-side caching. Frequent writes would mask a missed invalidation. */
     private static final int QUIET_KEYS = 20;
 
-    private final Place place;
+    private final Context context;
     private final Workload workload;
     private final History history = new History();
     private final List<SimulatedClient> clients = new ArrayList<>();
-    private final Lister lister;
-    private final List<Follower> followers = new ArrayList<>();
-    private @Nullable KeptReads keptReads;
+    private final KeyListingClient lister;
+    private final List<SimulatedFeedConsumer> consumers = new ArrayList<>();
+    private @Nullable CachingClients cachingClients;
 
-    PlainLoad(Place place) {
-        this.place = place;
+    PlainLoad(Context context) {
+        this.context = context;
         this.workload = Workload.draw(
-                place.random(),
-                place.coordinators(),
-                place.levels().get(),
+                context.random(),
+                context.coordinators(),
+                context.levels().get(),
                 ClusterScenario.CACHE.name(),
-                ClusterScenario.coldCache(place.seed()),
-                place.settings().areReadsKept() ? QUIET_KEYS : 0,
-                place.settings().areCachesCleared() && place.seed() % CLEARS_EVERY == 1 ? CLEARS : 0);
-        this.lister = new Lister(
-                place.world(),
+                ClusterScenario.coldCache(context.seed()),
+                context.settings().hasClientCaching() ? QUIET_KEYS : 0,
+                context.settings().areCachesCleared() && context.seed() % CLEAR_SEED_INTERVAL == 1
+                        ? CLEAR_FRACTION
+                        : 0);
+        this.lister = new KeyListingClient(
+                context.world(),
                 workload.keys().stream().map(Key::cache).distinct().toList(),
-                place.coordinators(),
-                place.world().stream());
+                context.coordinators(),
+                context.world().newRandom());
     }
 
     @Override
@@ -58,53 +60,54 @@ final class PlainLoad implements Load {
         lister.start();
         for (int number = 1; number <= workload.clients(); number++) {
             String name = "client-" + number;
-            start(name, workload.script(name, place.world().stream()));
+            start(name, workload.script(name, context.world().newRandom()));
         }
-        if (place.seed() % CROWD_EVERY == CROWD_AT) {
-            startCrowd();
+        if (context.seed() % BURST_SEED_INTERVAL == BURST_SEED_OFFSET) {
+            startBurstClients();
         }
-        if (place.settings().areReadsKept()) {
-            World world = place.world();
-            keptReads = new KeptReads(world, workload.keys(), place.coordinators(), history, world.stream());
-            keptReads.start();
+        if (context.settings().hasClientCaching()) {
+            World world = context.world();
+            cachingClients =
+                    new CachingClients(world, workload.keys(), context.coordinators(), history, world.newRandom());
+            cachingClients.start();
         }
-        followers.addAll(Follower.startAll(place, workload.keys(), history::add));
+        consumers.addAll(SimulatedFeedConsumer.startAll(context, workload.keys(), history::add));
     }
 
-    private void startCrowd() {
-        World world = place.world();
-        for (int number = 1; number <= CROWD; number++) {
+    private void startBurstClients() {
+        World world = context.world();
+        for (int number = 1; number <= BURST_CLIENTS; number++) {
             String name = "crowd-" + number;
             start(
                     name,
-                    new Crowd(
+                    new HotKeyBursts(
                             name,
                             workload.hotKeys().get(0),
                             workload.levels(),
-                            place.coordinators(),
+                            context.coordinators(),
                             world::nowNanos,
-                            world.stream()));
+                            world.newRandom()));
         }
     }
 
     @Override
-    public void startAudit(List<NodeId> coordinators) {
+    public void startFinalReads(List<NodeId> coordinators) {
         lister.stop();
-        World world = place.world();
-        world.countOfProcesses();
-        start("auditor", new Audit(world, coordinators, workload.keys(), world.stream()));
+        World world = context.world();
+        world.collectProcessCounters();
+        start("auditor", new FinalReads(world, coordinators, workload.keys(), world.newRandom()));
     }
 
-    private void start(String name, Script script) {
+    private void start(String name, ClientScript script) {
         SimulatedClient client = new SimulatedClient(
-                place.world(),
+                context.world(),
                 Topology.idOf("~", clients.size() + 1),
                 name,
                 history,
                 script,
-                ClusterScenario.CLIENT_PATIENCE,
-                place.coordinators(),
-                place.settings().isSentAgain());
+                ClusterScenario.CLIENT_TIMEOUT,
+                context.coordinators(),
+                context.settings().allowsRetries());
         clients.add(client);
         client.start();
     }
@@ -116,24 +119,24 @@ final class PlainLoad implements Load {
 
     @Override
     public List<Violation> check(long healedNanos) {
-        if (keptReads != null) {
-            keptReads.end();
+        if (cachingClients != null) {
+            cachingClients.end();
         }
-        Function<Operation, String> words = place.world().names()::of;
-        Duration purgeAfter = place.settings().purgeAfter();
-        boolean areEvicted = place.settings().areValuesEvicted();
+        Function<Operation, String> formatter = context.world().formatter()::of;
+        Duration purgeAfter = context.settings().purgeAfter();
+        boolean areEvicted = context.settings().areValuesEvicted();
         List<Violation> violations = new ArrayList<>();
-        violations.addAll(new OrderCheck(place.quorums(), purgeAfter, areEvicted, words).check(history));
+        violations.addAll(new OrderCheck(context.quorums(), purgeAfter, areEvicted, formatter).check(history));
         violations.addAll(new ValueCheck(
                         ClusterScenario.MAX_CLOCK_DRIFT,
                         Duration.ofNanos(1_000 * FaultSchedule.MAX_STRAGGLER_MICROS),
                         areEvicted,
-                        words)
+                        formatter)
                 .check(history));
-        followers.forEach(follower -> violations.addAll(follower.end()));
+        consumers.forEach(consumer -> violations.addAll(consumer.finishAndCheck()));
         violations.addAll(new ListingCheck(history, areEvicted).check(lister.listings()));
-        if (place.ringRests()) {
-            violations.addAll(new PresenceCheck(healedNanos, purgeAfter, areEvicted, words).check(history));
+        if (context.isRingFixed()) {
+            violations.addAll(new LostWriteCheck(healedNanos, purgeAfter, areEvicted, formatter).check(history));
         }
         return violations;
     }

@@ -1,14 +1,14 @@
 package io.murmur.simulation;
 
-/** Factory of a node's process: at first, and after each crash over what the disk then holds. */
+/** Creates a node's process, at the first start and at every restart. */
 @FunctionalInterface
 public interface ProcessFactory {
 
     /**
-     * Assembles a process on these seams; recovery happens in here, at one moment of simulated time.
+     * Creates a process and recovers its state from the disk. Takes no simulated time.
      *
-     * @throws java.io.IOException when the disk does not let it: the node stays down and is started again later
-     * @throws Exception any other is a violation
+     * @throws java.io.IOException if a disk fault prevents the start. The simulator retries later
+     * @throws Exception on any other failure, which is reported as a violation
      */
     SimulatedProcess start(NodeEnvironment environment) throws Exception;
 }

@@ -11,31 +11,31 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Guarantees of a level about the owners that took part in a call: at least so many in all, and at least so many in each region.
- * Written anew from the levels' definition, so that coordinators are not checked by their own arithmetic. Pure.
+ * The minimum number of replicas that a consistency level involves in an operation, in total and per region.
+ * Implemented independently of the coordinator, so that the checks do not share its bugs.
  *
- * @param owners all owners of the key, by region
- * @param inAll took part, wherever they are
- * @param inRegion took part, by region; regions that are not in it may have none
+ * @param owners the number of replicas of the key in each region
+ * @param total the minimum number of participating replicas across all regions
+ * @param perRegion the minimum number of participating replicas per region, 0 for regions that are not listed
  */
-record Quorum(Map<String, Integer> owners, int inAll, Map<String, Integer> inRegion) {
+record Quorum(Map<String, Integer> owners, int total, Map<String, Integer> perRegion) {
 
-    /**
-     * @param replicas owners of each key in each region, by the cache's settings
-     */
+    /** @param replicas the cache's replication factor per region */
     static Quorum of(Operation operation, Ring ring, int replicas) {
         return of(operation.level(), operation.key(), operation.coordinator(), ring, replicas)
-                .without(operation.standIns());
+                .without(operation.hintedAcks());
     }
 
-    /** When so many of those that took part were no owners: of which region, nobody said. */
-    private Quorum without(int standIns) {
-        if (standIns == 0) {
+    /**
+     * Subtracts the acknowledgements of fallback nodes. Their region is unknown, so every region's count is reduced.
+     */
+    private Quorum without(int hintedAcks) {
+        if (hintedAcks == 0) {
             return this;
         }
-        Map<String, Integer> left = new TreeMap<>(inRegion);
-        left.replaceAll((region, count) -> Math.max(0, count - standIns));
-        return new Quorum(owners, Math.max(0, inAll - standIns), left);
+        Map<String, Integer> left = new TreeMap<>(perRegion);
+        left.replaceAll((region, count) -> Math.max(0, count - hintedAcks));
+        return new Quorum(owners, Math.max(0, total - hintedAcks), left);
     }
 
     static Quorum of(Level level, Key key, NodeId coordinator, Ring ring, int replicas) {
@@ -73,15 +73,15 @@ record Quorum(Map<String, Integer> owners, int inAll, Map<String, Integer> inReg
     }
 
     /**
-     * Of an operation on a ring that changes: any two majorities meet, since each is one of the owners before and of those after; of lower
-     * levels, and where stand-ins were counted, nothing is said.
+     * Returns the quorum of an operation on a changing ring. Any two majorities intersect, because they cover the
+     * replicas both before and after a change. Weaker levels and hinted writes guarantee nothing.
      */
-    static Quorum ofAny(Operation operation) {
+    static Quorum onChangingRing(Operation operation) {
         boolean isMajority = operation.level().equals(Level.QUORUM)
                 || operation.level().equals(Level.SERIAL)
                 || operation.level().equals(Level.LOCAL_QUORUM)
                 || operation.level().equals(Level.ALL);
-        return new Quorum(Map.of("all", 1), isMajority && operation.standIns() == 0 ? 1 : 0, Map.of());
+        return new Quorum(Map.of("all", 1), isMajority && operation.hintedAcks() == 0 ? 1 : 0, Map.of());
     }
 
     private static Member member(Ring ring, NodeId id) {
@@ -92,22 +92,22 @@ record Quorum(Map<String, Integer> owners, int inAll, Map<String, Integer> inReg
         return owners / 2 + 1;
     }
 
-    /** Whether every majority of all owners has an owner in common with those that took part. */
-    boolean meetsMajorities() {
+    /** Returns whether this quorum intersects every majority of the replicas. */
+    boolean intersectsEveryMajority() {
         int all = owners.values().stream().mapToInt(Integer::intValue).sum();
-        return meets(new Quorum(owners, majority(all), Map.of()));
+        return intersects(new Quorum(owners, majority(all), Map.of()));
     }
 
-    /** Whether every two sets of owners that satisfy these have an owner in common: R + W &gt; N, in all or in some region. */
-    boolean meets(Quorum other) {
+    /** Returns whether the two quorums always share a replica: R + W &gt; N, in total or in some region. */
+    boolean intersects(Quorum other) {
         int all = 0;
         for (Map.Entry<String, Integer> region : owners.entrySet()) {
             String name = region.getKey();
             all += region.getValue();
-            if (inRegion.getOrDefault(name, 0) + other.inRegion.getOrDefault(name, 0) > region.getValue()) {
+            if (perRegion.getOrDefault(name, 0) + other.perRegion.getOrDefault(name, 0) > region.getValue()) {
                 return true;
             }
         }
-        return inAll + other.inAll > all;
+        return total + other.total > all;
     }
 }

@@ -1,37 +1,37 @@
 package io.murmur.simulation;
 
-import io.murmur.model.CacheBudget;
+import io.murmur.model.CacheSizeLimit;
 import java.time.Duration;
 
 /**
- * Settings that a scenario may ask of the processes it runs.
+ * Describes the features of the processes under test that a scenario may exercise.
  *
- * @param looseShare of the writes, in every other run: at level ANY or sloppy, for processes that keep hints
- * @param settling how long after all faults have ended and all nodes have returned everything is read: hints must have been handed over by
- *     then
- * @param purgeAfter how old the dead must be, at least, when processes forget them
- * @param isSentAgain whether clients that hear nothing send the same call again by way of other nodes, for processes by which it takes effect
- *     once all the same
+ * @param sloppyFraction the fraction of writes that are sloppy or at ANY, in about half of the runs. Requires hinted
+ *     handoff
+ * @param finalReadDelay the delay between recovery and the final reads, within which all hints must be delivered
+ * @param purgeAfter the minimum age at which processes purge tombstones and expired values
+ * @param allowsRetries whether clients retry through other nodes. Requires idempotent retries
  * @param areCachesCleared whether clients clear whole caches
- * @param eviction which values processes may drop by themselves: then a read may find nothing, but never an older value
- * @param areReadsKept whether clients keep what they have read, for processes that tell them when it has changed
- * @param areChangesFollowed whether clients follow all changes, for processes that answer {@link io.murmur.protocol.ClientRequest.GetChanges}
+ * @param eviction the eviction policy. A read of an evicted key may return nothing, but never an older value
+ * @param hasClientCaching whether clients cache values. Requires invalidation messages
+ * @param hasConsumers whether clients consume the change feed. Requires support for
+ *     {@link io.murmur.protocol.ClientRequest.GetChanges}
  */
 public record ScenarioSettings(
-        double looseShare,
-        Duration settling,
+        double sloppyFraction,
+        Duration finalReadDelay,
         Duration purgeAfter,
-        boolean isSentAgain,
+        boolean allowsRetries,
         boolean areCachesCleared,
-        CacheBudget.Eviction eviction,
-        boolean areReadsKept,
-        boolean areChangesFollowed) {
+        CacheSizeLimit.Eviction eviction,
+        boolean hasClientCaching,
+        boolean hasConsumers) {
 
-    /** For processes that keep no hints, forget nothing within a run, do twice what they are asked twice, and clear and evict nothing. */
+    /** Settings for processes without hints, purging, idempotent retries, clears or eviction. */
     public static final ScenarioSettings DEFAULT = new ScenarioSettings(
-            0, Duration.ofSeconds(3), Duration.ofHours(1), false, false, CacheBudget.Eviction.NONE, false, false);
+            0, Duration.ofSeconds(3), Duration.ofHours(1), false, false, CacheSizeLimit.Eviction.NONE, false, false);
 
     boolean areValuesEvicted() {
-        return eviction != CacheBudget.Eviction.NONE;
+        return eviction != CacheSizeLimit.Eviction.NONE;
     }
 }

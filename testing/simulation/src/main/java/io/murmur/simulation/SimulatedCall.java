@@ -14,17 +14,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Call that a client is about to make: one target, or several of one kind in a batch.
+ * A request that a simulated client is about to send: one action, or a batch of actions of the same kind.
  *
- * @param sloppy of a write, whether stand-ins may count
- * @param batched whether it is sent as GetAll or PutAll; of deletes, whether their keys are all that clients use of a cache, which is cleared
+ * @param sloppy whether a write may count acknowledgements from fallback nodes
+ * @param batched whether to send GetAll, PutAll or, for deletes, Clear. The targets of a clear are all keys that
+ *     clients use in that cache
  */
 record SimulatedCall(NodeId coordinator, Level level, boolean sloppy, boolean batched, List<Target> targets) {
 
-    /** Calls of one key are traced, so that traces of all that may happen are made. */
+    /** Single-key requests are traced, to exercise tracing under every fault. */
     private static final boolean TRACED = true;
 
-    /** A key and what is to be done to it. */
+    /** A key and the action to perform on it. */
     record Target(Key key, Action action) {}
 
     static SimulatedCall of(NodeId coordinator, Level level, Key key, Action action) {
@@ -35,7 +36,7 @@ record SimulatedCall(NodeId coordinator, Level level, boolean sloppy, boolean ba
         return new SimulatedCall(coordinator, level, sloppy, false, List.of(new Target(key, action)));
     }
 
-    /** One that clears the cache of these keys. */
+    /** Returns a request that clears the cache containing {@code keys}. */
     static SimulatedCall clear(NodeId coordinator, List<Key> keys) {
         return new SimulatedCall(
                 coordinator,
@@ -49,7 +50,7 @@ record SimulatedCall(NodeId coordinator, Level level, boolean sloppy, boolean ba
         return batched && targets.get(0).action() instanceof Delete;
     }
 
-    /** @param origin the same however often it is asked */
+    /** @param origin identifies the operation, and is the same for every retry */
     ClientRequest request(long id, long epoch, long deadlineNanos, Origin origin) {
         Target first = targets.get(0);
         Key key = first.key();

@@ -25,9 +25,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Client that does what its script says, one call at a time, and writes down what it knows: when each began and ended, and how. Every other client sends a
- * call again, by way of another node, when it hears nothing for a moment or of a failure: a write must take effect once all the same. When
- * no answer comes it gives up, and the outcome is unknown.
+ * A client that sends the requests of a script one at a time, and records their start times, end times and results.
+ *
+ * <p>If retries are enabled, about half of the clients retry through a random node after a failure or a short delay. A
+ * retried write must still take effect only once. A request that times out has an unknown outcome.
  */
 final class SimulatedClient {
 
@@ -39,49 +40,49 @@ final class SimulatedClient {
     private final World world;
     private final ClientEnvironment environment;
     private final History history;
-    private final Script script;
-    private final Duration patience;
+    private final ClientScript script;
+    private final Duration timeout;
     private final Supplier<List<NodeId>> coordinators;
     private final RandomGenerator random;
-    private final boolean isStubborn;
-    /** How far its idea of the time is off. */
+    private final boolean isRetrying;
+    /** The offset of the client's clock from the simulated time. */
     private final long skewMillis;
 
     private long lastTimestamp;
     private long lastId;
     private long firstId;
     private long invokedNanos;
-    private boolean isDoubtful;
+    private boolean wasRetried;
     private @Nullable Version version;
-    private @Nullable Timer sendingAgain;
+    private @Nullable Timer retryTimer;
     private @Nullable SimulatedCall current;
-    private @Nullable Timer givingUp;
+    private @Nullable Timer timeoutTimer;
     private boolean done;
 
     /**
-     * @param patience how long it waits for an answer: more than a coordinator's own timeouts
-     * @param coordinators by way of whom calls may be sent again, at any time
-     * @param isSentAgain whether they may be at all
+     * @param timeout how long to wait for a reply, which must exceed the coordinator's timeout
+     * @param coordinators supplies the nodes currently available for retries
+     * @param allowsRetries whether retries are enabled
      */
     SimulatedClient(
             World world,
             NodeId id,
             String name,
             History history,
-            Script script,
-            Duration patience,
+            ClientScript script,
+            Duration timeout,
             Supplier<List<NodeId>> coordinators,
-            boolean isSentAgain) {
+            boolean allowsRetries) {
         this.world = world;
         this.name = name;
         this.history = history;
         this.script = script;
-        this.patience = patience;
+        this.timeout = timeout;
         this.coordinators = coordinators;
-        this.random = world.stream();
-        this.isStubborn = random.nextBoolean() && isSentAgain;
-        long mostSkew = ClusterScenario.MAX_CLOCK_DRIFT.toMillis() / 2;
-        this.skewMillis = random.nextBoolean() ? random.nextLong(20) : random.nextLong(-mostSkew, mostSkew);
+        this.random = world.newRandom();
+        this.isRetrying = random.nextBoolean() && allowsRetries;
+        long maxSkew = ClusterScenario.MAX_CLOCK_DRIFT.toMillis() / 2;
+        this.skewMillis = random.nextBoolean() ? random.nextLong(20) : random.nextLong(-maxSkew, maxSkew);
         this.environment = world.addClient(id, name, this::receive);
     }
 
@@ -103,9 +104,9 @@ final class SimulatedClient {
         current = call;
         firstId = lastId + 1;
         invokedNanos = world.nowNanos();
-        isDoubtful = false;
+        wasRetried = false;
         version = stamp(call.coordinator());
-        givingUp = environment.timers().after(patience, this::giveUp);
+        timeoutTimer = environment.timers().after(timeout, this::onTimeout);
         send(call, call.coordinator());
     }
 
@@ -118,38 +119,38 @@ final class SimulatedClient {
     private void send(SimulatedCall call, NodeId coordinator) {
         lastId++;
         long deadlineNanos =
-                environment.clock().monotonicNanos() + patience.toNanos() - (world.nowNanos() - invokedNanos);
-        Origin origin = new Origin(Objects.requireNonNull(version), invokedNanos, isDoubtful);
+                environment.clock().monotonicNanos() + timeout.toNanos() - (world.nowNanos() - invokedNanos);
+        Origin origin = new Origin(Objects.requireNonNull(version), invokedNanos, wasRetried);
         environment.network().send(coordinator, call.request(lastId, world.ringEpoch(), deadlineNanos, origin));
-        if (isStubborn && lastId - firstId + 1 < MAX_ATTEMPTS) {
+        if (isRetrying && lastId - firstId + 1 < MAX_ATTEMPTS) {
             Duration wait = Duration.ofMillis(random.nextLong(MIN_WAIT_MILLIS, MAX_WAIT_MILLIS));
-            sendingAgain = environment.timers().after(wait, () -> sendAgain(call));
+            retryTimer = environment.timers().after(wait, () -> retry(call));
         }
     }
 
-    private void sendAgain(SimulatedCall call) {
-        if (sendingAgain != null) {
-            sendingAgain.cancel();
+    private void retry(SimulatedCall call) {
+        if (retryTimer != null) {
+            retryTimer.cancel();
         }
-        isDoubtful = true;
-        world.count("calls sent again");
+        wasRetried = true;
+        world.count("requests retried");
         List<NodeId> others = coordinators.get().stream()
-                .filter(node -> isInOneRegion(node, call.coordinator()))
+                .filter(node -> isSameRegion(node, call.coordinator()))
                 .toList();
         send(call, others.isEmpty() ? call.coordinator() : others.get(random.nextInt(others.size())));
     }
 
-    /** Since levels may speak of the coordinator's own region. */
-    private boolean isInOneRegion(NodeId one, NodeId other) {
+    /** Returns whether two nodes share a region. Retries stay in the region, because the LOCAL levels depend on it. */
+    private boolean isSameRegion(NodeId one, NodeId other) {
         Ring ring = world.newestRing();
         Member first = ring == null ? null : ring.member(one);
         Member second = ring == null ? null : ring.member(other);
         return first != null && second != null && first.region().equals(second.region());
     }
 
-    private void giveUp() {
+    private void onTimeout() {
         if (current != null) {
-            Failed unknown = new Failed("no answer", Effect.UNKNOWN);
+            Failed unknown = new Failed("no reply", Effect.UNKNOWN);
             complete(current, Collections.nCopies(current.targets().size(), unknown));
         }
     }
@@ -160,16 +161,16 @@ final class SimulatedClient {
         }
         List<ClientReply.Result> results = results(message, current);
         if (results.size() != current.targets().size()) {
-            world.violation(
-                    new Violation("a reply answers its request", world.names().of(message)));
+            world.violation(new Violation(
+                    "a reply matches its request", world.formatter().of(message)));
             return;
         }
         boolean hasFailed = results.stream().anyMatch(ClientReply.Failed.class::isInstance);
-        if (hasFailed && isStubborn && message.id() != lastId) {
+        if (hasFailed && isRetrying && message.id() != lastId) {
             return;
         }
-        if (hasFailed && isStubborn && lastId - firstId + 1 < MAX_ATTEMPTS) {
-            sendAgain(current);
+        if (hasFailed && isRetrying && lastId - firstId + 1 < MAX_ATTEMPTS) {
+            retry(current);
             return;
         }
         boolean isClear = current.isClear();
@@ -196,18 +197,18 @@ final class SimulatedClient {
     private Result result(ClientReply.Result result) {
         return switch (result) {
             case ClientReply.Value value -> read(value);
-            case ClientReply.Written written -> new Written(written.version(), written.standIns());
-            case ClientReply.Changed ignored -> throw new IllegalStateException("nobody asks");
-            case ClientReply.Keys ignored -> throw new IllegalStateException("nobody asks");
-            case ClientReply.ChangedKeys ignored -> throw new IllegalStateException("nobody asks");
+            case ClientReply.Written written -> new Written(written.version(), written.hintedAcks());
+            case ClientReply.Changed ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientReply.Keys ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientReply.ChangedKeys ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientReply.Failed failed ->
                 new Failed(
                         failed.failure().name(),
-                        isDoubtful ? Effect.UNKNOWN : failed.failure().effect());
+                        wasRetried ? Effect.UNKNOWN : failed.failure().effect());
         };
     }
 
-    /** Returns what the history has of a read's answer. */
+    /** Converts a read reply to a result for the history. */
     static Read read(ClientReply.Value value) {
         Cell.Live cell = value.cell();
         return new Read(cell == null ? null : new String(cell.value(), StandardCharsets.UTF_8), value.seen());
@@ -215,11 +216,11 @@ final class SimulatedClient {
 
     private void complete(SimulatedCall call, List<Result> results) {
         current = null;
-        if (givingUp != null) {
-            givingUp.cancel();
+        if (timeoutTimer != null) {
+            timeoutTimer.cancel();
         }
-        if (sendingAgain != null) {
-            sendingAgain.cancel();
+        if (retryTimer != null) {
+            retryTimer.cancel();
         }
         for (int i = 0; i < results.size(); i++) {
             SimulatedCall.Target target = call.targets().get(i);
@@ -236,7 +237,7 @@ final class SimulatedClient {
             history.add(operation);
             count(operation);
         }
-        script.ended(call, results);
+        script.onComplete(call, results);
         start();
     }
 
@@ -250,11 +251,11 @@ final class SimulatedClient {
             case Written ignored
             when !isRead -> {
                 world.count("writes done");
-                if (operation.standIns() > 0) {
-                    world.count("writes done by stand-ins");
+                if (operation.hintedAcks() > 0) {
+                    world.count("writes done by fallback nodes");
                 }
             }
-            case Failed failed -> world.count((isRead ? "reads failed: " : "writes failed: ") + failed.why());
+            case Failed failed -> world.count((isRead ? "reads failed: " : "writes failed: ") + failed.reason());
             case Read ignored -> mismatch(operation);
             case Written ignored -> mismatch(operation);
         }
@@ -262,6 +263,6 @@ final class SimulatedClient {
 
     private void mismatch(Operation operation) {
         world.violation(
-                new Violation("a reply answers its request", world.names().of(operation)));
+                new Violation("a reply matches its request", world.formatter().of(operation)));
     }
 }

@@ -1,11 +1,14 @@
 package io.murmur.simulation;
 
-/** Death of the machine in the middle of a disk call. An error, so that no code takes it for a fault of the disk and goes on. */
+/**
+ * Signals a machine crash during a disk operation. It is an {@code Error}, so that no code handles it as an I/O failure
+ * and continues.
+ */
 public final class SimulatedCrash extends Error {
 
     private static final long serialVersionUID = 1L;
 
-    SimulatedCrash(String where) {
-        super("the machine dies inside " + where);
+    SimulatedCrash(String operation) {
+        super("simulated crash during " + operation);
     }
 }

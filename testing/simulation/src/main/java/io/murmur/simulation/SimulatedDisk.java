@@ -16,36 +16,38 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk that does what POSIX allows, and no more than it promises. A crash of the machine keeps a random part of each file's unsynced
- * bytes, possibly with a hole of zeros in it, and a random subset of the unsynced name changes, each as a whole. A failed sync loses what
- * it was to keep for good, even if the next sync succeeds, as Linux marks the pages clean ("Can applications recover from fsync
- * failures?", 2020).
+ * An in-memory disk with only the durability that POSIX guarantees.
  *
- * <p>It outlives its users: after {@link #crash()} or {@link #kill()} the next opens what is left. Handles of before are dead.
+ * <p>A crash preserves a random prefix of each file's unsynced bytes, possibly with a range of zeros, and a random
+ * subset of the unsynced directory changes, each atomically. Data whose fsync failed never becomes durable, even if the
+ * next fsync succeeds, because Linux marks the pages clean ("Can applications recover from fsync failures?", 2020).
+ *
+ * <p>After {@link #crash()} or {@link #kill()}, open file handles are invalid, and the next process sees the remaining
+ * data.
  */
 public final class SimulatedDisk implements Disk {
 
     private static final long TOTAL_BYTES = 1L << 30;
-    private static final double HOLES = 0.25;
+    private static final double HOLE_PROBABILITY = 0.25;
 
     private final RandomGenerator random;
     private final TreeMap<String, SimulatedFile> names = new TreeMap<>();
     private final TreeMap<String, SimulatedFile> durableNames = new TreeMap<>();
-    private final List<NameChange> unsyncedChanges = new ArrayList<>();
-    private int lives;
+    private final List<DirectoryChange> unsyncedChanges = new ArrayList<>();
+    private int currentGeneration;
     private int callsToCrash;
     private boolean full;
     private boolean failsNextSync;
 
-    /** What one call does to the names of a folder: this name is gone, that name is this file. */
-    private record NameChange(
+    /** An atomic directory change that removes an entry, adds one, or both (a rename). */
+    private record DirectoryChange(
             String folder,
-            @Nullable String gone,
+            @Nullable String removedName,
             @Nullable String name,
             @Nullable SimulatedFile file) {
         void applyTo(Map<String, SimulatedFile> names) {
-            if (gone != null) {
-                names.remove(gone);
+            if (removedName != null) {
+                names.remove(removedName);
             }
             if (name != null && file != null) {
                 names.put(name, file);
@@ -59,17 +61,17 @@ public final class SimulatedDisk implements Disk {
 
     // ---- faults
 
-    /** The process dies and the operating system lives: everything is as it was written, and as unsynced as it was. */
+    /** Simulates a process kill. Written data stays readable, and unsynced data stays unsynced. */
     public void kill() {
-        lives++;
+        currentGeneration++;
         callsToCrash = 0;
         failsNextSync = false;
     }
 
-    /** Power is lost: what is not synced is kept in part. */
+    /** Simulates a power loss, which discards a random part of the unsynced data. */
     public void crash() {
         kill();
-        for (NameChange change : unsyncedChanges) {
+        for (DirectoryChange change : unsyncedChanges) {
             if (random.nextBoolean()) {
                 change.applyTo(durableNames);
             }
@@ -77,20 +79,20 @@ public final class SimulatedDisk implements Disk {
         unsyncedChanges.clear();
         names.clear();
         names.putAll(durableNames);
-        names.values().forEach(file -> file.crash(random, HOLES));
+        names.values().forEach(file -> file.crash(random, HOLE_PROBABILITY));
     }
 
-    /** Dies with a {@link SimulatedCrash} inside the so many-th changing call from now; 1 is the next. */
+    /** Makes the n-th modifying operation from now throw {@link SimulatedCrash}. Pass 1 for the next operation. */
     public void crashInside(int call) {
         callsToCrash = call;
     }
 
-    /** While full, nothing can be appended. */
-    public void fill(boolean isFull) {
+    /** Sets whether the disk is full. Appends to a full disk fail after a partial write. */
+    public void setFull(boolean isFull) {
         full = isFull;
     }
 
-    /** The next sync of a file fails. */
+    /** Makes the next fsync of a file fail. */
     public void failNextSync() {
         failsNextSync = true;
     }
@@ -100,24 +102,24 @@ public final class SimulatedDisk implements Disk {
         existing(name).flipBit(position, bit);
     }
 
-    /** Ends what {@link #fill}, {@link #failNextSync} and {@link #crashInside} began. */
+    /** Cancels the faults set by {@link #setFull}, {@link #failNextSync} and {@link #crashInside}. */
     public void heal() {
         full = false;
         failsNextSync = false;
         callsToCrash = 0;
     }
 
-    private boolean diesNow() {
+    private boolean shouldCrashNow() {
         return callsToCrash > 0 && --callsToCrash == 0;
     }
 
-    private void mayDie(String where) {
-        if (diesNow()) {
-            throw new SimulatedCrash(where);
+    private void maybeCrash(String operation) {
+        if (shouldCrashNow()) {
+            throw new SimulatedCrash(operation);
         }
     }
 
-    // ---- the promise
+    // ---- Disk implementation
 
     @Override
     public Appender create(String name) throws IOException {
@@ -125,8 +127,8 @@ public final class SimulatedDisk implements Disk {
             throw new FileAlreadyExistsException(name);
         }
         SimulatedFile file = new SimulatedFile();
-        change(new NameChange(folderOf(name), null, name, file));
-        mayDie("create of " + name);
+        change(new DirectoryChange(folderOf(name), null, name, file));
+        maybeCrash("create of " + name);
         return new OpenAppender(name, file);
     }
 
@@ -145,19 +147,19 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        change(new NameChange(folderOf(from), from, to, existing(from)));
-        mayDie("rename of " + from);
+        change(new DirectoryChange(folderOf(from), from, to, existing(from)));
+        maybeCrash("rename of " + from);
     }
 
     @Override
     public void delete(String name) {
         if (names.containsKey(name)) {
-            change(new NameChange(folderOf(name), name, null, null));
-            mayDie("delete of " + name);
+            change(new DirectoryChange(folderOf(name), name, null, null));
+            maybeCrash("delete of " + name);
         }
     }
 
-    private void change(NameChange change) {
+    private void change(DirectoryChange change) {
         change.applyTo(names);
         unsyncedChanges.add(change);
     }
@@ -168,7 +170,7 @@ public final class SimulatedDisk implements Disk {
     }
 
     private void sync(String name, SimulatedFile file) throws IOException {
-        mayDie("sync of " + name);
+        maybeCrash("sync of " + name);
         if (failsNextSync) {
             failsNextSync = false;
             file.failSync();
@@ -179,10 +181,10 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public void syncFolder(String folder) {
-        mayDie("sync of folder " + folder);
-        Iterator<NameChange> changes = unsyncedChanges.iterator();
+        maybeCrash("sync of folder " + folder);
+        Iterator<DirectoryChange> changes = unsyncedChanges.iterator();
         while (changes.hasNext()) {
-            NameChange change = changes.next();
+            DirectoryChange change = changes.next();
             if (change.folder().equals(folder)) {
                 change.applyTo(durableNames);
                 changes.remove();
@@ -225,16 +227,16 @@ public final class SimulatedDisk implements Disk {
         return name.substring(0, Math.max(0, name.lastIndexOf('/')));
     }
 
-    private void requireLife(int life) {
-        if (life != lives) {
-            throw new IllegalStateException("a file opened in a former life is used in the next");
+    private void requireGeneration(int generation) {
+        if (generation != currentGeneration) {
+            throw new IllegalStateException("a file handle was used after its process exited");
         }
     }
 
     private final class OpenAppender implements Appender {
         private final String name;
         private final SimulatedFile file;
-        private final int life = lives;
+        private final int generation = currentGeneration;
         private boolean closed;
 
         OpenAppender(String name, SimulatedFile file) {
@@ -245,12 +247,12 @@ public final class SimulatedDisk implements Disk {
         @Override
         public void append(ByteBuffer bytes) throws IOException {
             requireUsable();
-            boolean dies = diesNow();
-            if (dies || full) {
+            boolean crashes = shouldCrashNow();
+            if (crashes || full) {
                 bytes.limit(bytes.position() + random.nextInt(bytes.remaining() + 1));
             }
             file.append(bytes);
-            if (dies) {
+            if (crashes) {
                 throw new SimulatedCrash("append to " + name);
             }
             if (full) {
@@ -265,7 +267,7 @@ public final class SimulatedDisk implements Disk {
         }
 
         private void requireUsable() throws IOException {
-            requireLife(life);
+            requireGeneration(generation);
             if (closed) {
                 throw new IOException("closed: " + name);
             }
@@ -284,7 +286,7 @@ public final class SimulatedDisk implements Disk {
 
     private final class OpenSource implements Source {
         private final SimulatedFile file;
-        private final int life = lives;
+        private final int generation = currentGeneration;
 
         OpenSource(SimulatedFile file) {
             this.file = file;
@@ -292,7 +294,7 @@ public final class SimulatedDisk implements Disk {
 
         @Override
         public int read(long position, ByteBuffer into) {
-            requireLife(life);
+            requireGeneration(generation);
             return file.read(position, into);
         }
 
@@ -303,7 +305,7 @@ public final class SimulatedDisk implements Disk {
 
         @Override
         public void close() {
-            // Nothing is held.
+            // There are no resources to release.
         }
     }
 }

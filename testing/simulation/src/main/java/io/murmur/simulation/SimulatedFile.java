@@ -6,27 +6,27 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** The content of a file: what is synced, what is not yet, and what never will be because its sync failed. */
+/** The contents of a simulated file. Tracks which bytes are synced, unsynced, or lost to a failed fsync. */
 final class SimulatedFile {
 
     private byte[] bytes = new byte[256];
     private int size;
     private int syncedSize;
-    private final List<Lost> lost = new ArrayList<>();
+    private final List<LostRange> lost = new ArrayList<>();
 
-    /** A stretch whose sync failed. */
-    private record Lost(int from, int to) {}
+    /** A byte range whose fsync failed. */
+    private record LostRange(int from, int to) {}
 
     int size() {
         return size;
     }
 
-    void append(ByteBuffer more) {
-        int length = more.remaining();
+    void append(ByteBuffer source) {
+        int length = source.remaining();
         if (bytes.length - size < length) {
             bytes = Arrays.copyOf(bytes, Math.max(size + length, bytes.length * 2));
         }
-        more.get(bytes, size, length);
+        source.get(bytes, size, length);
         size += length;
     }
 
@@ -41,7 +41,7 @@ final class SimulatedFile {
     }
 
     void failSync() {
-        lost.add(new Lost(syncedSize, size));
+        lost.add(new LostRange(syncedSize, size));
         syncedSize = size;
     }
 
@@ -49,18 +49,18 @@ final class SimulatedFile {
         bytes[Math.toIntExact(position)] ^= (byte) (1 << bit);
     }
 
-    /** Keeps what is synced and a random part of the rest. */
-    void crash(RandomGenerator random, double holes) {
-        int kept = syncedSize + random.nextInt(size - syncedSize + 1);
-        if (kept > syncedSize && random.nextDouble() < holes) {
-            int from = syncedSize + random.nextInt(kept - syncedSize);
-            Arrays.fill(bytes, from, from + random.nextInt(kept - from) + 1, (byte) 0);
+    /** Simulates a power loss: preserves the synced bytes and a random part of the rest. */
+    void crash(RandomGenerator random, double holeProbability) {
+        int survivingSize = syncedSize + random.nextInt(size - syncedSize + 1);
+        if (survivingSize > syncedSize && random.nextDouble() < holeProbability) {
+            int from = syncedSize + random.nextInt(survivingSize - syncedSize);
+            Arrays.fill(bytes, from, from + random.nextInt(survivingSize - from) + 1, (byte) 0);
         }
-        for (Lost stretch : lost) {
-            Arrays.fill(bytes, Math.min(stretch.from(), kept), Math.min(stretch.to(), kept), (byte) 0);
+        for (LostRange range : lost) {
+            Arrays.fill(bytes, Math.min(range.from(), survivingSize), Math.min(range.to(), survivingSize), (byte) 0);
         }
         lost.clear();
-        size = kept;
-        syncedSize = kept;
+        size = survivingSize;
+        syncedSize = survivingSize;
     }
 }

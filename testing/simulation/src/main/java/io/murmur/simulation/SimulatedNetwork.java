@@ -15,52 +15,52 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All links. A message becomes a frame by the sender's codec and a message again by the receiver's, so no object is ever shared, and
- * it may be lost, repeated, delayed and overtaken on the way.
+ * A network that loses, duplicates, delays and reorders messages. Every message is serialized and deserialized, so
+ * processes never share objects.
  *
- * <p>A client's link is a connection: its messages may be late or lost, as when it breaks, but never come twice. (A request that did
- * would be done twice, the second time above whatever was written in between.)
+ * <p>Client links model TCP connections: their messages may be delayed or lost, but are never duplicated. A duplicated
+ * request would be applied twice, and overwrite any write in between.
  */
 final class SimulatedNetwork {
 
-    /** Connections hide the loss of packets; what they lose, they lose by breaking. */
-    private static final double CLIENT_SHARE_OF_LOSS = 0.1;
+    /** Client links lose fewer messages, because TCP loses data only when a connection breaks. */
+    private static final double CLIENT_LOSS_FACTOR = 0.1;
 
-    private final Agenda agenda;
+    private final EventQueue eventQueue;
     private final RandomGenerator random;
     private final TraceDigest digest;
     private final Transcript transcript;
-    private final Names names;
+    private final TranscriptFormatter formatter;
     private final Counts counts;
-    private final Map<NodeId, Port> ports = new LinkedHashMap<>();
-    private final List<Cut> cuts = new ArrayList<>();
-    private final Set<NodeId> deafToRings = new HashSet<>();
+    private final Map<NodeId, SimulatedPort> ports = new LinkedHashMap<>();
+    private final List<NetworkCut> cuts = new ArrayList<>();
+    private final Set<NodeId> ringBlockedNodes = new HashSet<>();
     private final WireWriter writer = new WireWriter();
     private NetworkConditions conditions;
 
     SimulatedNetwork(
-            Agenda agenda,
+            EventQueue eventQueue,
             RandomGenerator random,
             TraceDigest digest,
             Transcript transcript,
-            Names names,
+            TranscriptFormatter formatter,
             Counts counts,
             NetworkConditions conditions) {
-        this.agenda = agenda;
+        this.eventQueue = eventQueue;
         this.random = random;
         this.digest = digest;
         this.transcript = transcript;
-        this.names = names;
+        this.formatter = formatter;
         this.counts = counts;
         this.conditions = conditions;
     }
 
-    Port port(NodeId id, String name, boolean isNode) {
-        Port port = new Port(id, name, isNode, ports.size());
+    SimulatedPort port(NodeId id, String name, boolean isNode) {
+        SimulatedPort port = new SimulatedPort(id, name, isNode, ports.size());
         if (ports.put(id, port) != null) {
             throw new IllegalArgumentException("two endpoints with the id " + id);
         }
-        names.name(id, name);
+        formatter.name(id, name);
         return port;
     }
 
@@ -72,39 +72,39 @@ final class SimulatedNetwork {
         return conditions;
     }
 
-    Cut cut(Set<NodeId> from, Set<NodeId> to) {
-        Cut cut = new Cut(from, to, agenda.nowNanos());
+    NetworkCut cut(Set<NodeId> from, Set<NodeId> to) {
+        NetworkCut cut = new NetworkCut(from, to, eventQueue.nowNanos());
         cuts.add(cut);
         return cut;
     }
 
-    void mend(Cut cut) {
+    void heal(NetworkCut cut) {
         cuts.remove(cut);
     }
 
-    /** Whether messages about rings get to a node. */
-    void deafen(NodeId node, boolean isDeaf) {
-        if (isDeaf) {
-            deafToRings.add(node);
+    /** Sets whether ring messages to {@code node} are dropped. */
+    void setRingUpdatesBlocked(NodeId node, boolean areRingUpdatesBlocked) {
+        if (areRingUpdatesBlocked) {
+            ringBlockedNodes.add(node);
         } else {
-            deafToRings.remove(node);
+            ringBlockedNodes.remove(node);
         }
     }
 
-    /** Whether no message about rings gets to a node. */
-    boolean isDeaf(NodeId node) {
-        return deafToRings.contains(node);
+    /** Returns whether ring messages to {@code node} are dropped. */
+    boolean areRingUpdatesBlocked(NodeId node) {
+        return ringBlockedNodes.contains(node);
     }
 
-    void mendAll() {
+    void healAll() {
         cuts.clear();
-        deafToRings.clear();
+        ringBlockedNodes.clear();
     }
 
-    /** Since when no message passes from one to the other, or null when it does. */
+    /** Returns the time at which the link was cut in the given direction, or null if it is not cut. */
     @Nullable
     Long cutSinceNanos(NodeId from, NodeId to) {
-        for (Cut cut : cuts) {
+        for (NetworkCut cut : cuts) {
             if (cut.separates(from, to)) {
                 return cut.sinceNanos();
             }
@@ -112,8 +112,8 @@ final class SimulatedNetwork {
         return null;
     }
 
-    void send(Port from, NodeId to, Message message) {
-        Port.Plug sender = from.plug();
+    void send(SimulatedPort from, NodeId to, Message message) {
+        SimulatedPort.Binding sender = from.binding();
         if (sender == null) {
             return;
         }
@@ -121,55 +121,58 @@ final class SimulatedNetwork {
         sender.codec().write(message, writer);
         byte[] frame = writer.toByteArray();
         counts.add("messages sent");
-        Port target = ports.get(to);
+        SimulatedPort target = ports.get(to);
         if (target == null) {
-            lost(from, to, message, "nobody there");
+            recordLoss(from, to, message, "unknown destination");
         } else if (target.equals(from)) {
-            travel(from, target, frame, message, 0, "to itself, ");
+            scheduleDelivery(from, target, frame, message, 0, "to itself, ");
         } else if (cutSinceNanos(from.id(), to) != null) {
-            lost(from, to, message, "cut off");
-        } else if (message instanceof RingMessage && deafToRings.contains(to)) {
-            lost(from, to, message, "not heard");
+            recordLoss(from, to, message, "cut off");
+        } else if (message instanceof RingMessage && ringBlockedNodes.contains(to)) {
+            recordLoss(from, to, message, "ring updates blocked");
         } else {
             boolean betweenNodes = from.isNode() && target.isNode();
-            if (random.nextDouble() < conditions.loss() * (betweenNodes ? 1 : CLIENT_SHARE_OF_LOSS)) {
-                lost(from, to, message, "lost");
+            if (random.nextDouble() < conditions.loss() * (betweenNodes ? 1 : CLIENT_LOSS_FACTOR)) {
+                recordLoss(from, to, message, "lost");
                 return;
             }
-            travel(from, target, frame, message, delayNanos(), "");
+            scheduleDelivery(from, target, frame, message, delayNanos(), "");
             if (betweenNodes && random.nextDouble() < conditions.duplication()) {
-                counts.add("messages repeated");
-                travel(from, target, frame, message, delayNanos(), "again, ");
+                counts.add("messages duplicated");
+                scheduleDelivery(from, target, frame, message, delayNanos(), "duplicate, ");
             }
         }
     }
 
-    private void lost(Port from, NodeId to, Message message, String how) {
+    private void recordLoss(SimulatedPort from, NodeId to, Message message, String reason) {
         counts.add("messages lost");
         transcript.write(
-                agenda.nowNanos(), from.name() + " -> " + names.of(to), () -> names.of(message) + "  (" + how + ")");
+                eventQueue.nowNanos(),
+                from.name() + " -> " + formatter.of(to),
+                () -> formatter.of(message) + "  (" + reason + ")");
     }
 
     private long delayNanos() {
-        long mostMicros = random.nextDouble() < conditions.stragglers()
+        long maxMicros = random.nextDouble() < conditions.stragglers()
                 ? conditions.maxStragglerMicros()
                 : conditions.maxDelayMicros();
-        return 1_000 * random.nextLong(conditions.minDelayMicros(), mostMicros + 1);
+        return 1_000 * random.nextLong(conditions.minDelayMicros(), maxMicros + 1);
     }
 
-    private void travel(Port from, Port to, byte[] frame, Message message, long delayNanos, String remark) {
+    private void scheduleDelivery(
+            SimulatedPort from, SimulatedPort to, byte[] frame, Message message, long delayNanos, String remark) {
         transcript.write(
-                agenda.nowNanos(),
+                eventQueue.nowNanos(),
                 from.name() + " -> " + to.name(),
-                () -> names.of(message) + String.format(Locale.ROOT, "  (%s%.3f ms)", remark, delayNanos / 1e6));
-        agenda.after(delayNanos, () -> arrive(from, to, frame));
+                () -> formatter.of(message) + String.format(Locale.ROOT, "  (%s%.3f ms)", remark, delayNanos / 1e6));
+        eventQueue.after(delayNanos, () -> deliver(from, to, frame));
     }
 
-    private void arrive(Port from, Port to, byte[] frame) {
-        Port.Plug receiver = to.plug();
+    private void deliver(SimulatedPort from, SimulatedPort to, byte[] frame) {
+        SimulatedPort.Binding receiver = to.binding();
         if (receiver == null) {
             counts.add("messages lost");
-            transcript.write(agenda.nowNanos(), to.name(), () -> "is down: a message of " + from.name() + " vanishes");
+            transcript.write(eventQueue.nowNanos(), to.name(), () -> "is down: dropped a message from " + from.name());
             return;
         }
         digest.add(((long) from.number() << 32) | to.number());
@@ -177,7 +180,7 @@ final class SimulatedNetwork {
         receiver.receiver().accept(from.id(), receiver.codec().read(frame));
     }
 
-    /** The frame's own CRC32C, behind its length. */
+    /** Returns the CRC32C in the frame's header, which follows the length. */
     private static long checksum(byte[] frame) {
         return ((frame[4] & 0xFFL) << 24) | ((frame[5] & 0xFFL) << 16) | ((frame[6] & 0xFFL) << 8) | (frame[7] & 0xFFL);
     }

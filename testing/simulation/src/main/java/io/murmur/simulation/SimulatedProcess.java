@@ -16,90 +16,90 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A node's process, between a start and a crash. */
+/** The process under test on a simulated node. Messages and client operations arrive on its first event loop. */
 public interface SimulatedProcess {
 
     /**
-     * A message has arrived: a peer's request or reply, or a client's request. Replies, to peers and clients alike, are sent with the
-     * seams' network. On the shard's thread. Whatever it throws is a violation.
+     * Handles a message from a peer or a client. Replies are sent through the environment's network. Any exception is
+     * reported as a violation.
      */
     void receive(NodeId from, Message message);
 
     /**
-     * A client that is connected to this node asks for an atomic operation, or for a plain write at a majority, as the action says. On the
-     * shard's thread.
+     * Executes an atomic operation, or a plain write at QUORUM, for a client connected to this node.
      *
-     * @param timeout how long the node may try
-     * @param origin the same when it is asked for again: it must take effect once; null when it is asked for once
-     * @param then to be called once, on the shard's thread, now or later; not when the process ends before
+     * @param timeout the time limit for the operation
+     * @param origin identifies the operation across retries so that it takes effect once, or null if it is never
+     *     retried
+     * @param callback called once on the event loop, unless the process exits first
      */
     default void change(
             Key key,
             RegisterAction action,
             Duration timeout,
             @Nullable Origin origin,
-            Consumer<RegisterOperation.Result> then) {
+            Consumer<RegisterOperation.Result> callback) {
         throw new UnsupportedOperationException("atomic operations");
     }
 
     /**
-     * Lists the keys of a cache that hold a value, as at least a majority of their owners know. On the shard's thread.
+     * Lists the keys of a cache that have a value, at QUORUM.
      *
-     * @param timeout how long the node may try
-     * @param then called at most once, with null when the keys could not be listed
+     * @param timeout the time limit for the whole listing
+     * @param callback called at most once, with null if the listing failed
      */
-    default void list(String cache, Duration timeout, Consumer<@Nullable List<Key>> then) {
-        then.accept(null);
+    default void list(String cache, Duration timeout, Consumer<@Nullable List<Key>> callback) {
+        callback.accept(null);
     }
 
     /**
-     * Has a client of this node read a key at the cache's level, and keep what it finds until it hears that it may have changed. On the shard's thread.
+     * Reads a key at the cache's default level, and stores the result in a client-side cache until it is invalidated.
      *
-     * @param timeout how long the node may try
+     * @param timeout the time limit for the read
      */
-    default void keep(Key key, Duration timeout) {}
+    default void loadIntoClientCache(Key key, Duration timeout) {}
 
-    /** What a client of this node keeps of a key; null when it keeps nothing. On the shard's thread. */
-    default Operation.@Nullable Read kept(Key key) {
+    /** Returns the result for {@code key} in the client-side cache, or null if it is not cached. */
+    default Operation.@Nullable Read clientCachedValue(Key key) {
         return null;
     }
 
-    /** Counts the keys of a cache that this process itself holds. On the shard's thread. */
-    default void count(String cache, LongConsumer then) {
-        then.accept(0);
+    /** Counts the keys of a cache that this process stores locally. */
+    default void count(String cache, LongConsumer callback) {
+        callback.accept(0);
     }
 
     /**
-     * Stops in order: what is under way is finished, and what owners still miss is kept for them. On the shard's thread.
+     * Shuts down gracefully: completes the requests in flight and stores hints for replicas that missed writes.
      *
-     * @param then called once nothing more is to be done
+     * @param callback called when the shutdown is complete
      */
-    default void stop(Runnable then) {
-        then.run();
+    default void stop(Runnable callback) {
+        callback.run();
     }
 
-    /** A connection to another node has been made anew, as after a cut. On the shard's thread. */
+    /** Notifies the process that its connection to a peer was re-established, for example after a network cut. */
     default void connected(NodeId node) {}
 
-    /** The ring this process goes by, for the harness to look at; null when it has none of its own. */
+    /** Returns the ring that this process has adopted, or null if it has none or uses the simulator's ring. */
     default @Nullable Ring ring() {
         return null;
     }
 
-    /** What this process holds, for the harness to look at without any message; null when it is not to be looked at. */
+    /** Returns direct access to the local data for checks, or null if the process does not support it. */
     default @Nullable Replica replica() {
         return null;
     }
 
-    /** How often this process has done what a run is to show that it does, by name. */
+    /** Returns named event counters, which show the code paths that a run exercised. */
     default Map<String, Long> counts() {
         return Map.of();
     }
 
     /**
-     * A replica's cells, and up to when it has forgotten the dead among them.
+     * The data and purge boundaries of a replica.
      *
-     * @param storages of all shards: each key is in one of them
+     * @param storages the storage of each shard. Every key belongs to exactly one
      */
     record Replica(List<Storage> storages, PurgeBoundaries purgeBoundaries) {}
 }

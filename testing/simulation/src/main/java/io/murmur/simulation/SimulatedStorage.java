@@ -24,13 +24,13 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The smallest storage that keeps the promise: all cells in memory, and a log of all writes. A write is seen when its group is synced, and
- * with either durability. Each life writes files of its own, so it never appends behind a torn tail.
- *
+ * A minimal {@code Storage} that holds all cells in memory and logs every write. A write becomes visible after its
+ * group commit, regardless of the requested durability. Each process creates new log files, so it never appends after a
+ * torn record.
  * <pre>
  *   record:  length  4 bytes
- *            CRC32C  4 bytes, of the rest
- *            key, cell; or the reading of a promise
+ *            CRC32C  4 bytes, of the payload
+ *            payload: a key and a cell, or the timestamp of a Paxos promise
  * </pre>
  */
 public final class SimulatedStorage implements Storage {
@@ -38,34 +38,34 @@ public final class SimulatedStorage implements Storage {
     private static final String FOLDER = "replica";
     private static final String SUFFIX = ".log";
     private static final int HEADER_BYTES = 8;
-    /** No key and cell are as short. */
+    /** Identifies promise records, because a key and a cell are always longer. */
     private static final int PROMISE_BYTES = 8;
 
     private final NodeEnvironment environment;
     private final TreeMap<Key, Cell> cells = new TreeMap<>();
-    private List<Waiting> waiting = new ArrayList<>();
+    private List<PendingRecord> waiting = new ArrayList<>();
     private Disk.@Nullable Appender appender;
     private int nextFile;
-    private long greatestTimestamp;
-    private long greatestPromise;
+    private long maxTimestamp;
+    private long maxPromise;
 
-    /** Writes and promises called, and those done: they are done in the order in which they were called. */
-    private long called;
+    /** The number of submitted writes and promises. They complete in submission order. */
+    private long submitted;
 
     private long done;
-    private final Deque<Settled> toSettle = new ArrayDeque<>();
-    /** The number of the last write of each key that has writes which are not done. */
-    private final Map<Key, Long> lastJoins = new HashMap<>();
+    private final Deque<Barrier> barriers = new ArrayDeque<>();
+    /** The sequence number of the last pending write of each key. */
+    private final Map<Key, Long> lastPendingWrites = new HashMap<>();
 
-    /** To be run once so many writes are done. */
-    private record Settled(long writes, Runnable then) {}
+    /** A callback to run once {@code writes} writes have completed. */
+    private record Barrier(long writes, Runnable callback) {}
 
-    /** What is to be logged, and what follows when it is, or when it could not be. */
-    private record Waiting(byte[] content, Runnable kept, Consumer<String> refused) {}
+    /** A record that awaits the group commit, with its success and failure callbacks. */
+    private record PendingRecord(byte[] content, Runnable onDurable, Consumer<String> onFailure) {}
 
     /**
-     * Recovers what the disk holds, and writes it anew. What was found need not be durable: a killed process leaves bytes that are not
-     * synced, and after a failed sync even the next one may keep nothing of what is read; but from now on it is seen.
+     * Replays the log and rewrites the recovered data to a new file. The rewrite makes the data durable before it
+     * becomes visible: after a kill or a failed fsync, readable bytes may not be on the disk.
      */
     public SimulatedStorage(NodeEnvironment environment) throws IOException {
         this.environment = environment;
@@ -76,8 +76,8 @@ public final class SimulatedStorage implements Storage {
         }
         List<byte[]> held = new ArrayList<>();
         cells.forEach((key, cell) -> held.add(content(key, cell)));
-        if (greatestPromise > 0) {
-            held.add(content(greatestPromise));
+        if (maxPromise > 0) {
+            held.add(content(maxPromise));
         }
         if (!held.isEmpty()) {
             append(held);
@@ -104,7 +104,7 @@ public final class SimulatedStorage implements Storage {
             }
             WireReader reader = new WireReader(bytes, at + HEADER_BYTES, end);
             if (length == PROMISE_BYTES) {
-                note(reader.readLong());
+                recordPromise(reader.readLong());
             } else {
                 Key key = CellCodec.readKey(reader);
                 apply(key, CellCodec.readCell(reader));
@@ -130,120 +130,120 @@ public final class SimulatedStorage implements Storage {
         return ByteBuffer.allocate(PROMISE_BYTES).putLong(promise).array();
     }
 
-    private void note(long promise) {
-        greatestPromise = Math.max(greatestPromise, promise);
-        greatestTimestamp = Math.max(greatestTimestamp, promise);
+    private void recordPromise(long promise) {
+        maxPromise = Math.max(maxPromise, promise);
+        maxTimestamp = Math.max(maxTimestamp, promise);
     }
 
     private Cell apply(Key key, Cell cell) {
-        greatestTimestamp = Math.max(greatestTimestamp, cell.version().timestamp());
+        maxTimestamp = Math.max(maxTimestamp, cell.version().timestamp());
         return cells.merge(key, cell, Cell::mergePresent);
     }
 
-    /** The greatest timestamp of a ballot promised; 0 when there is none. */
-    public long greatestPromise() {
-        return greatestPromise;
+    /** Returns the highest timestamp of any promised ballot, or 0 if there is none. */
+    public long maxPromise() {
+        return maxPromise;
     }
 
-    /** The greatest version reading held or promised; 0 when there is none. Stamps of a new life begin above it. */
-    public long greatestTimestamp() {
-        return greatestTimestamp;
+    /** Returns the highest stored or promised timestamp, or 0. A restarted node must issue versions above it. */
+    public long maxTimestamp() {
+        return maxTimestamp;
     }
 
     @Override
-    public void read(Key key, Consumer<ReadOutcome> then) {
-        if (lastJoins.containsKey(key)) {
-            settled(() -> then.accept(new ReadOutcome.Found(cells.get(key))));
+    public void read(Key key, Consumer<ReadOutcome> callback) {
+        if (lastPendingWrites.containsKey(key)) {
+            afterPendingWrites(() -> callback.accept(new ReadOutcome.Found(cells.get(key))));
         } else {
-            then.accept(new ReadOutcome.Found(cells.get(key)));
+            callback.accept(new ReadOutcome.Found(cells.get(key)));
         }
     }
 
     @Override
-    public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
-        long number = called + 1;
-        lastJoins.put(key, number);
+    public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+        long number = submitted + 1;
+        lastPendingWrites.put(key, number);
         log(
                 content(key, cell),
                 () -> {
                     Cell held = apply(key, cell);
-                    lastJoins.remove(key, number);
-                    then.accept(new WriteOutcome.Held(held));
+                    lastPendingWrites.remove(key, number);
+                    callback.accept(new WriteOutcome.Stored(held));
                 },
-                why -> {
-                    lastJoins.remove(key, number);
-                    then.accept(new WriteOutcome.Refused(StorageFault.DISK_FULL, why));
+                reason -> {
+                    lastPendingWrites.remove(key, number);
+                    callback.accept(new WriteOutcome.Refused(StorageFault.DISK_FULL, reason));
                 });
     }
 
     @Override
-    public void promise(long timestamp, Consumer<PromiseOutcome> then) {
+    public void promise(long timestamp, Consumer<PromiseOutcome> callback) {
         log(
                 content(timestamp),
                 () -> {
-                    note(timestamp);
-                    then.accept(new PromiseOutcome.Kept());
+                    recordPromise(timestamp);
+                    callback.accept(new PromiseOutcome.Recorded());
                 },
-                why -> then.accept(new PromiseOutcome.Refused(StorageFault.DISK_FULL, why)));
+                reason -> callback.accept(new PromiseOutcome.Refused(StorageFault.DISK_FULL, reason)));
     }
 
-    private void log(byte[] content, Runnable kept, Consumer<String> refused) {
+    private void log(byte[] content, Runnable onDurable, Consumer<String> onFailure) {
         if (waiting.isEmpty()) {
             environment.log().execute(this::commit);
         }
-        called++;
-        waiting.add(new Waiting(content, kept, refused));
+        submitted++;
+        waiting.add(new PendingRecord(content, onDurable, onFailure));
     }
 
     @Override
-    public void settled(Runnable then) {
-        toSettle.add(new Settled(called, then));
-        settle();
+    public void afterPendingWrites(Runnable callback) {
+        barriers.add(new Barrier(submitted, callback));
+        runBarriers();
     }
 
-    private void settle() {
-        while (!toSettle.isEmpty() && toSettle.getFirst().writes() <= done) {
-            toSettle.removeFirst().then().run();
+    private void runBarriers() {
+        while (!barriers.isEmpty() && barriers.getFirst().writes() <= done) {
+            barriers.removeFirst().callback().run();
         }
     }
 
-    private void done(List<Waiting> group) {
-        done += group.size();
-        settle();
+    private void done(List<PendingRecord> batch) {
+        done += batch.size();
+        runBarriers();
     }
 
-    /** On the log's thread: one append and one sync for all that waits. */
+    /** Appends all pending records and syncs them once. Runs on the log thread. */
     private void commit() {
-        List<Waiting> group = waiting;
+        List<PendingRecord> batch = waiting;
         waiting = new ArrayList<>();
         try {
-            append(group.stream().map(Waiting::content).toList());
+            append(batch.stream().map(PendingRecord::content).toList());
         } catch (IOException e) {
-            // What has been written of the group may or may not be found again; the next group begins a new file.
+            // A partly written batch may or may not be recovered. The next batch starts a new file.
             appender = null;
-            String why = String.valueOf(e.getMessage());
+            String reason = String.valueOf(e.getMessage());
             environment.shard().execute(() -> {
-                group.forEach(one -> one.refused().accept(why));
-                done(group);
+                batch.forEach(pending -> pending.onFailure().accept(reason));
+                done(batch);
             });
             return;
         }
         environment.shard().execute(() -> {
-            group.forEach(one -> one.kept().run());
-            done(group);
+            batch.forEach(pending -> pending.onDurable().run());
+            done(batch);
         });
     }
 
-    private void append(List<byte[]> group) throws IOException {
+    private void append(List<byte[]> batch) throws IOException {
         List<ByteBuffer> records = new ArrayList<>();
-        for (byte[] content : group) {
+        for (byte[] content : batch) {
             records.add(ByteBuffer.allocate(HEADER_BYTES + content.length)
                     .putInt(content.length)
                     .putInt(checksum(content, 0, content.length))
                     .put(content)
                     .flip());
         }
-        Disk.Appender file = appender == null ? begin() : appender;
+        Disk.Appender file = appender == null ? createLogFile() : appender;
         appender = file;
         for (ByteBuffer bytes : records) {
             file.append(bytes);
@@ -251,7 +251,7 @@ public final class SimulatedStorage implements Storage {
         sync(file);
     }
 
-    private Disk.Appender begin() throws IOException {
+    private Disk.Appender createLogFile() throws IOException {
         String name = String.format(Locale.ROOT, "%s/%08d%s", FOLDER, nextFile++, SUFFIX);
         Disk.Appender file = environment.disk().create(name);
         try {
@@ -267,14 +267,14 @@ public final class SimulatedStorage implements Storage {
         try {
             file.sync();
         } catch (IOException e) {
-            // Never retried: the next sync would call a success what this one has dropped (invariant 8).
+            // Never retry: the next fsync would succeed although the data is lost (invariant 8).
             environment.fatal().stop("sync of " + FOLDER + " failed", e);
             throw e;
         }
     }
 
     @Override
-    public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> then) {
+    public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
         List<Entry> page = new ArrayList<>();
         for (var entry : (after == null ? cells : cells.tailMap(after, false)).entrySet()) {
             int slot = entry.getKey().slot();
@@ -283,12 +283,12 @@ public final class SimulatedStorage implements Storage {
             }
             if (slot >= firstSlot) {
                 if (page.size() == limit) {
-                    then.accept(new ScanOutcome.Page(page, true));
+                    callback.accept(new ScanOutcome.Page(page, true));
                     return;
                 }
                 page.add(new Entry(entry.getKey(), entry.getValue()));
             }
         }
-        then.accept(new ScanOutcome.Page(page, false));
+        callback.accept(new ScanOutcome.Page(page, false));
     }
 }

@@ -5,33 +5,33 @@ import io.murmur.cluster.Timers;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** One thread of one life: tasks run one at a time in the order given, each after the time it takes. */
+/** A simulated thread that runs tasks one at a time in submission order. Each task consumes simulated time. */
 final class SimulatedThread implements Loop {
 
-    private final Calendar calendar;
+    private final EventScheduler scheduler;
     private final LongSupplier taskNanos;
-    private final Consumer<Runnable> life;
+    private final Consumer<Runnable> taskRunner;
     private final Timers timers;
     private long busyUntilNanos;
     private boolean isRunning;
 
     /**
-     * @param taskNanos how long the next task takes
-     * @param life runs a task as this life's, or not at all when that has ended
+     * @param taskNanos supplies the duration of the next task
+     * @param taskRunner runs a task in the owning process, or drops it if the process has exited
      */
-    SimulatedThread(Calendar calendar, LongSupplier taskNanos, Consumer<Runnable> life) {
-        this.calendar = calendar;
+    SimulatedThread(EventScheduler scheduler, LongSupplier taskNanos, Consumer<Runnable> taskRunner) {
+        this.scheduler = scheduler;
         this.taskNanos = taskNanos;
-        this.life = life;
-        this.timers = new SimulatedTimers(calendar, this);
+        this.taskRunner = taskRunner;
+        this.timers = new SimulatedTimers(scheduler, this);
     }
 
     @Override
     public void execute(Runnable task) {
-        busyUntilNanos = Math.max(busyUntilNanos, calendar.nowNanos()) + taskNanos.getAsLong();
-        calendar.at(
+        busyUntilNanos = Math.max(busyUntilNanos, scheduler.nowNanos()) + taskNanos.getAsLong();
+        scheduler.at(
                 busyUntilNanos,
-                () -> life.accept(() -> {
+                () -> taskRunner.accept(() -> {
                     isRunning = true;
                     try {
                         task.run();
@@ -51,8 +51,10 @@ final class SimulatedThread implements Loop {
         return timers;
     }
 
-    /** Does nothing for so long (SIGSTOP, a long collection). Tasks already due still run. */
+    /**
+     * Pauses the thread for {@code nanos}, like SIGSTOP or a long GC pause. Tasks that are already queued still run.
+     */
     void stall(long nanos) {
-        busyUntilNanos = Math.max(busyUntilNanos, calendar.nowNanos()) + nanos;
+        busyUntilNanos = Math.max(busyUntilNanos, scheduler.nowNanos()) + nanos;
     }
 }

@@ -4,31 +4,31 @@ import io.murmur.cluster.Timers;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
-/** Timers that hand their tasks to an owner's thread when they are due. */
+/** Timers in simulated time that submit each task to an executor when it is due. */
 final class SimulatedTimers implements Timers {
 
-    private final Calendar calendar;
-    private final Executor owner;
+    private final EventScheduler scheduler;
+    private final Executor executor;
 
-    SimulatedTimers(Calendar calendar, Executor owner) {
-        this.calendar = calendar;
-        this.owner = owner;
+    SimulatedTimers(EventScheduler scheduler, Executor executor) {
+        this.scheduler = scheduler;
+        this.executor = executor;
     }
 
     @Override
     public Timer after(Duration delay, Runnable task) {
-        Waiting waiting = new Waiting(task);
-        waiting.due = calendar.after(Math.max(0, delay.toNanos()), () -> owner.execute(waiting));
-        return waiting;
+        PendingTask pending = new PendingTask(task);
+        pending.due = scheduler.after(Math.max(0, delay.toNanos()), () -> executor.execute(pending));
+        return pending;
     }
 
-    /** May be cancelled while it is due already but the owner is still busy. */
-    private static final class Waiting implements Timer, Runnable {
+    /** A timer task that can still be cancelled while it waits in the executor's queue. */
+    private static final class PendingTask implements Timer, Runnable {
         private final Runnable task;
         private Timer due = () -> {};
         private boolean cancelled;
 
-        Waiting(Runnable task) {
+        PendingTask(Runnable task) {
             this.task = task;
         }
 

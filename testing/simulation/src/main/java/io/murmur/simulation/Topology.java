@@ -8,9 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/**
- * Topology of a run: which nodes there are and where: 3 to 7, called a to g, in 1 to 3 zones of one region or, now and then, in two regions.
- */
+/** A random cluster layout: 3 to 7 nodes, named a to g, in 1 to 3 zones of one region or, occasionally, of two. */
 record Topology(List<Member> members, int regions, Ring ring) {
 
     static final int REPLICAS = 3;
@@ -30,7 +28,7 @@ record Topology(List<Member> members, int regions, Ring ring) {
         return new Topology(List.copyOf(members), regions, RingPlanner.first(PARTITIONS, REPLICAS, members));
     }
 
-    /** An id whose text begins with the name in hexadecimal. */
+    /** Returns a node ID whose first byte is the first character of {@code name}. */
     static NodeId idOf(String name, int number) {
         return new NodeId((long) name.charAt(0) << 56, number);
     }

@@ -1,9 +1,6 @@
 package io.murmur.simulation;
 
-/**
- * A running hash over all that happens. Two runs of one seed must end with equal digests; if they do not, something in the code under
- * test depends on more than the seed.
- */
+/** A running hash of all simulation events. Different digests for the same seed reveal nondeterministic code. */
 final class TraceDigest {
 
     private long state = 0x9E37_79B9_7F4A_7C15L;

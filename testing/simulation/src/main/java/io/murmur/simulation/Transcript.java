@@ -6,18 +6,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A readable record of a world: who sent what to whom and when, and what befell them.
- *
+ * A human-readable log of the messages and faults in a simulation.
  * <pre>
  *    12.345 ms  a -> b         Write k3 = "client-1.17" v12.0@a  (lost)
  *    13.001 ms  a              crashes
  * </pre>
- *
- * Costs nothing when nobody reads it.
  */
 public final class Transcript {
 
-    /** Nobody reads it. */
+    /** Discards all lines without formatting them. */
     public static final Transcript NONE = new Transcript(null);
 
     private final @Nullable Consumer<String> lines;
@@ -26,14 +23,14 @@ public final class Transcript {
         this.lines = lines;
     }
 
-    /** Hands over each line when it is written. */
+    /** Returns a transcript that passes each line to {@code lines}. */
     public static Transcript to(Consumer<String> lines) {
         return new Transcript(lines);
     }
 
-    void write(long nowNanos, String who, Supplier<String> what) {
+    void write(long nowNanos, String source, Supplier<String> text) {
         if (lines != null) {
-            lines.accept(String.format(Locale.ROOT, "%10.3f ms  %-22s %s", nowNanos / 1e6, who, what.get()));
+            lines.accept(String.format(Locale.ROOT, "%10.3f ms  %-22s %s", nowNanos / 1e6, source, text.get()));
         }
     }
 }

@@ -11,14 +11,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Check that what is read is what was written. Pure. For every read, at any level:
- *
+ * Checks that reads return only values that were written. For every read, at any consistency level:
  * <ul>
- *   <li>its value was put into that key by someone who had begun by then, and not by a put that was refused without effect
- *   <li>the value is not past its time to live by more than the clocks may differ
- *   <li>with the version of an acknowledged write comes what that write wrote; a version above that of its own put a value has only
- *       when it was accepted anew, of which {@link OrderCheck} says more
- *   <li>nothing vanishes: a key that was never deleted, and whose values neither expire nor are evicted, is not read as absent once it is seen
+ *   <li>The value comes from a put to that key that started before the read completed and was not rejected without
+ *       effect.
+ *   <li>The value has not outlived its TTL by more than the clock drift.
+ *   <li>A read with the version of an acknowledged write returns that write's value. {@link OrderCheck} covers
+ *       restamped values.
+ *   <li>A key that is never deleted, expired or evicted is not read as a tombstone.
  * </ul>
  */
 final class ValueCheck {
@@ -26,37 +26,41 @@ final class ValueCheck {
     private final long driftNanos;
     private final long maxDelayNanos;
     private final boolean areValuesEvicted;
-    private final Function<Operation, String> words;
+    private final Function<Operation, String> formatter;
 
     /**
-     * @param maxClockDrift how far two wall clocks may differ
-     * @param maxDelay how long after its client has given up a request may still arrive
-     * @param areValuesEvicted whether values may go by themselves
-     * @param words how operations are described to people
+     * @param maxClockDrift the maximum difference between two wall clocks
+     * @param maxDelay how long after the client's timeout a request may still arrive
+     * @param areValuesEvicted whether the cache evicts values
+     * @param formatter formats an operation for violation reports
      */
-    ValueCheck(Duration maxClockDrift, Duration maxDelay, boolean areValuesEvicted, Function<Operation, String> words) {
+    ValueCheck(
+            Duration maxClockDrift,
+            Duration maxDelay,
+            boolean areValuesEvicted,
+            Function<Operation, String> formatter) {
         this.driftNanos = maxClockDrift.toNanos();
         this.maxDelayNanos = maxDelay.toNanos();
         this.areValuesEvicted = areValuesEvicted;
-        this.words = words;
+        this.formatter = formatter;
     }
 
     List<Violation> check(History history) {
         List<Violation> violations = new ArrayList<>();
         for (List<Operation> operations : history.byKey()) {
-            new OneKey(operations, violations).check();
+            new KeyCheck(operations, violations).check();
         }
         return violations;
     }
 
-    /** The operations on one key. */
-    private final class OneKey {
+    /** Checks the history of one key. */
+    private final class KeyCheck {
         private final List<Operation> operations;
         private final List<Violation> violations;
         private final Map<String, Operation> puts = new HashMap<>();
         private final Map<Version, Operation> acknowledged = new HashMap<>();
 
-        OneKey(List<Operation> operations, List<Violation> violations) {
+        KeyCheck(List<Operation> operations, List<Violation> violations) {
             this.operations = operations;
             this.violations = violations;
             for (Operation operation : operations) {
@@ -85,11 +89,11 @@ final class ValueCheck {
         private void checkValue(Operation read, String value, @Nullable Version seen) {
             Operation put = puts.get(value);
             if (put == null || read.completedNanos() < put.invokedNanos()) {
-                violate("no value is invented", read);
+                violate("reads return only written values", read);
                 return;
             }
             if (put.result() instanceof Operation.Failed failed && failed.effect() == Effect.NONE) {
-                violate("what was refused without effect is never seen", put, read);
+                violate("a rejected write is never visible", put, read);
             }
             if (mustHaveExpired(put, read)) {
                 violate("expired values are not returned (invariant 5)", put, read);
@@ -97,29 +101,29 @@ final class ValueCheck {
             if (seen == null) {
                 violate("a value comes with a version", put, read);
             }
-            Operation rightful = acknowledged.get(seen);
-            if (rightful != null && !rightful.equals(put) && !mayShareVersion(put, rightful)) {
-                violate("the version of an acknowledged write brings what it wrote", rightful, read);
+            Operation matchingWrite = acknowledged.get(seen);
+            if (matchingWrite != null && !matchingWrite.equals(put) && !mayShareVersion(put, matchingWrite)) {
+                violate("a read matches the acknowledged write with its version", matchingWrite, read);
             }
         }
 
         private boolean mustHaveExpired(Operation put, Operation read) {
-            Long lifeNanos = timeToLiveNanos(put);
-            return lifeNanos != null
-                    && read.invokedNanos() > put.completedNanos() + maxDelayNanos + lifeNanos + driftNanos;
+            Long ttlNanos = timeToLiveNanos(put);
+            return ttlNanos != null
+                    && read.invokedNanos() > put.completedNanos() + maxDelayNanos + ttlNanos + driftNanos;
         }
 
         private void checkAbsence(Operation read, Version seen) {
-            Operation rightful = acknowledged.get(seen);
-            if (rightful != null && rightful.valueToPut() != null) {
-                Long lifeNanos = timeToLiveNanos(rightful);
-                boolean mayHaveExpired =
-                        lifeNanos != null && read.completedNanos() + driftNanos >= rightful.invokedNanos() + lifeNanos;
+            Operation matchingWrite = acknowledged.get(seen);
+            if (matchingWrite != null && matchingWrite.valueToPut() != null) {
+                Long ttlNanos = timeToLiveNanos(matchingWrite);
+                boolean mayHaveExpired = ttlNanos != null
+                        && read.completedNanos() + driftNanos >= matchingWrite.invokedNanos() + ttlNanos;
                 boolean mayBeDeleted = operations.stream()
                         .anyMatch(other ->
-                                other.action() instanceof Operation.Delete && mayShareVersion(other, rightful));
+                                other.action() instanceof Operation.Delete && mayShareVersion(other, matchingWrite));
                 if (!mayHaveExpired && !mayBeDeleted) {
-                    violate("the version of an acknowledged write brings what it wrote", rightful, read);
+                    violate("a read matches the acknowledged write with its version", matchingWrite, read);
                 }
             }
             boolean mayBeAbsent = areValuesEvicted
@@ -127,24 +131,25 @@ final class ValueCheck {
                             .anyMatch(other ->
                                     other.action() instanceof Operation.Delete || timeToLiveNanos(other) != null);
             if (!mayBeAbsent) {
-                violate("nothing vanishes", read);
+                violate("no value disappears without a delete, expiry or eviction", read);
             }
         }
 
         /**
-         * A node that forgets a stamp in a crash and whose clock is behind may give it again, to another cell; the merge knows which is
-         * greater. Only a write that is not acknowledged can have been forgotten so.
+         * Returns whether two writes may have the same version. A node whose clock is behind may reuse a version that
+         * it lost in a crash, and the cell merge breaks the tie. Only the version of an unacknowledged write can be
+         * lost.
          */
-        private boolean mayShareVersion(Operation forgotten, Operation write) {
-            return !forgotten.isDone() && forgotten.coordinator().equals(write.coordinator());
+        private boolean mayShareVersion(Operation unacknowledged, Operation write) {
+            return !unacknowledged.isDone() && unacknowledged.coordinator().equals(write.coordinator());
         }
 
-        private void violate(String promise, Operation... evidence) {
+        private void violate(String invariant, Operation... evidence) {
             List<String> lines = new ArrayList<>();
             for (Operation operation : evidence) {
-                lines.add(words.apply(operation));
+                lines.add(formatter.apply(operation));
             }
-            violations.add(new Violation(promise, String.join(", then ", lines)));
+            violations.add(new Violation(invariant, String.join(", then ", lines)));
         }
     }
 

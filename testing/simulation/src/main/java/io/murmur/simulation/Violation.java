@@ -1,15 +1,15 @@
 package io.murmur.simulation;
 
 /**
- * Violation of something that must always hold.
+ * An invariant violation found in a simulation run.
  *
- * @param promise what was broken, in a few words
- * @param detail what was seen, for people
+ * @param invariant a short statement of the invariant
+ * @param detail a human-readable description of the evidence
  */
-public record Violation(String promise, String detail) {
+public record Violation(String invariant, String detail) {
 
     @Override
     public String toString() {
-        return promise + ": " + detail;
+        return invariant + ": " + detail;
     }
 }

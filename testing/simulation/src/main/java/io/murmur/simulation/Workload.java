@@ -22,22 +22,23 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Workload of a run's clients: a few hot keys that they contend for, some cold ones. Each run leaves out some kinds of calls, since what is
- * not there may uncover what it hides (swarm testing, Groce et al. 2012): where nothing is deleted, nothing may vanish.
+ * Generates random client requests for a few contended hot keys and some cold keys. Each run omits some kinds of
+ * requests, because one kind can mask bugs in another (swarm testing, Groce et al. 2012). For example, deletes mask
+ * lost values.
  *
- * @param looseKeys where the loose writes go, so many that few of them are overwritten: what one left behind is missed only until the next
- * @param calls of all clients together
- * @param pauseNanos mean time between two calls of one client
- * @param clears share of the calls that clear a cache
+ * @param sloppyKeys the keys for sloppy writes. There are many, because an overwrite would mask a lost hint
+ * @param requests the total number of requests of all clients
+ * @param pauseNanos the mean time between two requests of one client
+ * @param clears the fraction of requests that clear a cache
  */
 record Workload(
         Supplier<List<NodeId>> coordinators,
         LevelMix levels,
         List<Key> hotKeys,
         List<Key> coldKeys,
-        List<Key> looseKeys,
+        List<Key> sloppyKeys,
         int clients,
-        int calls,
+        int requests,
         long pauseNanos,
         double writes,
         double deletes,
@@ -45,17 +46,19 @@ record Workload(
         double batches,
         double clears) {
 
-    private static final double HOT = 0.8;
-    private static final int LOOSE_KEYS = 24;
+    private static final double HOT_KEY_FRACTION = 0.8;
+    private static final int SLOPPY_KEYS = 24;
 
-    /** How often a key is read after a write to it that may or may not have happened: what one read finds, the next must not lose. */
-    private static final int LOOKS = 3;
+    /** The number of reads after a write with an unknown outcome. Once a read sees the write, later reads must too. */
+    private static final int READS_AFTER_UNKNOWN_WRITE = 3;
 
     /**
-     * @param coordinators who may be asked, at any time
-     * @param coldCache the cache of every second cold key; all others are in the other
-     * @param quietKeys cold keys besides those that there are always: each is written seldom
-     * @param clears share of the calls that clear a cache
+     * Generates a random workload.
+     *
+     * @param coordinators supplies the nodes that may currently receive requests
+     * @param coldCache the cache of every second cold key. All other keys are in {@code cache}
+     * @param quietKeys the number of additional, rarely written cold keys
+     * @param clears the fraction of requests that clear a cache
      */
     static Workload draw(
             RandomGenerator random,
@@ -66,17 +69,17 @@ record Workload(
             int quietKeys,
             double clears) {
         int clients = random.nextInt(2, 6);
-        int calls = random.nextInt(200, 601);
+        int requests = random.nextInt(200, 601);
         long durationNanos = random.nextLong(8, 50) * 1_000_000_000;
         return new Workload(
                 coordinators,
                 levels,
                 keys(cache, cache, "hot", random.nextInt(1, 4)),
                 keys(cache, coldCache, "cold", random.nextInt(2, 7) + quietKeys),
-                keys(cache, cache, "loose", levels.looseShare() > 0 ? LOOSE_KEYS : 0),
+                keys(cache, cache, "loose", levels.sloppyFraction() > 0 ? SLOPPY_KEYS : 0),
                 clients,
-                calls,
-                durationNanos * clients / calls,
+                requests,
+                durationNanos * clients / requests,
                 random.nextDouble(0.3, 0.7),
                 random.nextBoolean() ? 0.2 : 0,
                 random.nextBoolean() ? 0.2 : 0,
@@ -84,10 +87,10 @@ record Workload(
                 clears);
     }
 
-    private static List<Key> keys(String cache, String everySecond, String name, int count) {
+    private static List<Key> keys(String cache, String alternateCache, String name, int count) {
         List<Key> keys = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
-            keys.add(Key.of(i % 2 == 0 ? everySecond : cache, name + "-" + i));
+            keys.add(Key.of(i % 2 == 0 ? alternateCache : cache, name + "-" + i));
         }
         return keys;
     }
@@ -95,39 +98,39 @@ record Workload(
     List<Key> keys() {
         List<Key> keys = new ArrayList<>(hotKeys);
         keys.addAll(coldKeys);
-        keys.addAll(looseKeys);
+        keys.addAll(sloppyKeys);
         return keys;
     }
 
-    Script script(String client, RandomGenerator random) {
-        return new Calls(client, random, calls / clients);
+    ClientScript script(String client, RandomGenerator random) {
+        return new Calls(client, random, requests / clients);
     }
 
     @Override
     public String toString() {
-        return clients + " clients, " + calls + " calls, " + levels;
+        return clients + " clients, " + requests + " requests, " + levels;
     }
 
-    private final class Calls implements Script {
+    private final class Calls implements ClientScript {
         private final String client;
         private final RandomGenerator random;
         private final Deque<Key> inDoubt = new ArrayDeque<>();
-        private int left;
+        private int remaining;
         private int values;
 
-        Calls(String client, RandomGenerator random, int left) {
+        Calls(String client, RandomGenerator random, int remaining) {
             this.client = client;
             this.random = random;
-            this.left = left;
+            this.remaining = remaining;
         }
 
         @Override
         public @Nullable SimulatedCall next() {
-            if (left-- == 0) {
+            if (remaining-- == 0) {
                 return null;
             }
-            List<NodeId> askable = coordinators.get();
-            NodeId coordinator = askable.get(random.nextInt(askable.size()));
+            List<NodeId> candidates = coordinators.get();
+            NodeId coordinator = candidates.get(random.nextInt(candidates.size()));
             Key doubtful = inDoubt.poll();
             if (doubtful != null) {
                 return SimulatedCall.of(coordinator, levels.read(random), doubtful, new Get());
@@ -157,11 +160,11 @@ record Workload(
         }
 
         private SimulatedCall batch(NodeId coordinator, WriteLevel level, Supplier<Action> action) {
-            List<Key> some = keys();
-            while (some.size() > 4 || (some.size() > 1 && random.nextBoolean())) {
-                some.remove(random.nextInt(some.size()));
+            List<Key> batchKeys = keys();
+            while (batchKeys.size() > 4 || (batchKeys.size() > 1 && random.nextBoolean())) {
+                batchKeys.remove(random.nextInt(batchKeys.size()));
             }
-            List<SimulatedCall.Target> targets = some.stream()
+            List<SimulatedCall.Target> targets = batchKeys.stream()
                     .map(key -> new SimulatedCall.Target(key, action.get()))
                     .toList();
             return new SimulatedCall(coordinator, level.level(), level.sloppy(), true, targets);
@@ -172,31 +175,31 @@ record Workload(
         }
 
         private Key keyFor(WriteLevel level) {
-            return level.isLoose() ? looseKeys.get(random.nextInt(looseKeys.size())) : key();
+            return level.countsHints() ? sloppyKeys.get(random.nextInt(sloppyKeys.size())) : key();
         }
 
         private Key key() {
-            if (!looseKeys.isEmpty() && random.nextDouble() < levels.looseShare()) {
-                return looseKeys.get(random.nextInt(looseKeys.size()));
+            if (!sloppyKeys.isEmpty() && random.nextDouble() < levels.sloppyFraction()) {
+                return sloppyKeys.get(random.nextInt(sloppyKeys.size()));
             }
-            List<Key> from = random.nextDouble() < HOT ? hotKeys : coldKeys;
+            List<Key> from = random.nextDouble() < HOT_KEY_FRACTION ? hotKeys : coldKeys;
             return from.get(random.nextInt(from.size()));
         }
 
-        /** Mostly none to speak of, so that calls meet; now and then a long one. */
+        /** Returns a delay that is usually very short, so that requests overlap, and occasionally long. */
         @Override
         public long pauseNanos() {
             return random.nextInt(4) == 0 ? random.nextLong(8 * pauseNanos) : random.nextLong(2_000_000);
         }
 
         @Override
-        public void ended(SimulatedCall call, List<Result> results) {
+        public void onComplete(SimulatedCall call, List<Result> results) {
             for (int i = 0; i < results.size(); i++) {
                 SimulatedCall.Target target = call.targets().get(i);
                 if (results.get(i) instanceof Failed failed
                         && failed.effect() == Effect.UNKNOWN
                         && !(target.action() instanceof Get)) {
-                    inDoubt.addAll(Collections.nCopies(LOOKS, target.key()));
+                    inDoubt.addAll(Collections.nCopies(READS_AFTER_UNKNOWN_WRITE, target.key()));
                 }
             }
         }

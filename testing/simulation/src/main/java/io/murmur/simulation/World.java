@@ -23,16 +23,17 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole cluster in one thread under a seed, as FoundationDB and TigerBeetle test theirs. Nodes run on {@link NodeEnvironment}: their
- * messages, timers, threads and disks are entries in one queue ordered by simulated time, and all that is left to chance is drawn from
- * generators under the seed. So equal seeds give equal runs, a run of minutes takes milliseconds, and faults come as often as wanted.
+ * Simulates a whole cluster deterministically on one thread, in the style of FoundationDB and TigerBeetle. Each node
+ * runs in a {@link NodeEnvironment} whose messages, timers, threads and disk operations are events in one queue,
+ * ordered by simulated time. All randomness derives from the seed, so a seed always produces the same run, and idle
+ * time costs nothing.
  *
- * <p>A kill ends a node's life: its timers and tasks are gone; messages under way still arrive, possibly at its next life. A crash takes
- * what the disk has not synced as well. A life also ends inside a disk call ({@link SimulatedCrash}), when it calls {@link
- * io.murmur.cluster.Fatal#stop}, or when the disk does not let it start; then the world starts the node again by itself after a while.
- * What any task throws otherwise is a {@link Violation}.
+ * <p>A kill discards a process's timers and tasks. Messages in flight still arrive, possibly after a restart. A crash
+ * also discards unsynced disk data. The simulator restarts a node automatically if it crashes in a disk operation
+ * ({@link SimulatedCrash}), calls {@link io.murmur.cluster.Fatal#stop}, or fails to start because of a disk fault. Any
+ * other exception is a {@link Violation}.
  *
- * <p>On one thread; nothing here blocks or reads the time of day.
+ * <p>Not thread-safe. Never blocks or reads the system clock.
  */
 public final class World {
 
@@ -41,8 +42,8 @@ public final class World {
     private final Transcript transcript;
     private final SplittableRandom random;
     private final TraceDigest digest = new TraceDigest();
-    private final Agenda agenda = new Agenda(digest);
-    private final Names names = new Names();
+    private final EventQueue eventQueue = new EventQueue(digest);
+    private final TranscriptFormatter formatter = new TranscriptFormatter();
     private final Counts counts = new Counts();
     private final SimulatedNetwork network;
     private final Map<NodeId, Machine> machines = new LinkedHashMap<>();
@@ -55,11 +56,11 @@ public final class World {
         this.factory = factory;
         this.transcript = transcript;
         this.random = new SplittableRandom(seed);
-        this.network =
-                new SimulatedNetwork(agenda, random.split(), digest, transcript, names, counts, settings.network());
+        this.network = new SimulatedNetwork(
+                eventQueue, random.split(), digest, transcript, formatter, counts, settings.network());
     }
 
-    // ---- who is there
+    // ---- nodes, clients and rings
 
     /** Adds a machine, not yet started, that {@link #startAll} starts. */
     public void addNode(NodeId id, String name) {
@@ -67,26 +68,26 @@ public final class World {
         machine(id).install();
     }
 
-    /** Adds a machine that is not there until it is started. */
+    /** Adds a spare machine, which becomes part of the cluster when it is first started. */
     public void addSpare(NodeId id, String name) {
-        SplittableRandom own = random.split();
-        Port port = network.port(id, name, true);
-        machines.put(id, new Machine(port, new SimulatedDisk(own.split()), own));
+        SplittableRandom machineRandom = random.split();
+        SimulatedPort port = network.port(id, name, true);
+        machines.put(id, new Machine(port, new SimulatedDisk(machineRandom.split()), machineRandom));
     }
 
     /** Adds a client, an endpoint of the same network. */
     public ClientEnvironment addClient(NodeId id, String name, BiConsumer<NodeId, Message> receiver) {
-        Port port = network.port(id, name, false);
-        SimulatedClock clock = new SimulatedClock(agenda, () -> 0, 0);
+        SimulatedPort port = network.port(id, name, false);
+        SimulatedClock clock = new SimulatedClock(eventQueue, () -> 0, 0);
         port.open(clock, receiver);
         return new ClientEnvironment(
                 id,
                 clock,
-                new SimulatedTimers(agenda, Runnable::run),
+                new SimulatedTimers(eventQueue, Runnable::run),
                 (to, message) -> network.send(port, to, message));
     }
 
-    /** The ring all nodes see from now on. */
+    /** Sets the ring that every node's environment provides. */
     public void publish(Ring next) {
         ring = next;
     }
@@ -95,20 +96,20 @@ public final class World {
         return Objects.requireNonNull(ring, "no ring has been published");
     }
 
-    /** The epoch of the newest ring that is published or that a process has. */
+    /** Returns the epoch of {@link #newestRing}, or 0 if there is no ring. */
     long ringEpoch() {
         Ring newest = newestRing();
         return newest == null ? 0 : newest.epoch();
     }
 
-    /** The newest ring that is published or that a process has; null when there is none. */
+    /** Returns the newest ring that is published or used by a running process, or null if there is none. */
     public @Nullable Ring newestRing() {
         Ring newest = ring;
         for (Machine machine : machines.values()) {
-            Life life = machine.life();
-            Ring known = life == null ? null : life.ring();
+            Incarnation incarnation = machine.incarnation();
+            Ring known = incarnation == null ? null : incarnation.ring();
             if (known != null) {
-                compare(machine, known);
+                checkUniqueRing(machine, known);
                 if (newest == null || known.epoch() > newest.epoch()) {
                     newest = known;
                 }
@@ -117,39 +118,39 @@ public final class World {
         return newest;
     }
 
-    /** The newest ring that any process had when that was looked at, be they all down now; null when there was none. */
+    /** Returns the newest ring observed in any process so far, including dead processes, or null if there is none. */
     @Nullable
     Ring newestRingEver() {
         return rings.isEmpty() ? null : rings.lastEntry().getValue();
     }
 
-    /** Of each epoch there is one ring, whoever has it. */
-    private void compare(Machine machine, Ring known) {
+    /** Records a violation if two processes have different rings with the same epoch. */
+    private void checkUniqueRing(Machine machine, Ring known) {
         if (machine.observe(known)) {
-            Ring former = rings.putIfAbsent(known.epoch(), known);
-            if (former != null && !former.equals(known)) {
+            Ring previous = rings.putIfAbsent(known.epoch(), known);
+            if (previous != null && !previous.equals(known)) {
                 violation(new Violation(
                         "there is one ring of each epoch (invariant 7)",
-                        machine.port().name() + " has " + known + ", another had " + former));
+                        machine.port().name() + " has " + known + ", another had " + previous));
             }
         }
     }
 
-    /** The ring a node's process has; null when it has none, or the node is down. */
+    /** Returns a node's current ring, or null if it has none or is down. */
     public @Nullable Ring ringOf(NodeId id) {
-        Life life = machine(id).life();
-        return life == null ? null : life.ring();
+        Incarnation incarnation = machine(id).incarnation();
+        return incarnation == null ? null : incarnation.ring();
     }
 
-    /** Looks at a node's process on its own thread; without effect when it is down, or is down by then. */
-    public void look(NodeId id, Consumer<SimulatedProcess> task) {
-        Life life = machine(id).life();
-        if (life != null) {
-            life.look(task);
+    /** Runs a task on a node's first event loop. Drops the task if the node is down or exits first. */
+    public void runInProcess(NodeId id, Consumer<SimulatedProcess> task) {
+        Incarnation incarnation = machine(id).incarnation();
+        if (incarnation != null) {
+            incarnation.runInProcess(task);
         }
     }
 
-    /** All nodes that are there, up or down, in the order they were added: no spare machines, and none that is lost. */
+    /** Returns all nodes, up or down, in the order they were added. Excludes spare and permanently lost machines. */
     public List<NodeId> nodes() {
         List<NodeId> nodes = new ArrayList<>();
         machines.forEach((id, machine) -> {
@@ -160,7 +161,7 @@ public final class World {
         return nodes;
     }
 
-    /** Whether a node has been lost for good. */
+    /** Returns whether a node has failed permanently. */
     public boolean isLost(NodeId id) {
         return machine(id).isLost();
     }
@@ -169,21 +170,21 @@ public final class World {
         return Objects.requireNonNull(machines.get(id), () -> "no node " + id);
     }
 
-    // ---- life and death
+    // ---- process lifecycle
 
     public boolean isUp(NodeId id) {
-        return machine(id).life() != null;
+        return machine(id).incarnation() != null;
     }
 
-    /** Starts a node over its disk; without effect on one that is up. */
+    /** Starts a node from its disk. Does nothing if the node is up or permanently lost. */
     public void start(NodeId id) {
         Machine machine = machine(id);
-        if (machine.life() == null && !machine.isLost()) {
-            note(machine.port().name(), "starts");
+        if (machine.incarnation() == null && !machine.isLost()) {
+            log(machine.port().name(), "starts");
             counts.add("starts");
-            Life life = new Life(this, machine);
-            machine.begin(life);
-            life.start(factory);
+            Incarnation incarnation = new Incarnation(this, machine);
+            machine.start(incarnation);
+            incarnation.start(factory);
         }
     }
 
@@ -191,95 +192,101 @@ public final class World {
         nodes().forEach(this::start);
     }
 
-    /** Ends a node for good: its disk is gone, and it is never started again. */
+    /** Destroys a node and its disk permanently. */
     public void lose(NodeId id) {
         Machine machine = machine(id);
-        note(machine.port().name(), "is lost for good");
+        log(machine.port().name(), "is lost permanently");
         counts.add("losses");
-        machine.end(agenda.nowNanos());
+        machine.end(eventQueue.nowNanos());
         machine.lose();
     }
 
-    /** Ends a node's process at once, as kill -9 does; without effect on one that is down. It stays down until started. */
+    /** Kills a node's process like {@code kill -9}, if it is running. The node does not restart automatically. */
     public void kill(NodeId id) {
         Machine machine = machine(id);
-        if (machine.life() != null) {
-            note(machine.port().name(), "is killed");
+        if (machine.incarnation() != null) {
+            log(machine.port().name(), "is killed");
             counts.add("kills");
-            machine.end(agenda.nowNanos());
+            machine.end(eventQueue.nowNanos());
             machine.disk().kill();
         }
     }
 
-    /** Has a node's process stop in order, as SIGTERM does; without effect on one that is down. It stays down until started. */
+    /** Shuts a node down gracefully like SIGTERM, if it is running. The node does not restart automatically. */
     public void stop(NodeId id) {
         Machine machine = machine(id);
-        Life life = machine.life();
-        if (life != null) {
-            note(machine.port().name(), "is to stop");
-            counts.add("orderly stops");
-            life.look(process -> process.stop(() -> {
-                if (life.equals(machine.life())) {
-                    note(machine.port().name(), "has stopped");
-                    machine.end(agenda.nowNanos());
+        Incarnation incarnation = machine.incarnation();
+        if (incarnation != null) {
+            log(machine.port().name(), "is shutting down");
+            counts.add("graceful shutdowns");
+            incarnation.runInProcess(process -> process.stop(() -> {
+                if (incarnation.equals(machine.incarnation())) {
+                    log(machine.port().name(), "has stopped");
+                    machine.end(eventQueue.nowNanos());
                     machine.disk().kill();
                 }
             }));
         }
     }
 
-    /** Cuts a node's power, be its process up or down: what its disk has not synced is kept in part. It stays down until started. */
+    /**
+     * Cuts a machine's power, which discards part of its unsynced data even if no process is running. The node does not
+     * restart automatically.
+     */
     public void crash(NodeId id) {
         Machine machine = machine(id);
-        note(machine.port().name(), "crashes");
+        log(machine.port().name(), "crashes");
         counts.add("crashes");
-        machine.end(agenda.nowNanos());
+        machine.end(eventQueue.nowNanos());
         machine.disk().crash();
     }
 
-    /** The machine dies inside a disk call. */
-    void died(Machine machine) {
+    /** Handles a machine crash during a disk operation, and schedules a restart. */
+    void onDiskCrash(Machine machine) {
         counts.add("crashes inside a disk call");
         crash(machine.port().id());
         startLater(machine);
     }
 
-    /** The process has ended itself, or could not start. */
-    void stopped(Machine machine, String reason) {
-        note(machine.port().name(), "stops: " + reason);
+    /** Handles a fatal error or a failed start, and schedules a restart. */
+    void onFatalError(Machine machine, String reason) {
+        log(machine.port().name(), "stops: " + reason);
         counts.add("stops");
-        machine.end(agenda.nowNanos());
+        machine.end(eventQueue.nowNanos());
         machine.disk().kill();
         startLater(machine);
     }
 
     private void startLater(Machine machine) {
-        long delayNanos = machine.random().nextLong(1, settings.restart().toNanos());
-        agenda.after(delayNanos, () -> start(machine.port().id()));
+        long delayNanos =
+                machine.random().nextLong(1, settings.maxRestartDelay().toNanos());
+        eventQueue.after(delayNanos, () -> start(machine.port().id()));
     }
 
-    /** A process has thrown what it must not. It is ended, since its state is anyone's guess. */
-    void threw(Machine machine, Throwable thrown) {
+    /** Records an unexpected exception as a violation, and kills the process because its state is undefined. */
+    void onUncaughtException(Machine machine, Throwable thrown) {
         StringWriter trace = new StringWriter();
         thrown.printStackTrace(new PrintWriter(trace));
-        violation(new Violation("nothing is thrown", machine.port().name() + " threw " + trace));
-        machine.end(agenda.nowNanos());
+        violation(new Violation("no uncaught exceptions", machine.port().name() + " threw " + trace));
+        machine.end(eventQueue.nowNanos());
         machine.disk().kill();
     }
 
-    /** Whether one node believes another to be alive: it lags behind both ways of being unreachable. */
+    /** Returns whether {@code observer} considers a node alive. Crashes and network cuts are detected after a delay. */
     boolean isBelievedAlive(Machine observer, NodeId other) {
         Machine observed = machines.get(other);
         if (observed == null) {
             return false;
         }
-        long longAgo = agenda.nowNanos() - settings.suspicion().toNanos();
-        if (observed.isDownSince(longAgo)) {
+        long detectionCutoff =
+                eventQueue.nowNanos() - settings.failureDetectionDelay().toNanos();
+        if (observed.isDownSince(detectionCutoff)) {
             return false;
         }
-        Long there = network.cutSinceNanos(observer.port().id(), other);
-        Long back = network.cutSinceNanos(other, observer.port().id());
-        return (there == null || there > longAgo) && (back == null || back > longAgo);
+        Long outboundCutNanos = network.cutSinceNanos(observer.port().id(), other);
+        Long inboundCutNanos = network.cutSinceNanos(other, observer.port().id());
+        return (outboundCutNanos == null || outboundCutNanos > detectionCutoff)
+                && (inboundCutNanos == null || inboundCutNanos > detectionCutoff);
     }
 
     // ---- faults
@@ -289,7 +296,7 @@ public final class World {
     }
 
     public void conditions(NetworkConditions conditions) {
-        note("network", conditions.toString());
+        log("network", conditions.toString());
         network.conditions(conditions);
     }
 
@@ -297,35 +304,41 @@ public final class World {
         return network.conditions();
     }
 
-    /** From now on messages from these to those vanish, one way. The result mends it. */
+    /**
+     * Drops all messages from the nodes in {@code from} to the nodes in {@code to}. Returns an action that ends the
+     * cut.
+     */
     public Runnable cut(Set<NodeId> from, Set<NodeId> to) {
         counts.add("cuts");
-        note("network", "cut from " + namesOf(from) + " to " + namesOf(to));
-        Cut cut = network.cut(from, to);
+        log("network", "cut from " + namesOf(from) + " to " + namesOf(to));
+        NetworkCut cut = network.cut(from, to);
         return () -> {
-            note("network", "mended from " + namesOf(from) + " to " + namesOf(to));
-            network.mend(cut);
+            log("network", "healed from " + namesOf(from) + " to " + namesOf(to));
+            network.heal(cut);
         };
     }
 
-    /** From now on no message about rings reaches a node; the result mends it. It goes by an old ring while it speaks with everybody. */
-    public Runnable deafen(NodeId node) {
-        note(machine(node).port().name(), "hears of no ring");
-        network.deafen(node, true);
+    /**
+     * Drops only the ring messages to a node, so that it keeps using a stale ring. Returns an action that ends the
+     * fault.
+     */
+    public Runnable blockRingUpdates(NodeId node) {
+        log(machine(node).port().name(), "stops receiving ring updates");
+        network.setRingUpdatesBlocked(node, true);
         return () -> {
-            note(machine(node).port().name(), "hears of rings again");
-            network.deafen(node, false);
+            log(machine(node).port().name(), "receives ring updates again");
+            network.setRingUpdatesBlocked(node, false);
         };
     }
 
-    /** Whether no message about rings reaches a node just now. */
-    boolean isDeaf(NodeId node) {
-        return network.isDeaf(node);
+    /** Returns whether ring messages to {@code node} are currently dropped. */
+    boolean areRingUpdatesBlocked(NodeId node) {
+        return network.areRingUpdatesBlocked(node);
     }
 
-    /** Sets a node's wall clock this far from the true time; it jumps there. */
+    /** Sets the offset of a node's wall clock from the simulated time, with immediate effect. */
     public void skew(NodeId id, long millis) {
-        note(machine(id).port().name(), "clock is now " + millis + " ms off");
+        log(machine(id).port().name(), "clock is now " + millis + " ms off");
         machine(id).skew(millis);
     }
 
@@ -334,48 +347,48 @@ public final class World {
      * the step, and so does the end of the process.
      */
     Runnable stepClock(NodeId id, long millis) {
-        Life life = machine(id).life();
-        if (life == null || nodes().size() == 1 || life.uptime().toSeconds() < 10) {
+        Incarnation incarnation = machine(id).incarnation();
+        if (incarnation == null || nodes().size() == 1 || incarnation.uptime().toSeconds() < 10) {
             return () -> {};
         }
         counts.add("clock steps");
-        note(machine(id).port().name(), "clock steps by " + millis + " ms");
-        life.stepClock(millis);
-        return () -> life.stepClock(0);
+        log(machine(id).port().name(), "clock steps by " + millis + " ms");
+        incarnation.stepClock(millis);
+        return () -> incarnation.stepClock(0);
     }
 
-    /** Makes a node's tasks take so many times as long; 1 is normal. */
+    /** Multiplies the duration of a node's event-loop tasks by {@code factor}. Pass 1 for normal speed. */
     public void slowDown(NodeId id, int factor) {
-        note(machine(id).port().name(), "shard is " + factor + " times as slow");
+        log(machine(id).port().name(), "shard is " + factor + " times as slow");
         machine(id).slowDown(factor);
     }
 
-    /** Makes a node's log and background tasks take so many times as long; 1 is normal. */
+    /** Multiplies the duration of a node's log and background tasks by {@code factor}. Pass 1 for normal speed. */
     public void slowDisk(NodeId id, int factor) {
-        note(machine(id).port().name(), "disk is " + factor + " times as slow");
+        log(machine(id).port().name(), "disk is " + factor + " times as slow");
         machine(id).slowDisk(factor);
     }
 
     /** Freezes a node, as SIGSTOP does. */
     public void stall(NodeId id, Duration duration) {
         Machine machine = machine(id);
-        Life life = machine.life();
-        if (life != null) {
+        Incarnation incarnation = machine.incarnation();
+        if (incarnation != null) {
             counts.add("stalls");
-            note(machine.port().name(), "stalls for " + duration.toMillis() + " ms");
-            life.stall(duration.toNanos());
+            log(machine.port().name(), "stalls for " + duration.toMillis() + " ms");
+            incarnation.stall(duration.toNanos());
         }
     }
 
-    /** A node's disk, to be filled, armed and damaged. */
+    /** Returns a node's disk, for fault injection. */
     public SimulatedDisk disk(NodeId id) {
         return machine(id).disk();
     }
 
     /** Ends all faults of network, speed and disk, and starts every node that is down. Clocks stay as they are. */
     public void heal() {
-        note("world", "heals");
-        network.mendAll();
+        log("world", "heals");
+        network.healAll();
         network.conditions(settings.network());
         machines.values().forEach(Machine::heal);
         startAll();
@@ -383,59 +396,59 @@ public final class World {
 
     // ---- time
 
-    /** Simulated time since the beginning, in nanoseconds. */
+    /** Returns the simulated time since the start of the run. */
     public long nowNanos() {
-        return agenda.nowNanos();
+        return eventQueue.nowNanos();
     }
 
-    /** How many events have been noted down so far. */
+    /** Returns the number of events scheduled so far. */
     long events() {
-        return agenda.events();
+        return eventQueue.events();
     }
 
-    /** Something the harness does later. */
+    /** Schedules a task that belongs to no node and is therefore unaffected by faults. */
     public Timers.Timer after(Duration delay, Runnable task) {
-        return agenda.after(delay.toNanos(), task);
+        return eventQueue.after(delay.toNanos(), task);
     }
 
     public void run(Duration duration) {
-        long end = agenda.nowNanos() + duration.toNanos();
-        while (agenda.step(end)) {
+        long end = eventQueue.nowNanos() + duration.toNanos();
+        while (eventQueue.step(end)) {
             // Each step is one event.
         }
     }
 
-    /** Runs until the condition holds, at most so long; answers whether it does. */
-    public boolean runUntil(BooleanSupplier condition, Duration atMost) {
-        long end = agenda.nowNanos() + atMost.toNanos();
+    /** Runs until the condition holds or the timeout elapses in simulated time. Returns whether the condition holds. */
+    public boolean runUntil(BooleanSupplier condition, Duration timeout) {
+        long end = eventQueue.nowNanos() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
-            if (!agenda.step(end)) {
+            if (!eventQueue.step(end)) {
                 return condition.getAsBoolean();
             }
         }
         return true;
     }
 
-    Agenda agenda() {
-        return agenda;
+    EventQueue eventQueue() {
+        return eventQueue;
     }
 
-    // ---- chance, and what came of it
+    // ---- randomness and results
 
     WorldSettings settings() {
         return settings;
     }
 
-    /** A new stream of chance, a function of the seed and of the order in which streams are asked for. */
-    public RandomGenerator stream() {
+    /** Returns a new random generator, determined by the seed and by the order in which generators are created. */
+    public RandomGenerator newRandom() {
         return random.split();
     }
 
-    RandomGenerator stream(RandomGenerator parent) {
+    RandomGenerator newRandom(RandomGenerator parent) {
         return new SplittableRandom(parent.nextLong());
     }
 
-    /** A hash over every event and message so far: equal for equal seeds. */
+    /** Returns a hash of all events and messages so far, which is the same for every run of a seed. */
     public long digest() {
         return digest.value();
     }
@@ -444,26 +457,26 @@ public final class World {
         return counts.all();
     }
 
-    void count(String what) {
-        counts.add(what);
+    void count(String name) {
+        counts.add(name);
     }
 
-    /** Adds up what the processes have counted that are up. */
-    void countOfProcesses() {
-        nodes().forEach(node -> look(node, process -> process.counts().forEach(counts::add)));
+    /** Adds the counters of all running processes to the run's counters. */
+    void collectProcessCounters() {
+        nodes().forEach(node -> runInProcess(node, process -> process.counts().forEach(counts::add)));
     }
 
-    Names names() {
-        return names;
+    TranscriptFormatter formatter() {
+        return formatter;
     }
 
     /** Writes a line into the transcript. */
-    public void note(String who, String what) {
-        transcript.write(agenda.nowNanos(), who, () -> what);
+    public void log(String source, String text) {
+        transcript.write(eventQueue.nowNanos(), source, () -> text);
     }
 
     public void violation(Violation violation) {
-        note("VIOLATION", violation.toString());
+        log("VIOLATION", violation.toString());
         violations.add(violation);
     }
 
@@ -472,6 +485,6 @@ public final class World {
     }
 
     private String namesOf(Set<NodeId> ids) {
-        return ids.stream().map(names::of).sorted().toList().toString();
+        return ids.stream().map(formatter::of).sorted().toList().toString();
     }
 }

@@ -3,23 +3,23 @@ package io.murmur.simulation;
 import java.time.Duration;
 
 /**
- * Settings of a world, faults aside.
+ * The timing parameters of a simulation in the absence of faults.
  *
- * @param network at the beginning
- * @param shardTaskMicros the most a task on a shard's thread takes
- * @param logTaskMicros the most a task on a log's thread takes: a group commit
- * @param backgroundTaskMicros the most a background task takes
- * @param suspicion how long a node must be unreachable to be believed dead
- * @param restart the most time from a node's end by its own fault to its next start
+ * @param network the initial network conditions
+ * @param shardTaskMicros the maximum duration of an event-loop task
+ * @param logTaskMicros the maximum duration of a task on the log thread, such as a group commit
+ * @param backgroundTaskMicros the maximum duration of a background task
+ * @param failureDetectionDelay how long a node must be unreachable before it is considered dead
+ * @param maxRestartDelay the maximum delay before an automatic restart
  */
 public record WorldSettings(
         NetworkConditions network,
         long shardTaskMicros,
         long logTaskMicros,
         long backgroundTaskMicros,
-        Duration suspicion,
-        Duration restart) {
+        Duration failureDetectionDelay,
+        Duration maxRestartDelay) {
 
-    public static final WorldSettings DEFAULT =
-            new WorldSettings(NetworkConditions.CALM, 30, 2_000, 1_000, Duration.ofMillis(300), Duration.ofSeconds(2));
+    public static final WorldSettings DEFAULT = new WorldSettings(
+            NetworkConditions.HEALTHY, 30, 2_000, 1_000, Duration.ofMillis(300), Duration.ofSeconds(2));
 }

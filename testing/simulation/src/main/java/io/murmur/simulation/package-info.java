@@ -1,29 +1,21 @@
 /**
- * A whole cluster in one thread under a seed. In reading order:
- *
+ * A deterministic, single-threaded cluster simulator. In reading order:
  * <ul>
- *   <li>{@link io.murmur.simulation.ProcessFactory}, {@link io.murmur.simulation.SimulatedProcess}, {@link
- *       io.murmur.simulation.NodeEnvironment}: what is under test, and all it may touch.
- *   <li>{@link io.murmur.simulation.World}, {@link io.murmur.simulation.WorldSettings}: the cluster and its faults. {@code Agenda}:
- *       simulated time, one queue of events; {@code Calendar}, {@code LifeCalendar}: what is noted down in it, and by whom. {@code
- *       Machine}, {@code Life}: what of a node outlives a crash, and what does not. {@code NodeStopped}: how a life ends itself.
- *   <li>The seams: {@code SimulatedClock}, {@code SimulatedTimers}, {@code SimulatedThread}; {@code SimulatedNetwork} with {@code Port},
- *       {@code Cut} and {@link io.murmur.simulation.NetworkConditions}; {@link io.murmur.simulation.SimulatedDisk} with {@code
- *       SimulatedFile} and {@link io.murmur.simulation.SimulatedCrash}; {@link io.murmur.simulation.SimulatedStorage}, for those who test
- *       no storage; {@link io.murmur.simulation.ForwardingDisk}, for those who make a disk of another.
- *   <li>{@link io.murmur.simulation.ChangeScenario}: one run of a cluster whose ring changes.
- *   <li>{@link io.murmur.simulation.ClusterScenario}: one run, drawn from a seed by {@link io.murmur.simulation.ScenarioSettings}, {@code
- *       Topology}, {@code Workload} with {@code LevelMix}, and {@code FaultSchedule}; its {@link io.murmur.simulation.Outcome}.
- *   <li>{@code Load}: what clients do in a run of either, and what must hold of it: {@code PlainLoad}; {@code AtomicLoad} with {@code
- *       AtomicMix} and {@code AtomicClient}, which {@link io.murmur.simulation.AtomicScenario} runs.
- *   <li>{@code SimulatedClient} with {@link io.murmur.simulation.ClientEnvironment}, {@code Script} and {@code SimulatedCall}; {@code Crowd}: many of
- *       them at one key; {@code Audit}: who reads
- *       it all at the end.
- *   <li>{@link io.murmur.simulation.History} of {@link io.murmur.simulation.Operation}s; {@code OrderCheck} with {@code Quorum}, {@code
- *       ValueCheck}, {@code PresenceCheck}: what must hold of it; {@link io.murmur.simulation.Violation}.
- *   <li>{@link io.murmur.simulation.Transcript} with {@code Names}, {@code TraceDigest}, {@code Counts}: what is known of a run
- *       afterwards.
- *   <li>{@link io.murmur.simulation.Seeds}: many runs, and the replay of one.
+ *   <li>{@link ProcessFactory} creates the {@link SimulatedProcess} under test, which may use only its
+ *       {@link NodeEnvironment}.
+ *   <li>{@link World} holds the cluster and injects faults. {@link EventQueue} drives simulated time. A node's
+ *       {@link Machine} survives a crash, and its {@link Life} does not.
+ *   <li>{@link SimulatedClock}, {@link SimulatedTimers}, {@link SimulatedThread}, {@link SimulatedNetwork} and
+ *       {@link SimulatedDisk} replace the operating system. {@link SimulatedStorage} serves tests that do not need the
+ *       real store.
+ *   <li>{@link ClusterScenario} (fixed ring) and {@link ChangeScenario} (changing ring) generate a cluster, a workload
+ *       and a {@link FaultSchedule} from a seed, and return an {@link Outcome}.
+ *   <li>{@link PlainLoad} and {@link AtomicLoad} are the workloads. They run instances of {@link SimulatedClient} and
+ *       {@link AtomicClient}.
+ *   <li>{@link OrderCheck}, {@link ValueCheck} and {@link LostWriteCheck} check the recorded {@link History}, and
+ *       report each {@link Violation}.
+ *   <li>{@link Transcript}, {@link TraceDigest} and {@link Counts} record the events of a run.
+ *   <li>{@link SeedRunner} runs many seeds or replays one.
  * </ul>
  */
 @NullMarked

@@ -20,28 +20,31 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The scenario on processes that need no protocol, since all of them share one memory: it finds nothing but what is planted. */
+/**
+ * Tests the atomic scenario with trivially linearizable processes that share one map. It must report only injected
+ * bugs.
+ */
 class AtomicScenarioTest {
 
     private static final int SEEDS = 30;
 
     @Test
-    void whatIsAtomicPasses() {
+    void acceptsLinearizableImplementation() {
         assertThat(failed(() -> false, () -> false)).isEmpty();
     }
 
     @Test
-    void whatIsAcknowledgedAndLostIsNoticed() {
+    void detectsLostOperation() {
         assertThat(failed(oneIn(40), () -> false)).hasSizeGreaterThan(SEEDS / 2);
     }
 
     @Test
-    void whatIsDoneTwiceIsNoticed() {
+    void detectsOperationAppliedTwice() {
         assertThat(failed(() -> false, oneIn(40))).hasSizeGreaterThan(SEEDS / 2);
     }
 
     @Test
-    void aSeedIsTheSameEveryTime() {
+    void sameSeedProducesSameDigest() {
         assertThat(run(1, () -> false, () -> false).digest())
                 .isEqualTo(run(1, () -> false, () -> false).digest());
     }
@@ -59,20 +62,20 @@ class AtomicScenarioTest {
     }
 
     private static Outcome run(long seed, BooleanSupplier isLost, BooleanSupplier isDoneTwice) {
-        Map<Key, Held> shared = new HashMap<>();
+        Map<Key, StoredValue> shared = new HashMap<>();
         Map<Version, RegisterEffect> done = new HashMap<>();
-        ProcessFactory factory = environment -> new Sharing(environment, shared, done, isLost, isDoneTwice);
+        ProcessFactory factory = environment -> new SharedMapProcess(environment, shared, done, isLost, isDoneTwice);
         return AtomicScenario.run(seed, ScenarioSettings.DEFAULT, factory, Transcript.NONE);
     }
 
-    private record Held(@Nullable String value, long expiresAtMillis) {
-        static final Held NOTHING = new Held(null, Long.MAX_VALUE);
+    private record StoredValue(@Nullable String value, long expiresAtMillis) {
+        static final StoredValue NOTHING = new StoredValue(null, Long.MAX_VALUE);
     }
 
-    /** @param done by their names the operations that may be asked for again */
-    private record Sharing(
+    /** @param done the effects of completed operations by operation ID, for deduplicating retries */
+    private record SharedMapProcess(
             NodeEnvironment environment,
-            Map<Key, Held> shared,
+            Map<Key, StoredValue> shared,
             Map<Version, RegisterEffect> done,
             BooleanSupplier isLost,
             BooleanSupplier isDoneTwice)
@@ -87,7 +90,7 @@ class AtomicScenarioTest {
                 RegisterAction action,
                 Duration timeout,
                 @Nullable Origin origin,
-                Consumer<RegisterOperation.Result> then) {
+                Consumer<RegisterOperation.Result> callback) {
             environment.timers().after(Duration.ofMillis(environment.random().nextInt(5)), () -> {
                 RegisterEffect effect = origin != null && done.containsKey(origin.version())
                         ? done.get(origin.version())
@@ -102,30 +105,30 @@ class AtomicScenarioTest {
                         .timers()
                         .after(
                                 Duration.ofMillis(environment.random().nextInt(5)),
-                                () -> then.accept(new RegisterOperation.Done(effect.answer())));
+                                () -> callback.accept(new RegisterOperation.Done(effect.returnValue())));
             });
         }
 
         private RegisterEffect apply(Key key, RegisterAction action, boolean isLost) {
             long now = environment.clock().wallMillis();
-            Held held = shared.getOrDefault(key, Held.NOTHING);
-            Held before = held.expiresAtMillis() <= now ? Held.NOTHING : held;
+            StoredValue stored = shared.getOrDefault(key, StoredValue.NOTHING);
+            StoredValue before = stored.expiresAtMillis() <= now ? StoredValue.NOTHING : stored;
             RegisterEffect effect = action.apply(before.value());
             shared.put(key, isLost ? before : after(effect, before, now));
             return effect;
         }
 
-        private static Held after(RegisterEffect effect, Held before, long now) {
+        private static StoredValue after(RegisterEffect effect, StoredValue before, long now) {
             return switch (effect) {
                 case RegisterEffect.Keep ignored -> before;
-                case RegisterEffect.Remove ignored -> Held.NOTHING;
+                case RegisterEffect.Remove ignored -> StoredValue.NOTHING;
                 case RegisterEffect.Put put ->
-                    new Held(
+                    new StoredValue(
                             put.value(),
-                            switch (put.life()) {
-                                case RegisterEffect.Life.AsBefore ignored -> before.expiresAtMillis();
-                                case RegisterEffect.Life.Anew anew ->
-                                    anew.timeToLiveMillis() > 0 ? now + anew.timeToLiveMillis() : Long.MAX_VALUE;
+                            switch (put.expiry()) {
+                                case RegisterEffect.Expiry.KeepTtl ignored -> before.expiresAtMillis();
+                                case RegisterEffect.Expiry.SetTtl ttl ->
+                                    ttl.timeToLiveMillis() > 0 ? now + ttl.timeToLiveMillis() : Long.MAX_VALUE;
                             });
             };
         }

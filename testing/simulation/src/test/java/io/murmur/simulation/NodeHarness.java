@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
-/** A world of nodes a, b, c whose processes do nothing but what the test tells their seams to. */
+/** A simulation of three idle nodes, a, b and c, which tests drive through their environments. */
 final class NodeHarness {
 
     static final NodeId A = Topology.idOf("a", 1);
@@ -30,19 +30,17 @@ final class NodeHarness {
         this(seed, environment -> (from, message) -> {});
     }
 
-    /**
-     * @param process what is behind the seams, told after the arrival is noted
-     */
+    /** @param process creates the process that receives each message after its arrival is recorded */
     NodeHarness(long seed, ProcessFactory process) {
         world = new World(
                 seed,
                 WorldSettings.DEFAULT,
-                own -> {
-                    environment.put(own.id(), own);
-                    SimulatedProcess behind = process.start(own);
+                nodeEnvironment -> {
+                    environment.put(nodeEnvironment.id(), nodeEnvironment);
+                    SimulatedProcess delegate = process.start(nodeEnvironment);
                     return (from, message) -> {
-                        arrivals.add(new Arrival(own.id(), from, message));
-                        behind.receive(from, message);
+                        arrivals.add(new Arrival(nodeEnvironment.id(), from, message));
+                        delegate.receive(from, message);
                     };
                 },
                 Transcript.to(lines::add));

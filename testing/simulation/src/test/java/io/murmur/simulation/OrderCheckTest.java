@@ -11,279 +11,291 @@ class OrderCheckTest {
     private static final String LOST = "an acknowledged write is not lost to an earlier one (invariants 2, 6)";
     private static final String UNREAD = "an acknowledged write is read (invariants 1, 2)";
     private static final String BACK_IN_TIME = "reads never go back in time (invariant 3)";
-    private static final String COMES_BACK = "what was overwritten or deleted does not come back (invariants 2, 5)";
+    private static final String RESURRECTED = "overwritten or deleted values never reappear (invariants 2, 5)";
 
-    private final Scene scene = Scene.inOneRegion();
+    private final HistoryBuilder history = HistoryBuilder.inOneRegion();
 
     @Test
-    void aHistoryInOrderIsLegal() {
-        scene.from(0, 1).put("x", 10);
-        scene.from(2, 3).reads("x", 10);
-        scene.from(4, 5).put("y", 20);
-        scene.from(6, 7).delete(30);
-        scene.from(8, 9).reads(null, 30);
+    void acceptsSequentialHistory() {
+        history.during(0, 1).put("x", 10);
+        history.during(2, 3).reads("x", 10);
+        history.during(4, 5).put("y", 20);
+        history.during(6, 7).delete(30);
+        history.during(8, 9).reads(null, 30);
 
-        assertThat(scene.orderViolations()).isEmpty();
+        assertThat(history.orderViolations()).isEmpty();
     }
 
     @Test
-    void aReadThatMissesAnAcknowledgedWriteIsCaught() {
-        scene.from(0, 1).put("x", 10);
-        scene.from(2, 3).put("y", 20);
-        scene.from(4, 5).reads("x", 10);
+    void detectsStaleRead() {
+        history.during(0, 1).put("x", 10);
+        history.during(2, 3).put("y", 20);
+        history.during(4, 5).reads("x", 10);
 
-        assertThat(scene.orderViolations()).containsExactly(UNREAD, COMES_BACK);
+        assertThat(history.orderViolations()).containsExactly(UNREAD, RESURRECTED);
     }
 
     @Test
-    void aReadThatFindsNothingAfterAnAcknowledgedWriteIsCaught() {
-        scene.from(0, 1).put("x", 10);
-        scene.from(2, 3).readsNothingAtAll();
+    void detectsEmptyReadAfterAcknowledgedWrite() {
+        history.during(0, 1).put("x", 10);
+        history.during(2, 3).readsNoCell();
 
-        assertThat(scene.orderViolations()).containsExactly(UNREAD);
+        assertThat(history.orderViolations()).containsExactly(UNREAD);
     }
 
     @Test
-    void aDeletionMayBeForgottenOnceItIsOldEnough() {
-        scene.from(0, 1).deleteByTheClock();
-        scene.from(20_000, 20_001).readsNothingAtAll();
+    void allowsPurgeOfOldTombstone() {
+        history.during(0, 1).deleteAtWallTime();
+        history.during(20_000, 20_001).readsNoCell();
 
-        assertThat(scene.orderViolations()).isEmpty();
+        assertThat(history.orderViolations()).isEmpty();
     }
 
     @Test
-    void aDeletionThatIsForgottenEarlyIsCaught() {
-        scene.from(0, 1).deleteByTheClock();
-        scene.from(5_000, 5_001).readsNothingAtAll();
+    void detectsEarlyTombstonePurge() {
+        history.during(0, 1).deleteAtWallTime();
+        history.during(5_000, 5_001).readsNoCell();
 
-        assertThat(scene.orderViolations()).containsExactly(UNREAD);
+        assertThat(history.orderViolations()).containsExactly(UNREAD);
     }
 
     @Test
-    void aValueThatDoesNotExpireIsNeverForgotten() {
-        scene.from(0, 1).put("x", 10);
-        scene.from(20_000, 20_001).readsNothingAtAll();
+    void detectsPurgeOfLiveValue() {
+        history.during(0, 1).put("x", 10);
+        history.during(20_000, 20_001).readsNoCell();
 
-        assertThat(scene.orderViolations()).containsExactly(UNREAD);
+        assertThat(history.orderViolations()).containsExactly(UNREAD);
     }
 
     @Test
-    void aValueAcceptedAnewHidesNoAcknowledgedWrite() {
-        scene.from(0, 9).put("x", 10);
-        scene.from(1, 8).put("y", 20);
-        scene.from(10, 11).reads("y", 20);
-        scene.from(12, 13).reads("y", 25);
-        assertThat(scene.orderViolations()).isEmpty();
+    void detectsRestampThatHidesAcknowledgedWrite() {
+        history.during(0, 9).put("x", 10);
+        history.during(1, 8).put("y", 20);
+        history.during(10, 11).reads("y", 20);
+        history.during(12, 13).reads("y", 25);
+        assertThat(history.orderViolations()).isEmpty();
 
-        scene.from(14, 15).reads("x", 30);
-        assertThat(scene.orderViolations())
-                .containsExactly("a value that is accepted anew hides no acknowledged write");
+        history.during(14, 15).reads("x", 30);
+        assertThat(history.orderViolations()).containsExactly("a restamped value hides no acknowledged write");
     }
 
     @Test
-    void ofTwoConcurrentWritesEitherMayBeTheLast() {
-        scene.from(0, 9).put("x", 10);
-        scene.from(1, 8).put("y", 20);
-        scene.from(14, 15).reads("x", 30);
+    void allowsEitherConcurrentWriteToWin() {
+        history.during(0, 9).put("x", 10);
+        history.during(1, 8).put("y", 20);
+        history.during(14, 15).reads("x", 30);
 
-        assertThat(scene.orderViolations()).isEmpty();
+        assertThat(history.orderViolations()).isEmpty();
     }
 
     @Test
-    void whatADeletionTookThePlaceOfIsForgottenWithIt() {
-        scene.from(0, 1).put("x", 10);
-        scene.from(2, 3).deleteByTheClock();
-        scene.from(20_000, 20_001).readsNothingAtAll();
+    void allowsPurgeOfDeletedValue() {
+        history.during(0, 1).put("x", 10);
+        history.during(2, 3).deleteAtWallTime();
+        history.during(20_000, 20_001).readsNoCell();
 
-        assertThat(scene.orderViolations()).isEmpty();
+        assertThat(history.orderViolations()).isEmpty();
     }
 
     @Test
-    void aDeletionOfWhichNobodyKnowsMayBeForgottenAsWell() {
-        scene.from(0, 1).put("x", 10);
-        scene.from(2, 3).deleteFails();
-        scene.from(20_000, 20_001).readsNothingAtAll();
+    void allowsPurgeAfterDeleteWithUnknownOutcome() {
+        history.during(0, 1).put("x", 10);
+        history.during(2, 3).deleteFails();
+        history.during(20_000, 20_001).readsNoCell();
 
-        assertThat(scene.orderViolations()).isEmpty();
+        assertThat(history.orderViolations()).isEmpty();
     }
 
     @Test
-    void anOlderDeletionIsNoExcuse() {
-        scene.from(0, 1).delete(5);
-        scene.from(2, 3).put("x", 10);
-        scene.from(20_000, 20_001).readsNothingAtAll();
+    void detectsLostValueDespiteOlderTombstone() {
+        history.during(0, 1).delete(5);
+        history.during(2, 3).put("x", 10);
+        history.during(20_000, 20_001).readsNoCell();
 
-        assertThat(scene.orderViolations()).containsExactly(UNREAD);
+        assertThat(history.orderViolations()).containsExactly(UNREAD);
     }
 
     @Test
-    void aValueThatExpiresMayBeForgotten() {
-        scene.from(0, 1).putFor(1_000, "x", 10);
-        scene.from(2, 3).reads("x", 10);
-        scene.from(20_000, 20_001).readsNothingAtAll();
+    void allowsPurgeOfExpiredValue() {
+        history.during(0, 1).putWithTtl(1_000, "x", 10);
+        history.during(2, 3).reads("x", 10);
+        history.during(20_000, 20_001).readsNoCell();
 
-        assertThat(scene.orderViolations()).isEmpty();
+        assertThat(history.orderViolations()).isEmpty();
     }
 
     @Test
-    void aReadMaySeeAWriteThatIsStillUnderWayOrNot() {
-        scene.from(0, 1).put("x", 10);
-        scene.from(2, 9).put("y", 20);
-        scene.from(3, 4).reads("x", 10);
-        scene.from(5, 6).reads("y", 20);
+    void readMaySeeOrMissInFlightWrite() {
+        history.during(0, 1).put("x", 10);
+        history.during(2, 9).put("y", 20);
+        history.during(3, 4).reads("x", 10);
+        history.during(5, 6).reads("y", 20);
 
-        assertThat(scene.orderViolations()).isEmpty();
+        assertThat(history.orderViolations()).isEmpty();
     }
 
     @Test
-    void aReadMaySeeAFailedWriteOfUnknownEffectLater() {
-        scene.from(0, 1).putFails("x", Effect.UNKNOWN);
-        scene.from(2, 3).put("y", 10);
-        scene.from(4, 5).reads("y", 10);
-        scene.from(6, 7).reads("x", 20);
+    void writeWithUnknownOutcomeMayAppearLater() {
+        history.during(0, 1).putFails("x", Effect.UNKNOWN);
+        history.during(2, 3).put("y", 10);
+        history.during(4, 5).reads("y", 10);
+        history.during(6, 7).reads("x", 20);
 
-        assertThat(scene.orderViolations()).isEmpty();
+        assertThat(history.orderViolations()).isEmpty();
     }
 
     @Test
-    void readsThatGoBackInTimeAreCaught() {
-        scene.from(0, 9).put("y", 20);
-        scene.from(1, 2).reads("y", 20);
-        scene.from(3, 4).reads("x", 10);
+    void detectsNonMonotonicReads() {
+        history.during(0, 9).put("y", 20);
+        history.during(1, 2).reads("y", 20);
+        history.during(3, 4).reads("x", 10);
 
-        assertThat(scene.orderViolations()).containsExactly(BACK_IN_TIME);
+        assertThat(history.orderViolations()).containsExactly(BACK_IN_TIME);
     }
 
     @Test
     void readsThatOverlapMayDisagree() {
-        scene.from(0, 9).put("y", 20);
-        scene.from(1, 4).reads("y", 20);
-        scene.from(3, 5).reads("x", 10);
+        history.during(0, 9).put("y", 20);
+        history.during(1, 4).reads("y", 20);
+        history.during(3, 5).reads("x", 10);
 
-        assertThat(scene.orderViolations()).isEmpty();
+        assertThat(history.orderViolations()).isEmpty();
     }
 
     @Test
-    void readsAtOneMayGoBackInTime() {
-        scene.from(0, 9).put("y", 20);
-        scene.from(1, 2).at(Level.ONE).reads("y", 20);
-        scene.from(3, 4).at(Level.ONE).reads("x", 10);
+    void allowsNonMonotonicReadsAtLevelOne() {
+        history.during(0, 9).put("y", 20);
+        history.during(1, 2).at(Level.ONE).reads("y", 20);
+        history.during(3, 4).at(Level.ONE).reads("x", 10);
 
-        assertThat(scene.orderViolations()).isEmpty();
+        assertThat(history.orderViolations()).isEmpty();
     }
 
     @Test
-    void aWriteWhoseVersionLosesToAnEarlierAcknowledgedOneIsCaught() {
-        scene.from(0, 1).put("x", 50);
-        scene.from(2, 3).put("y", 40);
+    void detectsWriteWithLowerVersionThanEarlierWrite() {
+        history.during(0, 1).put("x", 50);
+        history.during(2, 3).put("y", 40);
 
-        assertThat(scene.orderViolations()).containsExactly(LOST);
+        assertThat(history.orderViolations()).containsExactly(LOST);
     }
 
     @Test
-    void aWriteWhoseVersionLosesToWhatWasReadBeforeIsCaught() {
-        scene.from(0, 9).put("x", 50);
-        scene.from(1, 2).reads("x", 50);
-        scene.from(3, 4).put("y", 40);
+    void detectsWriteWithLowerVersionThanEarlierRead() {
+        history.during(0, 9).put("x", 50);
+        history.during(1, 2).reads("x", 50);
+        history.during(3, 4).put("y", 40);
 
-        assertThat(scene.orderViolations()).containsExactly(LOST);
+        assertThat(history.orderViolations()).containsExactly(LOST);
     }
 
     @Test
-    void writesAtOneMayLoseToEarlierOnes() {
-        scene.from(0, 1).at(Level.ONE).put("x", 50);
-        scene.from(2, 3).at(Level.ONE).put("y", 40);
-        scene.from(4, 5).at(Level.ALL).reads("x", 50);
+    void writeAtLevelOneMayLoseToEarlierWrite() {
+        history.during(0, 1).at(Level.ONE).put("x", 50);
+        history.during(2, 3).at(Level.ONE).put("y", 40);
+        history.during(4, 5).at(Level.ALL).reads("x", 50);
 
-        assertThat(scene.orderViolations()).isEmpty();
+        assertThat(history.orderViolations()).isEmpty();
     }
 
     @Test
-    void aWriteAtOneIsMissedByNoReadAtAll() {
-        scene.from(0, 1).at(Level.ONE).put("x", 10);
-        scene.from(2, 3).readsNothingAtAll();
-        scene.from(4, 5).at(Level.ALL).readsNothingAtAll();
+    void readAtLevelAllMustSeeWriteAtLevelOne() {
+        history.during(0, 1).at(Level.ONE).put("x", 10);
+        history.during(2, 3).readsNoCell();
+        history.during(4, 5).at(Level.ALL).readsNoCell();
 
-        assertThat(scene.orderViolations()).containsExactly(UNREAD);
+        assertThat(history.orderViolations()).containsExactly(UNREAD);
     }
 
-    /** Two of three owners acknowledged, one of them by a stand-in: only reads of all owners must meet the other. */
+    /** One of the two acknowledgements came from a fallback node, so only a read at ALL must see the write. */
     @Test
-    void aWriteCountsWithoutItsStandIns() {
-        scene.from(0, 1).with(1).put("x", 10);
-        scene.from(2, 3).readsNothingAtAll();
-        assertThat(scene.orderViolations()).isEmpty();
+    void excludesHintedAcksFromWriteQuorum() {
+        history.during(0, 1).withHintedAcks(1).put("x", 10);
+        history.during(2, 3).readsNoCell();
+        assertThat(history.orderViolations()).isEmpty();
 
-        scene.from(4, 5).at(Level.ALL).readsNothingAtAll();
-        assertThat(scene.orderViolations()).containsExactly(UNREAD);
-    }
-
-    @Test
-    void aWriteOfStandInsAloneMayBeMissedByAllReads() {
-        scene.from(0, 1).at(Level.ANY).with(1).put("x", 10);
-        scene.from(2, 3).with(2).put("y", 20);
-        scene.from(4, 5).at(Level.ALL).readsNothingAtAll();
-
-        assertThat(scene.orderViolations()).isEmpty();
-    }
-
-    /** Hints know of no greater cells, so a later write may get the smaller version. */
-    @Test
-    void aSloppyWriteMayLoseAgainstOneBeforeIt() {
-        scene.from(0, 1).put("x", 20);
-        scene.from(2, 3).with(2).put("y", 10);
-        scene.from(4, 5).reads("x", 20);
-
-        assertThat(scene.orderViolations()).isEmpty();
+        history.during(4, 5).at(Level.ALL).readsNoCell();
+        assertThat(history.orderViolations()).containsExactly(UNREAD);
     }
 
     @Test
-    void standInsCountForNoRegion() {
-        Scene twoRegions = Scene.inTwoRegions();
-        twoRegions.from(0, 1).at(Level.LOCAL_QUORUM).with(1).put("x", 10);
-        twoRegions.from(2, 3).at(Level.LOCAL_QUORUM).readsNothingAtAll();
+    void readsMayMissWriteStoredOnlyAsHints() {
+        history.during(0, 1).at(Level.ANY).withHintedAcks(1).put("x", 10);
+        history.during(2, 3).withHintedAcks(2).put("y", 20);
+        history.during(4, 5).at(Level.ALL).readsNoCell();
+
+        assertThat(history.orderViolations()).isEmpty();
+    }
+
+    /** Fallback nodes cannot report newer cells, so a later write may get a lower version. */
+    @Test
+    void sloppyWriteMayLoseToEarlierWrite() {
+        history.during(0, 1).put("x", 20);
+        history.during(2, 3).withHintedAcks(2).put("y", 10);
+        history.during(4, 5).reads("x", 20);
+
+        assertThat(history.orderViolations()).isEmpty();
+    }
+
+    @Test
+    void excludesHintedAcksFromLocalQuorum() {
+        HistoryBuilder twoRegions = HistoryBuilder.inTwoRegions();
+        twoRegions.during(0, 1).at(Level.LOCAL_QUORUM).withHintedAcks(1).put("x", 10);
+        twoRegions.during(2, 3).at(Level.LOCAL_QUORUM).readsNoCell();
 
         assertThat(twoRegions.orderViolations()).isEmpty();
     }
 
     @Test
-    void anOverwrittenValueThatComesBackUnderAGreaterVersionIsCaught() {
-        scene.from(0, 1).put("x", 10);
-        scene.from(2, 3).delete(20);
-        scene.from(4, 5).reads("x", 30);
+    void detectsValueResurrectedWithHigherVersion() {
+        history.during(0, 1).put("x", 10);
+        history.during(2, 3).delete(20);
+        history.during(4, 5).reads("x", 30);
 
-        assertThat(scene.orderViolations()).containsExactly(COMES_BACK);
+        assertThat(history.orderViolations()).containsExactly(RESURRECTED);
     }
 
     @Test
     void localQuorumsOfTwoRegionsNeedNotAgree() {
-        Scene twoRegions = Scene.inTwoRegions();
-        twoRegions.from(0, 1).at(Level.LOCAL_QUORUM).by(Scene.node(0, 0)).put("x", 10);
-        twoRegions.from(2, 3).at(Level.LOCAL_QUORUM).by(Scene.node(1, 0)).readsNothingAtAll();
+        HistoryBuilder twoRegions = HistoryBuilder.inTwoRegions();
+        twoRegions
+                .during(0, 1)
+                .at(Level.LOCAL_QUORUM)
+                .via(HistoryBuilder.node(0, 0))
+                .put("x", 10);
+        twoRegions
+                .during(2, 3)
+                .at(Level.LOCAL_QUORUM)
+                .via(HistoryBuilder.node(1, 0))
+                .readsNoCell();
         assertThat(twoRegions.orderViolations()).isEmpty();
 
-        twoRegions.from(4, 5).at(Level.LOCAL_QUORUM).by(Scene.node(0, 1)).readsNothingAtAll();
+        twoRegions
+                .during(4, 5)
+                .at(Level.LOCAL_QUORUM)
+                .via(HistoryBuilder.node(0, 1))
+                .readsNoCell();
         assertThat(twoRegions.orderViolations()).containsExactly(UNREAD);
     }
 
     @Test
-    void quorumsMeetExactlyWhenTheyMust() {
-        Scene two = Scene.inTwoRegions();
+    void computesQuorumIntersection() {
+        HistoryBuilder two = HistoryBuilder.inTwoRegions();
 
-        assertThat(two.quorum(Level.QUORUM, 0).meets(two.quorum(Level.QUORUM, 1)))
+        assertThat(two.quorum(Level.QUORUM, 0).intersects(two.quorum(Level.QUORUM, 1)))
                 .isTrue();
-        assertThat(two.quorum(Level.EACH_QUORUM, 0).meets(two.quorum(Level.LOCAL_QUORUM, 1)))
+        assertThat(two.quorum(Level.EACH_QUORUM, 0).intersects(two.quorum(Level.LOCAL_QUORUM, 1)))
                 .isTrue();
-        assertThat(two.quorum(Level.EACH_QUORUM, 0).meets(two.quorum(Level.QUORUM, 1)))
+        assertThat(two.quorum(Level.EACH_QUORUM, 0).intersects(two.quorum(Level.QUORUM, 1)))
                 .isTrue();
-        assertThat(two.quorum(Level.LOCAL_QUORUM, 0).meets(two.quorum(Level.QUORUM, 0)))
+        assertThat(two.quorum(Level.LOCAL_QUORUM, 0).intersects(two.quorum(Level.QUORUM, 0)))
                 .isFalse();
-        assertThat(two.quorum(Level.ALL, 0).meets(two.quorum(Level.LOCAL_ONE, 1)))
+        assertThat(two.quorum(Level.ALL, 0).intersects(two.quorum(Level.LOCAL_ONE, 1)))
                 .isTrue();
-        assertThat(two.quorum(Level.ALL, 0).meets(two.quorum(Level.ANY, 1))).isFalse();
-        assertThat(two.quorum(new Level.Count(3), 0).meets(two.quorum(new Level.Count(3), 0)))
+        assertThat(two.quorum(Level.ALL, 0).intersects(two.quorum(Level.ANY, 1)))
                 .isFalse();
-        assertThat(two.quorum(new Level.Count(3), 0).meets(two.quorum(new Level.Count(4), 0)))
+        assertThat(two.quorum(new Level.Count(3), 0).intersects(two.quorum(new Level.Count(3), 0)))
+                .isFalse();
+        assertThat(two.quorum(new Level.Count(3), 0).intersects(two.quorum(new Level.Count(4), 0)))
                 .isTrue();
     }
 }

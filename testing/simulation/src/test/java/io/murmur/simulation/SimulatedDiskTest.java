@@ -41,7 +41,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void whatIsSyncedSurvivesAndTheRestDoesInPart() throws IOException {
+    void crashPreservesSyncedDataAndPartOfUnsyncedData() throws IOException {
         Set<String> found = new TreeSet<>();
         for (int seed = 0; seed < SEEDS; seed++) {
             SimulatedDisk disk = disk(seed);
@@ -55,7 +55,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void aKilledProcessLeavesWhatItWroteAsUnsyncedAsItWas() throws IOException {
+    void killLeavesUnsyncedDataReadableButNotDurable() throws IOException {
         Set<String> found = new TreeSet<>();
         for (int seed = 0; seed < SEEDS; seed++) {
             SimulatedDisk disk = disk(seed);
@@ -70,7 +70,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void anUnsyncedNameIsFoundOrNotAndASyncedOneIs() throws IOException {
+    void crashMayLoseOnlyUnsyncedDirectoryEntries() throws IOException {
         Set<Integer> counts = new TreeSet<>();
         for (int seed = 0; seed < SEEDS; seed++) {
             SimulatedDisk disk = disk(seed);
@@ -86,7 +86,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void anUnsyncedRenameHasHappenedOrNotButNeverByHalf() throws IOException {
+    void unsyncedRenameIsAtomic() throws IOException {
         Set<String> found = new TreeSet<>();
         for (int seed = 0; seed < SEEDS; seed++) {
             SimulatedDisk disk = disk(seed);
@@ -101,7 +101,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void whatAFailedSyncWasToKeepIsLostEvenIfTheNextSucceeds() throws IOException {
+    void failedSyncLosesDataEvenIfNextSyncSucceeds() throws IOException {
         SimulatedDisk disk = disk(1);
         Disk.Appender file = durable(disk, "folder/f", "synced,");
         file.append(bytes("lost"));
@@ -117,21 +117,21 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void aFullDiskTakesNothingMoreAndSaysSo() throws IOException {
+    void rejectsAppendWhenFull() throws IOException {
         SimulatedDisk disk = disk(1);
         Disk.Appender file = disk.create("folder/f");
-        disk.fill(true);
+        disk.setFull(true);
 
         assertThat(disk.freeBytes()).isZero();
         assertThatThrownBy(() -> file.append(bytes("more"))).hasMessageContaining("No space left");
 
-        disk.fill(false);
+        disk.setFull(false);
         file.append(bytes("more"));
         assertThat(read(disk, "folder/f")).endsWith("more");
     }
 
     @Test
-    void anArmedDiskDiesInsideThatCallAndHandlesOfBeforeAreDead() throws IOException {
+    void scheduledCrashThrowsAndInvalidatesHandles() throws IOException {
         SimulatedDisk disk = disk(1);
         Disk.Appender file = disk.create("folder/f");
         disk.crashInside(2);
@@ -144,7 +144,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void aFlippedBitStays() throws IOException {
+    void flippedBitSurvivesCrash() throws IOException {
         SimulatedDisk disk = disk(1);
         durable(disk, "folder/f", "abc");
 

@@ -14,13 +14,13 @@ class SimulatedNetworkTest extends NetworkContract {
 
     @Override
     protected Pair connect(Queue<Arrival> arrivalsAtA, Queue<Arrival> arrivalsAtB) {
-        NodeHarness made = new NodeHarness(1, environment -> (from, message) -> {
+        NodeHarness created = new NodeHarness(1, environment -> (from, message) -> {
             if (!environment.id().equals(NodeHarness.C)) {
                 (environment.id().equals(NodeHarness.A) ? arrivalsAtA : arrivalsAtB).add(new Arrival(from, message));
             }
         });
-        harness = made;
-        return new Pair(party(made.environment(NodeHarness.A)), party(made.environment(NodeHarness.B)));
+        harness = created;
+        return new Pair(party(created.environment(NodeHarness.A)), party(created.environment(NodeHarness.B)));
     }
 
     private static Party party(NodeEnvironment environment) {
@@ -41,7 +41,7 @@ class SimulatedNetworkTest extends NetworkContract {
             }
 
             @Override
-            public void onOwner(Runnable task) {
+            public void runOnEventLoop(Runnable task) {
                 environment.shard().execute(task);
             }
         };

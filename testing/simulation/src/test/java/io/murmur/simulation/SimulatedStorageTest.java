@@ -59,25 +59,25 @@ class SimulatedStorageTest {
     }
 
     @Test
-    void aJoinIsSeenOnceItIsDurableAndNotBefore() {
+    void writeBecomesVisibleOnlyWhenDurable() {
         AtomicReference<@Nullable WriteOutcome> outcome = new AtomicReference<>();
         storage().write(KEY, cell(5), Durability.FSYNC, outcome::set);
 
-        // The read waits for it, since it came later.
+        // The read waits for the write, which arrived first.
         assertThat(read(KEY)).isEqualTo(cell(5));
-        assertThat(outcome.get()).isEqualTo(new WriteOutcome.Held(cell(5)));
+        assertThat(outcome.get()).isEqualTo(new WriteOutcome.Stored(cell(5)));
     }
 
     @Test
-    void aSmallerCellIsAnsweredWithTheGreaterOneHeld() {
+    void olderWriteReturnsNewerStoredCell() {
         write(KEY, cell(5));
 
-        assertThat(write(KEY, cell(3))).isEqualTo(new WriteOutcome.Held(cell(5)));
+        assertThat(write(KEY, cell(3))).isEqualTo(new WriteOutcome.Stored(cell(5)));
         assertThat(read(KEY)).isEqualTo(cell(5));
     }
 
     @Test
-    void whatWasAcknowledgedSurvivesAnyNumberOfKillsAndCrashes() {
+    void acknowledgedWritesSurviveKillsAndCrashes() {
         for (int seed = 0; seed < 50; seed++) {
             harness = harness(seed);
             Map<Key, Cell> acknowledged = new HashMap<>();
@@ -93,15 +93,15 @@ class SimulatedStorageTest {
                 }
                 harness.world.start(A);
                 acknowledged.forEach((held, cell) -> assertThat(read(held)).isEqualTo(cell));
-                assertThat(storage().greatestTimestamp()).isGreaterThanOrEqualTo(round);
+                assertThat(storage().maxTimestamp()).isGreaterThanOrEqualTo(round);
             }
         }
     }
 
     @Test
-    void aFullDiskRefusesAndGoesOnWhenThereIsRoom() {
+    void rejectsWritesUntilDiskHasSpace() {
         write(KEY, cell(1));
-        harness.world.disk(A).fill(true);
+        harness.world.disk(A).setFull(true);
 
         WriteOutcome refused = write(KEY, cell(2));
         assertThat(refused)
@@ -110,12 +110,12 @@ class SimulatedStorageTest {
                         outcome -> assertThat(outcome.fault()).isEqualTo(Storage.StorageFault.DISK_FULL));
         assertThat(read(KEY)).isEqualTo(cell(1));
 
-        harness.world.disk(A).fill(false);
-        assertThat(write(KEY, cell(3))).isEqualTo(new WriteOutcome.Held(cell(3)));
+        harness.world.disk(A).setFull(false);
+        assertThat(write(KEY, cell(3))).isEqualTo(new WriteOutcome.Stored(cell(3)));
     }
 
     @Test
-    void aFailedSyncStopsTheNodeAndAcknowledgesNothing() {
+    void failedSyncStopsNodeWithoutAcknowledging() {
         List<WriteOutcome> outcomes = new ArrayList<>();
         harness.world.disk(A).failNextSync();
         storage().write(KEY, cell(1), Durability.FSYNC, outcomes::add);
@@ -126,7 +126,7 @@ class SimulatedStorageTest {
     }
 
     @Test
-    void aScanGoesThroughARangeOfSlotsInPages() {
+    void scansSlotRangeInPages() {
         List<Key> keys = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             Key key = Key.of("cache", "key-" + i);

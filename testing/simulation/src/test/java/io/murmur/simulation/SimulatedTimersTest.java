@@ -10,7 +10,7 @@ class SimulatedTimersTest extends TimersContract {
 
     private final NodeHarness harness = new NodeHarness(1);
 
-    /** Whoever lets time pass runs all tasks. */
+    /** The thread that advances simulated time, which runs all tasks. */
     private @Nullable Thread owner;
 
     @Override
@@ -24,12 +24,12 @@ class SimulatedTimersTest extends TimersContract {
     }
 
     @Override
-    protected void onOwner(Runnable task) {
+    protected void runOnEventLoop(Runnable task) {
         harness.environment(NodeHarness.A).shard().execute(task);
     }
 
     @Override
-    protected boolean isOnOwner() {
+    protected boolean isOnEventLoop() {
         return Thread.currentThread().equals(owner);
     }
 

@@ -19,7 +19,7 @@ class ToyClusterTest {
     private final PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
 
     @Test
-    void aRightProtocolPassesEverySeedWithEqualDigests() {
+    void correctProtocolPassesDeterministically() {
         assertCorrectProtocolPasses(20);
     }
 
@@ -30,7 +30,7 @@ class ToyClusterTest {
     }
 
     private void assertCorrectProtocolPasses(int count) {
-        Seeds seeds = Seeds.of("toy", ToyRegister.factory(Bug.NONE), out);
+        SeedRunner seeds = SeedRunner.of("toy", ToyRegister.factory(Bug.NONE), out);
 
         int failed = seeds.run(1, count);
 
@@ -39,7 +39,7 @@ class ToyClusterTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void aPlantedBugIsCaught(Bug bug) {
+    void detectsEveryMutant(Bug bug) {
         int seed = 1;
         while (seed <= SEEDS && outcome(seed, bug).violations().isEmpty()) {
             seed++;

@@ -33,9 +33,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A small replicated register (after Attiya, Bar-Noy and Dolev 1995) to try the simulator on: every call asks all owners; a read makes
- * what it found durable at enough of them before it answers; a write that meets a greater version is stamped anew above it. It can be
- * built with a {@link Bug}, which the checks must find.
+ * A small replicated register (after Attiya, Bar-Noy and Dolev 1995) for testing the simulator itself. Every request
+ * goes to all replicas. A read writes its result back to a quorum before it replies, and a write that finds a higher
+ * version is restamped above it. The checks must detect each optional {@link Bug}.
  */
 final class ToyRegister implements SimulatedProcess {
 
@@ -46,7 +46,7 @@ final class ToyRegister implements SimulatedProcess {
         SKIPS_READ_REPAIR,
         LETS_THE_ARRIVING_CELL_WIN,
         FORGETS_THE_LAST_FILE,
-        NEVER_STAMPS_ANEW,
+        NEVER_RESTAMPS,
         IGNORES_EXPIRY
     }
 
@@ -73,7 +73,7 @@ final class ToyRegister implements SimulatedProcess {
         }
         this.storage = new SimulatedStorage(environment);
         this.hybridClock = new HybridClock(environment.id(), environment.clock(), ClusterScenario.MAX_CLOCK_DRIFT);
-        this.hybridClock.observe(new Version(storage.greatestTimestamp(), environment.id()));
+        this.hybridClock.observe(new Version(storage.maxTimestamp(), environment.id()));
         this.lastId = environment.random().nextLong() >>> 1;
     }
 
@@ -113,28 +113,28 @@ final class ToyRegister implements SimulatedProcess {
                 }
             }
             case PeerRequest.Read read ->
-                storage.read(read.key(), outcome -> environment.network().send(from, cellIs(read, outcome)));
-            case PeerRequest.Hint ignored -> throw new IllegalStateException("no hints here");
-            case PeerRequest.ReadDigest ignored -> throw new IllegalStateException("no digests here");
-            case PeerRequest.Prepare ignored -> throw new IllegalStateException("no ballots here");
-            case PeerRequest.Accept ignored -> throw new IllegalStateException("no ballots here");
+                storage.read(read.key(), outcome -> environment.network().send(from, readReply(read, outcome)));
+            case PeerRequest.Hint ignored -> throw new IllegalStateException("hints are not supported");
+            case PeerRequest.ReadDigest ignored -> throw new IllegalStateException("digests are not supported");
+            case PeerRequest.Prepare ignored -> throw new IllegalStateException("Paxos is not supported");
+            case PeerRequest.Accept ignored -> throw new IllegalStateException("Paxos is not supported");
         }
     }
 
     private PeerReply written(PeerRequest.Write write, Storage.WriteOutcome outcome) {
-        if (!(outcome instanceof Storage.WriteOutcome.Held held)) {
+        if (!(outcome instanceof Storage.WriteOutcome.Stored held)) {
             return new PeerReply.Refused(write.id(), 1, new Failure.StorageFailed("full", Failure.Effect.UNKNOWN));
         }
         if (bug == Bug.LETS_THE_ARRIVING_CELL_WIN) {
             arrived.put(write.key(), write.cell());
             return new PeerReply.WriteReply(write.id(), 1, null);
         }
-        boolean isTheOneWritten = Cell.compare(held.cell(), write.cell()) == 0 || bug == Bug.NEVER_STAMPS_ANEW;
+        boolean isTheOneWritten = Cell.compare(held.cell(), write.cell()) == 0 || bug == Bug.NEVER_RESTAMPS;
         return new PeerReply.WriteReply(
                 write.id(), 1, isTheOneWritten ? null : held.cell().version());
     }
 
-    private PeerReply cellIs(PeerRequest.Read read, Storage.ReadOutcome outcome) {
+    private PeerReply readReply(PeerRequest.Read read, Storage.ReadOutcome outcome) {
         Cell cell = outcome instanceof Storage.ReadOutcome.Found found ? found.cell() : null;
         return new PeerReply.ReadReply(read.id(), 1, arrived.getOrDefault(read.key(), cell));
     }
@@ -167,12 +167,12 @@ final class ToyRegister implements SimulatedProcess {
                     write(put(entry.value(), all.timeToLiveMillis()), entry.key(), batch.entry(i), quorum);
                 }
             }
-            case ClientRequest.Change ignored -> throw new IllegalStateException("nobody asks");
-            case ClientRequest.Clear ignored -> throw new IllegalStateException("one key at a time here");
-            case ClientRequest.ManageCache ignored -> throw new IllegalStateException("nobody asks");
-            case ClientRequest.GetKeys ignored -> throw new IllegalStateException("nobody asks");
-            case ClientRequest.GetChanges ignored -> throw new IllegalStateException("nobody asks");
-            case ClientRequest.GetRing ignored -> throw new IllegalStateException("nobody asks");
+            case ClientRequest.Change ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientRequest.Clear ignored -> throw new IllegalStateException("clear is not supported");
+            case ClientRequest.ManageCache ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientRequest.GetKeys ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientRequest.GetChanges ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientRequest.GetRing ignored -> throw new IllegalStateException("not used in this simulation");
         }
     }
 
@@ -195,64 +195,64 @@ final class ToyRegister implements SimulatedProcess {
         return version -> new Cell.Live(version, expiresAtMillis, value);
     }
 
-    private void write(Function<Version, Cell> cell, Key key, Consumer<Result> then, Quorum quorum) {
-        new Write(key, cell, quorum, then).begin();
+    private void write(Function<Version, Cell> cell, Key key, Consumer<Result> callback, Quorum quorum) {
+        new Write(key, cell, quorum, callback).start();
     }
 
-    private void read(Key key, Consumer<Result> then, Quorum quorum) {
-        new Read(key, quorum, then).begin();
+    private void read(Key key, Consumer<Result> callback, Quorum quorum) {
+        new Read(key, quorum, callback).start();
     }
 
-    /** Asks all owners and gathers what they say. */
+    /** Sends a request to all replicas and collects their replies. */
     private abstract class Round {
         final Key key;
         final Quorum quorum;
-        private final Consumer<Result> then;
-        final Set<NodeId> owners;
+        private final Consumer<Result> callback;
+        final Set<NodeId> replicas;
         final Timer deadline;
         long id;
 
-        Round(Key key, Quorum quorum, Consumer<Result> then) {
+        Round(Key key, Quorum quorum, Consumer<Result> callback) {
             this.key = key;
             this.quorum = quorum;
-            this.then = then;
+            this.callback = callback;
             Ring ring = environment.ring().get();
-            this.owners =
+            this.replicas =
                     new LinkedHashSet<>(ring.owners(ring.partitionOf(key.slot()), ClusterScenario.replicasOf(key)));
-            this.deadline = environment.timers().after(TIMEOUT, () -> end(failed()));
+            this.deadline = environment.timers().after(TIMEOUT, () -> complete(failed()));
         }
 
         private Result failed() {
-            return new ClientReply.Failed(new Failure.Timeout(0, quorum.inAll(), Failure.Effect.UNKNOWN));
+            return new ClientReply.Failed(new Failure.Timeout(0, quorum.total(), Failure.Effect.UNKNOWN));
         }
 
-        void ask(Function<Long, PeerRequest> request) {
+        void broadcast(Function<Long, PeerRequest> request) {
             rounds.remove(id);
             id = lastId++;
             rounds.put(id, this);
             PeerRequest message = request.apply(id);
-            owners.forEach(owner -> environment.network().send(owner, message));
+            replicas.forEach(owner -> environment.network().send(owner, message));
         }
 
         long deadlineNanos() {
             return environment.clock().monotonicNanos() + TIMEOUT.toNanos();
         }
 
-        void end(Result result) {
+        void complete(Result result) {
             rounds.remove(id);
             deadline.cancel();
-            then.accept(result);
+            callback.accept(result);
         }
 
-        boolean isEnough(Set<NodeId> answered, int missing) {
+        boolean hasQuorum(Set<NodeId> responders, int missing) {
             Map<String, Integer> regions = new HashMap<>();
-            for (NodeId node : answered) {
+            for (NodeId node : responders) {
                 String region = Objects.requireNonNull(environment.ring().get().member(node))
                         .region();
                 regions.merge(region, 1, Integer::sum);
             }
-            return answered.size() >= Math.max(1, quorum.inAll() - missing)
-                    && quorum.inRegion().entrySet().stream()
+            return responders.size() >= Math.max(1, quorum.total() - missing)
+                    && quorum.perRegion().entrySet().stream()
                             .allMatch(entry ->
                                     regions.getOrDefault(entry.getKey(), 0) >= Math.max(1, entry.getValue() - missing));
         }
@@ -265,16 +265,16 @@ final class ToyRegister implements SimulatedProcess {
         private final Set<NodeId> holders = new LinkedHashSet<>();
         private @Nullable Version version;
 
-        Write(Key key, Function<Version, Cell> stamped, Quorum quorum, Consumer<Result> then) {
-            super(key, quorum, then);
+        Write(Key key, Function<Version, Cell> stamped, Quorum quorum, Consumer<Result> callback) {
+            super(key, quorum, callback);
             this.stamped = stamped;
         }
 
-        void begin() {
+        void start() {
             holders.clear();
             version = hybridClock.stamp();
             Cell cell = stamped.apply(version);
-            ask(round -> new PeerRequest.Write(round, 1, deadlineNanos(), key, cell));
+            broadcast(round -> new PeerRequest.Write(round, 1, deadlineNanos(), key, cell));
         }
 
         @Override
@@ -282,46 +282,47 @@ final class ToyRegister implements SimulatedProcess {
             if (reply instanceof PeerReply.WriteReply written) {
                 if (written.superseding() != null) {
                     hybridClock.observe(written.superseding());
-                    begin();
+                    start();
                     return;
                 }
                 holders.add(from);
                 int missing = bug == Bug.COUNTS_WRITES_ONE_SHORT ? 1 : 0;
-                if (isEnough(holders, missing)) {
-                    end(new ClientReply.Written(Objects.requireNonNull(version), holders.size(), quorum.inAll(), 0));
+                if (hasQuorum(holders, missing)) {
+                    complete(new ClientReply.Written(
+                            Objects.requireNonNull(version), holders.size(), quorum.total(), 0));
                 }
             }
         }
     }
 
     private final class Read extends Round {
-        private final Map<NodeId, PeerReply.ReadReply> answers = new LinkedHashMap<>();
+        private final Map<NodeId, PeerReply.ReadReply> replies = new LinkedHashMap<>();
         private final Set<NodeId> holders = new LinkedHashSet<>();
-        private @Nullable Cell greatest;
+        private @Nullable Cell newest;
         private boolean repairing;
 
-        Read(Key key, Quorum quorum, Consumer<Result> then) {
-            super(key, quorum, then);
+        Read(Key key, Quorum quorum, Consumer<Result> callback) {
+            super(key, quorum, callback);
         }
 
-        void begin() {
-            ask(round -> new PeerRequest.Read(round, 1, deadlineNanos(), key));
+        void start() {
+            broadcast(round -> new PeerRequest.Read(round, 1, deadlineNanos(), key));
         }
 
         @Override
         void receive(NodeId from, PeerReply reply) {
             switch (reply) {
-                case PeerReply.ReadReply cellIs
+                case PeerReply.ReadReply readReply
                 when !repairing -> {
-                    answers.put(from, cellIs);
-                    if (isEnough(answers.keySet(), 0)) {
+                    replies.put(from, readReply);
+                    if (hasQuorum(replies.keySet(), 0)) {
                         decide();
                     }
                 }
                 case PeerReply.WriteReply ignored
                 when repairing -> {
                     holders.add(from);
-                    if (isEnough(holders, 0)) {
+                    if (hasQuorum(holders, 0)) {
                         answer();
                     }
                 }
@@ -330,24 +331,24 @@ final class ToyRegister implements SimulatedProcess {
         }
 
         private void decide() {
-            for (PeerReply.ReadReply answer : answers.values()) {
-                greatest = Cell.merge(greatest, answer.cell());
+            for (PeerReply.ReadReply answer : replies.values()) {
+                newest = Cell.merge(newest, answer.cell());
             }
-            Cell found = greatest;
-            boolean agreed = answers.values().stream().allMatch(answer -> Objects.equals(answer.cell(), found));
+            Cell found = newest;
+            boolean agreed = replies.values().stream().allMatch(answer -> Objects.equals(answer.cell(), found));
             if (agreed || found == null || bug == Bug.SKIPS_READ_REPAIR) {
                 answer();
             } else {
                 repairing = true;
-                ask(round -> new PeerRequest.Write(round, 1, deadlineNanos(), key, found));
+                broadcast(round -> new PeerRequest.Write(round, 1, deadlineNanos(), key, found));
             }
         }
 
         private void answer() {
             Cell.Live live = bug == Bug.IGNORES_EXPIRY
-                    ? greatest instanceof Cell.Live held ? held : null
-                    : Cell.visible(greatest, environment.clock().wallMillis());
-            end(new ClientReply.Value(live, greatest == null ? null : greatest.version(), answers.size()));
+                    ? newest instanceof Cell.Live held ? held : null
+                    : Cell.visible(newest, environment.clock().wallMillis());
+            complete(new ClientReply.Value(live, newest == null ? null : newest.version(), replies.size()));
         }
     }
 

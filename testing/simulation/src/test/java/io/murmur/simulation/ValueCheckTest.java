@@ -8,110 +8,112 @@ import org.junit.jupiter.api.Test;
 
 class ValueCheckTest {
 
-    private static final String RIGHTFUL = "the version of an acknowledged write brings what it wrote";
+    private static final String VALUE_MISMATCH = "a read matches the acknowledged write with its version";
 
-    private final Scene scene = Scene.inOneRegion();
+    private final HistoryBuilder history = HistoryBuilder.inOneRegion();
 
     @Test
-    void whatWasWrittenMayBeRead() {
-        scene.from(0, 1).put("x", 10);
-        scene.from(2, 3).at(Level.ONE).reads("x", 10);
-        scene.from(4, 5).delete(20);
-        scene.from(6, 7).reads(null, 20);
+    void acceptsReadsOfWrittenValues() {
+        history.during(0, 1).put("x", 10);
+        history.during(2, 3).at(Level.ONE).reads("x", 10);
+        history.during(4, 5).delete(20);
+        history.during(6, 7).reads(null, 20);
 
-        assertThat(scene.valueViolations()).isEmpty();
+        assertThat(history.valueViolations()).isEmpty();
     }
 
     @Test
-    void aValueThatNobodyWroteIsCaught() {
-        scene.from(0, 1).put("x", 10);
-        scene.from(2, 3).at(Level.ONE).reads("y", 10);
+    void detectsValueThatWasNeverWritten() {
+        history.during(0, 1).put("x", 10);
+        history.during(2, 3).at(Level.ONE).reads("y", 10);
 
-        assertThat(scene.valueViolations()).containsExactly("no value is invented");
+        assertThat(history.valueViolations()).containsExactly("reads return only written values");
     }
 
     @Test
-    void aValueReadBeforeItWasPutIsCaught() {
-        scene.from(0, 1).reads("x", 10);
-        scene.from(2, 3).put("x", 10);
+    void detectsValueReadBeforeItsPut() {
+        history.during(0, 1).reads("x", 10);
+        history.during(2, 3).put("x", 10);
 
-        assertThat(scene.valueViolations()).containsExactly("no value is invented");
+        assertThat(history.valueViolations()).containsExactly("reads return only written values");
     }
 
     @Test
-    void aWriteOfUnknownEffectMayBeSeenAndOneWithoutEffectMayNot() {
-        scene.from(0, 1).putFails("x", Effect.UNKNOWN);
-        scene.from(2, 3).reads("x", 10);
-        assertThat(scene.valueViolations()).isEmpty();
+    void failedWriteMayBeVisibleOnlyIfOutcomeIsUnknown() {
+        history.during(0, 1).putFails("x", Effect.UNKNOWN);
+        history.during(2, 3).reads("x", 10);
+        assertThat(history.valueViolations()).isEmpty();
 
-        scene.from(4, 5).putFails("y", Effect.NONE);
-        scene.from(6, 7).reads("y", 20);
-        assertThat(scene.valueViolations()).containsExactly("what was refused without effect is never seen");
+        history.during(4, 5).putFails("y", Effect.NONE);
+        history.during(6, 7).reads("y", 20);
+        assertThat(history.valueViolations()).containsExactly("a rejected write is never visible");
     }
 
     @Test
-    void anExpiredValueMayBeReadOnlyWithinTheDrift() {
-        scene.from(0, 10).putFor(1_000, "x", 10);
-        scene.from(1_600, 1_601).reads("x", 10);
-        assertThat(scene.valueViolations()).isEmpty();
+    void allowsExpiredValueOnlyWithinClockDrift() {
+        history.during(0, 10).putWithTtl(1_000, "x", 10);
+        history.during(1_600, 1_601).reads("x", 10);
+        assertThat(history.valueViolations()).isEmpty();
 
-        scene.from(1_611, 1_612).reads("x", 10);
-        assertThat(scene.valueViolations()).containsExactly("expired values are not returned (invariant 5)");
+        history.during(1_611, 1_612).reads("x", 10);
+        assertThat(history.valueViolations()).containsExactly("expired values are not returned (invariant 5)");
     }
 
     @Test
-    void aValueThatVanishesBeforeItsTimeIsCaught() {
-        scene.from(0, 10).putFor(1_000, "x", 10);
-        scene.from(600, 601).reads(null, 10);
-        assertThat(scene.valueViolations()).isEmpty();
+    void detectsEarlyExpiry() {
+        history.during(0, 10).putWithTtl(1_000, "x", 10);
+        history.during(600, 601).reads(null, 10);
+        assertThat(history.valueViolations()).isEmpty();
 
-        scene.from(400, 401).reads(null, 10);
-        assertThat(scene.valueViolations()).containsExactly(RIGHTFUL);
+        history.during(400, 401).reads(null, 10);
+        assertThat(history.valueViolations()).containsExactly(VALUE_MISMATCH);
     }
 
     @Test
-    void aForeignValueUnderAnAcknowledgedVersionIsCaught() {
-        scene.from(0, 1).put("x", 10);
-        scene.from(2, 3).put("y", 20);
-        scene.from(4, 5).reads("x", 20);
+    void detectsWrongValueForAcknowledgedVersion() {
+        history.during(0, 1).put("x", 10);
+        history.during(2, 3).put("y", 20);
+        history.during(4, 5).reads("x", 20);
 
-        assertThat(scene.valueViolations()).containsExactly(RIGHTFUL);
+        assertThat(history.valueViolations()).containsExactly(VALUE_MISMATCH);
     }
 
     @Test
-    void anEarlierStampOfAWriteMayBeReadWhileItIsUnderWay() {
-        scene.from(0, 9).put("x", 30);
-        scene.from(2, 3).reads("x", 10);
+    void allowsEarlierVersionOfInFlightWrite() {
+        history.during(0, 9).put("x", 30);
+        history.during(2, 3).reads("x", 10);
 
-        assertThat(scene.valueViolations()).isEmpty();
+        assertThat(history.valueViolations()).isEmpty();
     }
 
     @Test
-    void aDeletedValueUnderTheDeletionsVersionIsCaught() {
-        scene.from(0, 1).put("x", 10);
-        scene.from(2, 3).delete(20);
-        scene.from(4, 5).reads("x", 20);
+    void detectsValueWithTombstoneVersion() {
+        history.during(0, 1).put("x", 10);
+        history.during(2, 3).delete(20);
+        history.during(4, 5).reads("x", 20);
 
-        assertThat(scene.valueViolations()).contains(RIGHTFUL);
+        assertThat(history.valueViolations()).contains(VALUE_MISMATCH);
     }
 
     @Test
-    void absenceUnderAWritesVersionNeedsADeletionThatWasForgotten() {
-        scene.from(0, 1).put("x", 10);
-        scene.from(2, 3).reads(null, 10);
-        assertThat(scene.valueViolations()).containsExactly(RIGHTFUL, "nothing vanishes");
+    void tombstoneWithPutVersionRequiresUnacknowledgedDelete() {
+        history.during(0, 1).put("x", 10);
+        history.during(2, 3).reads(null, 10);
+        assertThat(history.valueViolations())
+                .containsExactly(VALUE_MISMATCH, "no value disappears without a delete, expiry or eviction");
 
-        scene.from(0, 1).deleteFails();
-        assertThat(scene.valueViolations()).isEmpty();
+        history.during(0, 1).deleteFails();
+        assertThat(history.valueViolations()).isEmpty();
     }
 
     @Test
-    void absenceWhereNothingIsDeletedOrExpiresIsCaught() {
-        scene.from(0, 1).putFails("x", Effect.UNKNOWN);
-        scene.from(2, 3).readsNothingAtAll();
-        assertThat(scene.valueViolations()).isEmpty();
+    void detectsTombstoneWithoutDeleteOrExpiry() {
+        history.during(0, 1).putFails("x", Effect.UNKNOWN);
+        history.during(2, 3).readsNoCell();
+        assertThat(history.valueViolations()).isEmpty();
 
-        scene.from(4, 5).reads(null, 10);
-        assertThat(scene.valueViolations()).containsExactly("nothing vanishes");
+        history.during(4, 5).reads(null, 10);
+        assertThat(history.valueViolations())
+                .containsExactly("no value disappears without a delete, expiry or eviction");
     }
 }

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 
 class WorkloadTest {
 
-    private static List<SimulatedCall> calls(double looseShare) {
+    private static List<SimulatedCall> calls(double sloppyFraction) {
         Random random = new Random(7);
         LevelMix levels = LevelMix.draw(random, 1);
-        while (levels.looseShare() < looseShare) {
-            levels = levels.withLoose(looseShare, random);
+        while (levels.sloppyFraction() < sloppyFraction) {
+            levels = levels.withSloppyWrites(sloppyFraction, random);
         }
         Workload workload = Workload.draw(
                 random,
@@ -25,7 +25,7 @@ class WorkloadTest {
                 ClusterScenario.SMALL.name(),
                 0,
                 0);
-        Script script = workload.script("client", random);
+        ClientScript script = workload.script("client", random);
         List<SimulatedCall> calls = new ArrayList<>();
         for (SimulatedCall call = script.next(); call != null; call = script.next()) {
             calls.add(call);
@@ -33,7 +33,7 @@ class WorkloadTest {
         return calls;
     }
 
-    private static boolean isLoose(SimulatedCall call) {
+    private static boolean countsHints(SimulatedCall call) {
         return call.sloppy() || call.level().equals(Level.ANY);
     }
 
@@ -42,16 +42,16 @@ class WorkloadTest {
     }
 
     @Test
-    void nothingIsLooseUnlessTheScenarioSaysSo() {
-        assertThat(calls(0)).isNotEmpty().noneMatch(WorkloadTest::isLoose);
+    void generatesNoSloppyWritesByDefault() {
+        assertThat(calls(0)).isNotEmpty().noneMatch(WorkloadTest::countsHints);
     }
 
     @Test
-    void looseWritesAreAtAnyOrSloppyAndReadsAreNever() {
+    void onlyWritesUseSloppyQuorumOrLevelAny() {
         List<SimulatedCall> calls = calls(1);
 
-        assertThat(calls).filteredOn(call -> !isRead(call)).isNotEmpty().allMatch(WorkloadTest::isLoose);
-        assertThat(calls).filteredOn(WorkloadTest::isRead).isNotEmpty().noneMatch(WorkloadTest::isLoose);
+        assertThat(calls).filteredOn(call -> !isRead(call)).isNotEmpty().allMatch(WorkloadTest::countsHints);
+        assertThat(calls).filteredOn(WorkloadTest::isRead).isNotEmpty().noneMatch(WorkloadTest::countsHints);
         assertThat(calls)
                 .anyMatch(SimulatedCall::sloppy)
                 .anyMatch(call -> call.level().equals(Level.ANY));

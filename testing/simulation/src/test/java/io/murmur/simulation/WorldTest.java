@@ -18,51 +18,53 @@ import org.junit.jupiter.api.Test;
 
 class WorldTest {
 
-    private static final Message NOTE = new PeerReply.ReadReply(1, 1, null);
-    private static final Duration A_WHILE = Duration.ofSeconds(3);
+    private static final Message MESSAGE = new PeerReply.ReadReply(1, 1, null);
+    private static final Duration RUN_TIME = Duration.ofSeconds(3);
 
-    private final List<String> happened = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
     private final NodeHarness harness = new NodeHarness(7);
     private final World world = harness.world;
 
     private void send(NodeId from, NodeId to) {
-        harness.environment(from).network().send(to, NOTE);
+        harness.environment(from).network().send(to, MESSAGE);
     }
 
     @Test
-    void aDeadProcessTakesItsTimersTasksAndVoiceWithIt() {
+    void killedProcessRunsNoTasksAndSendsNoMessages() {
         NodeEnvironment environment = harness.environment(A);
-        environment.timers().after(Duration.ofMillis(5), () -> happened.add("timer"));
-        environment.shard().execute(() -> happened.add("shard"));
-        environment.log().execute(() -> happened.add("log"));
-        environment.background().execute(() -> happened.add("background"));
+        environment.timers().after(Duration.ofMillis(5), () -> events.add("timer"));
+        environment.shard().execute(() -> events.add("shard"));
+        environment.log().execute(() -> events.add("log"));
+        environment.background().execute(() -> events.add("background"));
         world.kill(A);
         world.start(A);
 
-        environment.network().send(B, NOTE);
-        environment.shard().execute(() -> happened.add("late"));
-        world.run(A_WHILE);
+        environment.network().send(B, MESSAGE);
+        environment.shard().execute(() -> events.add("late"));
+        world.run(RUN_TIME);
 
-        assertThat(happened).isEmpty();
+        assertThat(events).isEmpty();
         assertThat(harness.arrivals).isEmpty();
     }
 
     @Test
-    void aDeadProcessIsNotKeptByWhatItWasToDoLater() {
-        WeakReference<Object> store = keptByTimers(harness.environment(A));
-        WeakReference<Object> cancelled = keptByACancelledTimer(harness.environment(B));
-        world.run(A_WHILE);
+    void timersDoNotRetainKilledProcess() {
+        WeakReference<Object> store = referencedByTimers(harness.environment(A));
+        WeakReference<Object> cancelled = referencedByCancelledTimer(harness.environment(B));
+        world.run(RUN_TIME);
 
         world.kill(A);
         System.gc();
 
-        assertThat(store.refersTo(null)).as("the dead process's").isTrue();
+        assertThat(store.refersTo(null))
+                .as("the killed process's state is collected")
+                .isTrue();
         assertThat(cancelled.refersTo(null))
-                .as("what a cancelled timer was for")
+                .as("the cancelled timer's task is collected")
                 .isTrue();
     }
 
-    private static WeakReference<Object> keptByTimers(NodeEnvironment environment) {
+    private static WeakReference<Object> referencedByTimers(NodeEnvironment environment) {
         Object store = new Object();
         environment.timers().after(Duration.ofDays(1), () -> assertThat(store).isNotNull());
         environment
@@ -73,7 +75,7 @@ class WorldTest {
         return new WeakReference<>(store);
     }
 
-    private static WeakReference<Object> keptByACancelledTimer(NodeEnvironment environment) {
+    private static WeakReference<Object> referencedByCancelledTimer(NodeEnvironment environment) {
         Object store = new Object();
         environment
                 .timers()
@@ -83,53 +85,53 @@ class WorldTest {
     }
 
     @Test
-    void aMessageUnderWayReachesTheNextLife() {
+    void inFlightMessageReachesRestartedNode() {
         send(A, B);
         world.kill(B);
         world.start(B);
-        world.run(A_WHILE);
+        world.run(RUN_TIME);
 
         assertThat(harness.arrivalsAt(B)).isOne();
     }
 
     @Test
-    void aOneWayCutStopsOneDirectionUntilItIsMended() {
-        Runnable mend = world.cut(Set.of(A), Set.of(B, C));
+    void oneWayCutBlocksOneDirectionUntilHealed() {
+        Runnable heal = world.cut(Set.of(A), Set.of(B, C));
         send(A, B);
         send(B, A);
-        world.run(A_WHILE);
+        world.run(RUN_TIME);
         assertThat(harness.arrivalsAt(A)).isOne();
         assertThat(harness.arrivalsAt(B)).isZero();
 
-        mend.run();
+        heal.run();
         send(A, B);
-        world.run(A_WHILE);
+        world.run(RUN_TIME);
         assertThat(harness.arrivalsAt(B)).isOne();
     }
 
     @Test
-    void aNetworkLosesAndRepeatsAboutAsOftenAsItIsTold() {
-        world.conditions(NetworkConditions.CALM.withLoss(0.2));
+    void losesAndDuplicatesMessagesAtConfiguredRates() {
+        world.conditions(NetworkConditions.HEALTHY.withLoss(0.2));
         for (int i = 0; i < 1_000; i++) {
             send(A, B);
         }
-        world.run(A_WHILE);
+        world.run(RUN_TIME);
         assertThat(harness.arrivalsAt(B)).isBetween(750L, 850L);
 
-        world.conditions(NetworkConditions.CALM.withDuplication(0.2));
+        world.conditions(NetworkConditions.HEALTHY.withDuplication(0.2));
         for (int i = 0; i < 1_000; i++) {
             send(A, C);
         }
-        world.run(A_WHILE);
+        world.run(RUN_TIME);
         assertThat(harness.arrivalsAt(C)).isBetween(1_150L, 1_250L);
     }
 
     @Test
-    void messagesOvertakeOneAnother() {
+    void reordersMessages() {
         for (int i = 0; i < 20; i++) {
             harness.environment(A).network().send(B, new PeerReply.ReadReply(i, 1, null));
         }
-        world.run(A_WHILE);
+        world.run(RUN_TIME);
 
         List<Long> order =
                 harness.arrivals.stream().map(arrival -> arrival.message().id()).toList();
@@ -137,7 +139,7 @@ class WorldTest {
     }
 
     @Test
-    void aClockIsOffByItsSkewAndItsMonotonicTimeDoesNotJump() {
+    void skewAffectsWallClockButNotMonotonicClock() {
         long monotonic = harness.environment(A).clock().monotonicNanos();
         world.skew(A, -200);
         world.skew(B, 100);
@@ -150,7 +152,7 @@ class WorldTest {
     }
 
     @Test
-    void aStalledNodeAnswersLater() {
+    void stallDelaysMessageHandling() {
         world.stall(B, Duration.ofSeconds(1));
         send(A, B);
         world.run(Duration.ofMillis(900));
@@ -161,13 +163,13 @@ class WorldTest {
     }
 
     @Test
-    void beliefsLagBehindCrashesAndCuts() {
+    void detectsCrashesAndCutsAfterDelay() {
         world.kill(B);
         world.cut(Set.of(C), Set.of(A));
         assertThat(harness.environment(A).liveness().isAlive(B)).isTrue();
         assertThat(harness.environment(A).liveness().isAlive(C)).isTrue();
 
-        world.run(A_WHILE);
+        world.run(RUN_TIME);
         assertThat(harness.environment(A).liveness().isAlive(B)).isFalse();
         assertThat(harness.environment(A).liveness().isAlive(C)).isFalse();
         assertThat(harness.environment(C).liveness().isAlive(A)).isFalse();
@@ -178,41 +180,41 @@ class WorldTest {
     }
 
     @Test
-    void aFatalStopEndsTheCurrentTaskAndTheNodeReturns() {
+    void fatalErrorAbortsTaskAndRestartsNode() {
         harness.environment(A).shard().execute(() -> {
             harness.environment(A).fatal().stop("the disk is broken", new IOException("broken"));
-            happened.add("went on");
+            events.add("went on");
         });
         harness.await(() -> !world.isUp(A));
         harness.await(() -> world.isUp(A));
 
-        assertThat(happened).isEmpty();
+        assertThat(events).isEmpty();
         assertThat(world.violations()).isEmpty();
     }
 
     @Test
-    void aCrashInsideADiskCallEndsTheLifeAndTheNodeReturns() {
+    void restartsNodeAfterCrashInDiskOperation() {
         world.disk(A).crashInside(1);
         harness.environment(A).log().execute(() -> {
             try {
                 harness.environment(A).disk().create("file");
             } catch (IOException e) {
-                happened.add("was a fault");
+                events.add("was a fault");
             }
         });
         harness.await(() -> !world.isUp(A));
         harness.await(() -> world.isUp(A));
 
-        assertThat(happened).isEmpty();
+        assertThat(events).isEmpty();
         assertThat(world.violations()).isEmpty();
     }
 
     @Test
-    void whatAProcessThrowsIsAViolation() {
+    void reportsUncaughtExceptionAsViolation() {
         harness.environment(A).shard().execute(() -> {
             throw new IllegalStateException("a bug");
         });
-        world.run(A_WHILE);
+        world.run(RUN_TIME);
 
         assertThat(world.violations()).hasSize(1);
         assertThat(world.violations().get(0).detail()).contains("a threw", "a bug");
@@ -220,7 +222,7 @@ class WorldTest {
     }
 
     @Test
-    void aNodeThatItsDiskDoesNotLetStartTriesAgain() {
+    void retriesStartAfterDiskError() {
         List<String> starts = new ArrayList<>();
         NodeHarness refused = new NodeHarness(1, environment -> {
             starts.add(environment.id().toString());
@@ -238,17 +240,17 @@ class WorldTest {
     }
 
     @Test
-    void theTranscriptTellsWhoSentWhatToWhomAndWhatBefellIt() {
+    void transcriptRecordsMessagesAndFaults() {
         world.cut(Set.of(A), Set.of(C));
         send(A, B);
         send(A, C);
         world.kill(B);
-        world.run(A_WHILE);
+        world.run(RUN_TIME);
 
         assertThat(harness.lines).anySatisfy(line -> assertThat(line).contains("a -> b", "ReadReply nothing  (0."));
         assertThat(harness.lines)
                 .anySatisfy(line -> assertThat(line).contains("a -> c", "ReadReply nothing  (cut off)"));
         assertThat(harness.lines).anySatisfy(line -> assertThat(line).endsWith("is killed"));
-        assertThat(harness.lines).anySatisfy(line -> assertThat(line).endsWith("is down: a message of a vanishes"));
+        assertThat(harness.lines).anySatisfy(line -> assertThat(line).endsWith("is down: dropped a message from a"));
     }
 }

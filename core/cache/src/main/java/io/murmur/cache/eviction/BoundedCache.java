@@ -1,8 +1,8 @@
 package io.murmur.cache.eviction;
 
 import io.murmur.cache.eviction.ShardSample.Value;
-import io.murmur.model.CacheBudget;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.common.QuorumEnvironment;
@@ -13,22 +13,27 @@ import java.util.function.Consumer;
 import java.util.function.DoubleBinaryOperator;
 import java.util.stream.IntStream;
 
-/** A shard's part of a cache with a budget, its own or the node's: how much there is of it, and its evictions, one at a time. On the shard's thread. */
+/**
+ * Estimates the size of one shard's part of a cache, and starts evictions when it exceeds the cache's or the node's
+ * size limit. Confined to the shard's thread.
+ */
 final class BoundedCache {
 
-    /** So many values of a cache are trusted; of fewer the looks before count as well. */
-    private static final int SURE = 1000;
+    /** Number of sampled values that gives a reliable estimate. Smaller samples are averaged with earlier ones. */
+    private static final int RELIABLE_SAMPLE_SIZE = 1000;
 
-    /** Share of a cache that goes by age at a time, at most. */
+    /** Maximum fraction of a cache that one eviction by age removes. */
     private static final double MAX_SHARE = 0.5;
 
     /** After this time over its limit, a node also evicts in partitions of which it is not the first replica. */
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
+    private static final long GRACE_NANOS = Duration.ofSeconds(3).toNanos();
 
     /** Above this multiple of the limit, eviction is urgent and renews only the most used values. */
-    private static final double URGENT = 1.5;
+    private static final double URGENT_USAGE = 1.5;
 
-    /** An urgent eviction may renew this many values, or {@link #URGENT_RENEWAL_SHARE} of the capacity if that is more. */
+    /**
+     * An urgent eviction may renew this many values, or {@link #URGENT_RENEWAL_SHARE} of the capacity if that is more.
+     */
     private static final int URGENT_RENEWALS = 1024;
 
     private static final double URGENT_RENEWAL_SHARE = 0.1;
@@ -36,47 +41,47 @@ final class BoundedCache {
     /** If no urgent eviction completes for this time, for example without a quorum, one runs without renewals. */
     private static final long STUCK_NANOS = Duration.ofSeconds(30).toNanos();
 
-    /** A cache that is far past a budget which was lowered may grow so much while it is evicted from. */
+    /** Factor by which a cache may still grow while it is being evicted down to a lowered size limit. */
     private static final double MAX_GROWTH = 1.1;
 
-    /** Between two evictions by age, each of which writes to all partitions. */
+    /** Minimum interval between evictions by age, each of which writes to all partitions. */
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** What came in the last seconds does not go by age: it may still be on its way to other owners. */
-    private static final long YOUNGEST_MILLIS = 2_000;
+    /** Younger values are not evicted by age, because they may still be in flight to other replicas. */
+    private static final long MIN_AGE_MILLIS = 2_000;
 
-    /** Share of what is old that is taken to be used, at most. */
-    private static final double MAX_STAYED = 0.8;
+    /** Upper bound on the estimated fraction of eviction candidates that are renewed. */
+    private static final double MAX_RENEWED_SHARE = 0.8;
 
     private final QuorumEnvironment environment;
-    private final Evictions evictions;
+    private final Evictor evictions;
     private CacheSettings settings;
 
     private double entries;
     private double bytes;
 
-    /** Of those, what may not be evicted. */
-    private double fixedEntries;
+    /** Estimated number of entries that must not be evicted. */
+    private double pinnedEntries;
 
-    private double fixedBytes;
+    private double pinnedBytes;
     private long evicted;
     private long evictedAgeMillis;
 
-    /** When it was last found within its budget, past it, evicted from by age, and one by one. */
-    private long withinNanos;
+    /** When the cache was last within its limit, over it, evicted by age, and evicted value by value. */
+    private long withinLimitNanos;
 
-    private long pastNanos;
+    private long overLimitNanos;
     private long byAgeNanos;
     private long singlyNanos;
 
-    /** The least share of its budget that it has used. */
-    private double leastUsed = Double.POSITIVE_INFINITY;
+    /** Lowest fraction of the size limit used since the settings last changed. */
+    private double minUsage = Double.POSITIVE_INFINITY;
 
-    /** Which share of what was to go by age has been used lately, and stayed. */
-    private double stayed;
+    /** Moving average of the fraction of eviction candidates that were renewed because of recent use. */
+    private double renewedShare;
 
-    /** Evictions that have not ended, and when the last one did: a sample that was begun before has values that are gone. */
-    private int underWay;
+    /** Number of running evictions. A sample that started before the last one ended may contain evicted values. */
+    private int runningEvictions;
 
     private long endedNanos;
 
@@ -87,24 +92,24 @@ final class BoundedCache {
     /** When eviction became urgent, or an eviction by age last completed in all its partitions. */
     private long progressNanos;
 
-    BoundedCache(CacheSettings settings, QuorumEnvironment environment, Evictions evictions) {
+    BoundedCache(CacheSettings settings, QuorumEnvironment environment, Evictor evictions) {
         this.settings = settings;
         this.environment = environment;
         this.evictions = evictions;
-        this.withinNanos = nowNanos();
-        this.endedNanos = withinNanos;
-        this.byAgeNanos = withinNanos - PAUSE_NANOS;
-        this.singlyNanos = withinNanos - PATIENCE_NANOS;
-        this.pastNanos = singlyNanos;
+        this.withinLimitNanos = nowNanos();
+        this.endedNanos = withinLimitNanos;
+        this.byAgeNanos = withinLimitNanos - PAUSE_NANOS;
+        this.singlyNanos = withinLimitNanos - GRACE_NANOS;
+        this.overLimitNanos = singlyNanos;
     }
 
     CacheSettings settings() {
         return settings;
     }
 
-    void adopt(CacheSettings changed) {
+    void updateSettings(CacheSettings changed) {
         settings = changed;
-        leastUsed = Double.POSITIVE_INFINITY;
+        minUsage = Double.POSITIVE_INFINITY;
     }
 
     double entries() {
@@ -115,42 +120,47 @@ final class BoundedCache {
         return bytes;
     }
 
-    double fixedBytes() {
-        return fixedBytes;
+    double pinnedBytes() {
+        return pinnedBytes;
     }
 
-    CacheUse use() {
-        return new CacheUse(
-                0, 0, 0, Math.round(entries), Math.round(bytes), evicted, evictedAgeMillis, CacheUse.Forecast.NONE);
+    CacheUsage usage() {
+        return new CacheUsage(
+                0, 0, 0, Math.round(entries), Math.round(bytes), evicted, evictedAgeMillis, CacheUsage.Forecast.NONE);
     }
 
-    /** Returns whether values have gone one by one of late. */
+    /** Returns whether individual values have been evicted recently. */
     boolean isEvictedSingly() {
-        return nowNanos() - singlyNanos < PATIENCE_NANOS;
+        return nowNanos() - singlyNanos < GRACE_NANOS;
     }
 
-    /** Returns whether eviction is urgent, or single evictions have recently failed to keep the cache within its limit. */
+    /**
+     * Returns whether eviction is urgent, or single evictions have recently failed to keep the cache within its limit.
+     */
     boolean isBehind() {
-        return isUrgent || (isEvictedSingly() && nowNanos() - pastNanos < PATIENCE_NANOS);
+        return isUrgent || (isEvictedSingly() && nowNanos() - overLimitNanos < GRACE_NANOS);
     }
 
-    void measure(ShardSample.Found found) {
+    void measure(ShardSample.Result found) {
         List<Value> values = values(found);
-        List<Value> fixed = values.stream().filter(value -> !mayEvict(value)).toList();
-        // Few values count fully where many were expected: the cache has been cleared.
-        double expected = Math.max(values.size(), entries / found.times());
-        double weight = found.isWhole() ? 1 : Math.min(1, expected / SURE);
-        DoubleBinaryOperator blend = (former, now) -> weight * found.times() * now + (1 - weight) * former;
+        List<Value> pinned = values.stream().filter(value -> !mayEvict(value)).toList();
+        // A small sample gets full weight if a large one was expected, because the cache has been cleared.
+        double expected = Math.max(values.size(), entries / found.scale());
+        double weight = found.isComplete() ? 1 : Math.min(1, expected / RELIABLE_SAMPLE_SIZE);
+        DoubleBinaryOperator blend = (previous, now) -> weight * found.scale() * now + (1 - weight) * previous;
         entries = blend.applyAsDouble(entries, values.size());
         bytes = blend.applyAsDouble(
                 bytes, values.stream().mapToDouble(Value::bytes).sum());
-        fixedEntries = blend.applyAsDouble(fixedEntries, fixed.size());
-        fixedBytes = blend.applyAsDouble(
-                fixedBytes, fixed.stream().mapToDouble(Value::bytes).sum());
+        pinnedEntries = blend.applyAsDouble(pinnedEntries, pinned.size());
+        pinnedBytes = blend.applyAsDouble(
+                pinnedBytes, pinned.stream().mapToDouble(Value::bytes).sum());
     }
 
-    /** A cache of fewer replicas than the ring may have left values here that are others' by now. */
-    private List<Value> values(ShardSample.Found found) {
+    /**
+     * Returns the sampled values of which this node is still a replica. A cache with fewer replicas than the ring may
+     * have left other values here.
+     */
+    private List<Value> values(ShardSample.Result found) {
         Ring ring = environment.ring().current();
         return found.of(settings.name()).stream()
                 .filter(value -> ring.isOwner(
@@ -159,91 +169,95 @@ final class BoundedCache {
     }
 
     /**
-     * Use of the node's budget.
+     * Describes a shard's usage of the node-wide size limit.
      *
-     * @param share of the cache's own budget that is this shard's
-     * @param fixed share of the room that values take which may not be evicted
-     * @param restBytes of the room that they leave
-     * @param evictable share of that rest which the other values take
+     * @param share this shard's fraction of the cache's own size limit
+     * @param pinned fraction of the shard's capacity taken by values that must not be evicted
+     * @param remainingBytes capacity left for evictable values
+     * @param evictable fraction of that remaining capacity in use
      */
-    record NodeUse(double share, double fixed, double restBytes, double evictable) {}
+    record NodeUsage(double share, double pinned, double remainingBytes, double evictable) {}
 
-    /** Returns the share that is used of its own budget or of the node's, whichever is greater. */
-    double used(NodeUse node) {
-        boolean keepsAll = settings.budget().eviction() == CacheBudget.Eviction.NONE;
-        return Math.max(ofOwnBudget(entries, bytes, node), keepsAll ? node.fixed : node.evictable);
+    /** Returns the used fraction of the cache's size limit or of the node's, whichever is higher. */
+    double used(NodeUsage node) {
+        boolean keepsAll = settings.sizeLimit().eviction() == CacheSizeLimit.Eviction.NONE;
+        return Math.max(shareOfShardLimit(entries, bytes, node), keepsAll ? node.pinned : node.evictable);
     }
 
-    /** Returns what a shard with this part of the partitions uses of the cache's own budget. */
-    BudgetShares.Claim claim(double part) {
-        return new BudgetShares.Claim(part, ofWholeBudget(entries, bytes), ofWholeBudget(fixedEntries, fixedBytes));
+    /** Returns this shard's usage of the cache's size limit, given its fraction of the node's partitions. */
+    SizeLimitShares.Claim claim(double part) {
+        return new SizeLimitShares.Claim(
+                part, shareOfCacheLimit(entries, bytes), shareOfCacheLimit(pinnedEntries, pinnedBytes));
     }
 
-    private double ofWholeBudget(double someEntries, double someBytes) {
-        CacheBudget budget = settings.budget();
-        return Math.max(someEntries / budget.maxEntries(), someBytes / budget.maxBytes());
+    private double shareOfCacheLimit(double entryCount, double byteCount) {
+        CacheSizeLimit budget = settings.sizeLimit();
+        return Math.max(entryCount / budget.maxEntries(), byteCount / budget.maxBytes());
     }
 
-    private double ofOwnBudget(double someEntries, double someBytes, NodeUse node) {
-        return ofWholeBudget(someEntries, someBytes) / node.share;
-    }
-
-    /** Returns whether writes are to be refused: what may not be evicted fills the budget, or more comes than can go one by one. */
-    boolean isFull(NodeUse node) {
-        return !settings.budget().eviction().isByUse()
-                && (Math.max(ofOwnBudget(fixedEntries, fixedBytes, node), node.fixed) >= 1
-                        || usedAlone(node) > Math.max(URGENT, MAX_GROWTH * leastUsed));
-    }
-
-    /** As {@link #used}, if other caches had evicted all that they may. */
-    private double usedAlone(NodeUse node) {
-        return Math.max(ofOwnBudget(entries, bytes, node), (bytes - fixedBytes) / node.restBytes);
+    private double shareOfShardLimit(double entryCount, double byteCount, NodeUsage node) {
+        return shareOfCacheLimit(entryCount, byteCount) / node.share;
     }
 
     /**
-     * Evicts what is too much, if anything.
-     *
-     * @param sampledNanos when the sample was begun
+     * Returns whether writes must be rejected, because unevictable values fill the size limit or values arrive faster
+     * than they can be evicted individually.
      */
-    void evict(ShardSample.Found found, long sampledNanos, NodeUse node) {
+    boolean isFull(NodeUsage node) {
+        return !settings.sizeLimit().eviction().isAccessBased()
+                && (Math.max(shareOfShardLimit(pinnedEntries, pinnedBytes, node), node.pinned) >= 1
+                        || usedAlone(node) > Math.max(URGENT_USAGE, MAX_GROWTH * minUsage));
+    }
+
+    /** Like {@link #used}, but assumes that other caches have evicted all their evictable values. */
+    private double usedAlone(NodeUsage node) {
+        return Math.max(shareOfShardLimit(entries, bytes, node), (bytes - pinnedBytes) / node.remainingBytes);
+    }
+
+    /**
+     * Starts an eviction if the cache is near or over its size limit.
+     *
+     * @param sampledNanos when sampling started
+     */
+    void evict(ShardSample.Result found, long sampledNanos, NodeUsage node) {
         double used = used(node);
-        leastUsed = Math.min(leastUsed, usedAlone(node));
+        minUsage = Math.min(minUsage, usedAlone(node));
         if (used <= 1) {
-            withinNanos = nowNanos();
+            withinLimitNanos = nowNanos();
         } else {
-            pastNanos = nowNanos();
+            overLimitNanos = nowNanos();
         }
-        boolean isForAll = nowNanos() - withinNanos > PATIENCE_NANOS;
+        boolean inAllPartitions = nowNanos() - withinLimitNanos > GRACE_NANOS;
         if (!isUrgent) {
             progressNanos = nowNanos();
         }
-        isUrgent = isForAll && used > URGENT;
-        boolean isBusy = underWay > 0 || endedNanos - sampledNanos > 0;
-        if (used <= EvictionChoice.MAX_USED || (isBusy && !isUrgent)) {
+        isUrgent = inAllPartitions && used > URGENT_USAGE;
+        boolean isBusy = runningEvictions > 0 || endedNanos - sampledNanos > 0;
+        if (used <= EvictionChoice.HIGH_WATERMARK || (isBusy && !isUrgent)) {
             return;
         }
-        EvictionChoice.Sample sample =
-                sample(found, node, found.isWhole() ? !isForAll : nowNanos() - withinNanos < PAUSE_NANOS);
+        EvictionChoice.Sample sample = sample(
+                found, node, found.isComplete() ? !inAllPartitions : nowNanos() - withinLimitNanos < PAUSE_NANOS);
         maxRenewals = isUrgent ? maxUrgentRenewals(sample, used) : Integer.MAX_VALUE;
-        EvictionChoice choice = EvictionChoice.of(settings.budget().eviction(), sample, used, this::isOnProbation);
-        BitSet slots = evictions.slots(settings, isForAll);
+        EvictionChoice choice = EvictionChoice.of(settings.sizeLimit().eviction(), sample, used, this::isOnProbation);
+        BitSet slots = evictions.slots(settings, inAllPartitions);
         if (!isBusy && !choice.singles().isEmpty()) {
             evictEach(choice.singles().stream()
                     .filter(value -> slots.get(value.key().slot()))
                     .toList());
         }
         if (choice.shareByAge() > 0 && nowNanos() - byAgeNanos >= PAUSE_NANOS && (!isRenewing || isStuck())) {
-            // What has been used stays, so more has to be chosen than has to go.
-            double share = Math.min(MAX_SHARE, choice.shareByAge() / (1 - stayed));
-            long youngest = Version.before(environment.clock().wallMillis() - YOUNGEST_MILLIS)
+            // Used values are renewed, so select more values than must be evicted.
+            double share = Math.min(MAX_SHARE, choice.shareByAge() / (1 - renewedShare));
+            long youngest = Version.before(environment.clock().wallMillis() - MIN_AGE_MILLIS)
                     .timestamp();
-            List<Value> going = sample.oldest(share).stream()
+            List<Value> victims = sample.oldest(share).stream()
                     .filter(value -> Long.compareUnsigned(value.timestamp(), youngest) <= 0)
                     .toList();
-            evictByAge(going, slots, found);
-            if (!found.isWhole() && sample.values().size() < SURE) {
-                // Such samples would take many looks to show what goes now, and each look would evict again.
-                double left = 1 - Math.min(sample.shareOf(going), choice.shareByAge());
+            evictByAge(victims, slots, found);
+            if (!found.isComplete() && sample.values().size() < RELIABLE_SAMPLE_SIZE) {
+                // Small samples would reflect this eviction only slowly, and each of them would trigger another.
+                double left = 1 - Math.min(sample.shareOf(victims), choice.shareByAge());
                 entries *= left;
                 bytes *= left;
             }
@@ -263,16 +277,17 @@ final class BoundedCache {
                 hot.isEmpty() ? 1 : sample.shareOf(hot) * sample.values().size() / hot.size();
         double capacity = entries / used;
         return (int) Math.min(
-                (URGENT - 1) * capacity / relativeSize, Math.max(URGENT_RENEWALS, URGENT_RENEWAL_SHARE * capacity));
+                (URGENT_USAGE - 1) * capacity / relativeSize,
+                Math.max(URGENT_RENEWALS, URGENT_RENEWAL_SHARE * capacity));
     }
 
-    private EvictionChoice.Sample sample(ShardSample.Found found, NodeUse node, boolean isEnough) {
-        // Of the node's budget a share is used that leaves out what may not be evicted.
-        boolean isOwnBudget = ofOwnBudget(entries, bytes, node) >= used(node);
-        boolean isByEntries = ofOwnBudget(entries, 0, node) >= used(node);
+    private EvictionChoice.Sample sample(ShardSample.Result found, NodeUsage node, boolean isEnough) {
+        // Usage of the node-wide limit counts only evictable values.
+        boolean isCacheLimit = shareOfShardLimit(entries, bytes, node) >= used(node);
+        boolean isByEntries = shareOfShardLimit(entries, 0, node) >= used(node);
         return new EvictionChoice.Sample(
                 values(found).stream()
-                        .filter(value -> isOwnBudget || mayEvict(value))
+                        .filter(value -> isCacheLimit || mayEvict(value))
                         .toList(),
                 found.ghosts().getOrDefault(settings.name(), 0),
                 isEnough,
@@ -281,7 +296,7 @@ final class BoundedCache {
     }
 
     private boolean mayEvict(Value value) {
-        return settings.budget().eviction().mayEvict(value.expiresAtMillis());
+        return settings.sizeLimit().eviction().mayEvict(value.expiresAtMillis());
     }
 
     private boolean isOnProbation(Value value) {
@@ -291,38 +306,40 @@ final class BoundedCache {
     private void evictEach(List<Value> values) {
         singlyNanos = nowNanos();
         if (!values.isEmpty()) {
-            underWay++;
+            runningEvictions++;
             evictions.evictEach(
                     values,
-                    value -> !settings.budget().eviction().isByUse() || isOnProbation(value),
-                    gone -> ended(gone, values.getLast().timestamp()));
+                    value -> !settings.sizeLimit().eviction().isAccessBased() || isOnProbation(value),
+                    evictedCount ->
+                            onEvictionDone(evictedCount, values.getLast().timestamp()));
         }
     }
 
-    private void evictByAge(List<Value> going, BitSet ownSlots, ShardSample.Found found) {
-        int[] ownOnes = going.stream()
+    private void evictByAge(List<Value> victims, BitSet localSlots, ShardSample.Result found) {
+        int[] localVictimSlots = victims.stream()
                 .mapToInt(value -> value.key().slot())
-                .filter(ownSlots::get)
+                .filter(localSlots::get)
                 .toArray();
-        // The sample of a large cache may lie in one partition, whoever evicts there.
-        double chosen = found.isWhole()
-                ? ownOnes.length
-                : found.times()
-                        * going.size()
-                        * ownSlots.cardinality()
+        // Extrapolate, because the sample of a large cache may lie in one partition in which another node evicts.
+        double chosen = found.isComplete()
+                ? localVictimSlots.length
+                : found.scale()
+                        * victims.size()
+                        * localSlots.cardinality()
                         / Math.max(1, evictions.slots(settings, true).cardinality());
         if (chosen == 0) {
             return;
         }
-        long upTo = going.getLast().timestamp();
-        // Of few values, few partitions have any; but ghosts are everywhere.
-        boolean areFew = found.isWhole() && found.ghosts().getOrDefault(settings.name(), 0) <= entries;
-        BitSet slots = areFew ? IntStream.of(ownOnes).collect(BitSet::new, BitSet::set, BitSet::or) : ownSlots;
-        CacheSettings chosenBy = settings;
-        Consumer<Evictions.Renewals> evictTheRest = renewals -> {
+        long upTo = victims.getLast().timestamp();
+        // A small cache has values in only a few partitions, but its ghost entries may be in any.
+        boolean areFew = found.isComplete() && found.ghosts().getOrDefault(settings.name(), 0) <= entries;
+        BitSet slots =
+                areFew ? IntStream.of(localVictimSlots).collect(BitSet::new, BitSet::set, BitSet::or) : localSlots;
+        CacheSettings settingsAtStart = settings;
+        Consumer<Evictor.Renewals> evictTheRest = renewals -> {
             BitSet safe = new BitSet();
-            // By another budget or another policy these values may have to stay.
-            if (chosenBy.equals(settings)) {
+            // If the size limit or the policy has changed, these values may no longer be evictable.
+            if (settingsAtStart.equals(settings)) {
                 safe.or(slots);
                 safe.andNot(renewals.failedSlots());
             }
@@ -330,16 +347,16 @@ final class BoundedCache {
             if (safe.equals(slots)) {
                 progressNanos = nowNanos();
             }
-            stayed = (stayed + Math.min(MAX_STAYED, renewals.renewed() / chosen)) / 2;
-            ended(Math.round(chosen * safe.cardinality() / slots.cardinality()) - renewals.renewed(), upTo);
+            renewedShare = (renewedShare + Math.min(MAX_RENEWED_SHARE, renewals.renewed() / chosen)) / 2;
+            onEvictionDone(Math.round(chosen * safe.cardinality() / slots.cardinality()) - renewals.renewed(), upTo);
         };
         byAgeNanos = nowNanos();
-        underWay++;
+        runningEvictions++;
         if (isStuck()) {
-            evictTheRest.accept(new Evictions.Renewals(0, new BitSet()));
+            evictTheRest.accept(new Evictor.Renewals(0, new BitSet()));
         } else {
-            boolean isMainQueue = settings.budget().eviction() == CacheBudget.Eviction.LFU
-                    && EvictionChoice.areOfMainQueue(going, this::isOnProbation);
+            boolean isMainQueue = settings.sizeLimit().eviction() == CacheSizeLimit.Eviction.LFU
+                    && EvictionChoice.areInMainQueue(victims, this::isOnProbation);
             isRenewing = true;
             evictions.renewUsed(settings, upTo, slots, isMainQueue, () -> maxRenewals, renewals -> {
                 isRenewing = false;
@@ -348,11 +365,11 @@ final class BoundedCache {
         }
     }
 
-    private void ended(long gone, long timestamp) {
-        underWay--;
+    private void onEvictionDone(long evictedCount, long timestamp) {
+        runningEvictions--;
         endedNanos = nowNanos();
-        if (gone > 0) {
-            evicted += gone;
+        if (evictedCount > 0) {
+            evicted += evictedCount;
             evictedAgeMillis = Math.max(
                     1, environment.clock().wallMillis() - new Version(timestamp, environment.self()).wallMillis());
         }

@@ -7,26 +7,29 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * One cache's part of a {@link ShardSample} that is being taken, slot by slot.
+ * Collects one cache's values for a {@link ShardSample}, slot by slot.
  *
- * <p>Keys with the same hash tag crowd into one slot. A slot that has no equals says nothing of the slots that were not looked at, so it stands for
- * itself alone.
+ * <p>Keys with the same hash tag crowd into one slot. Such an outlier is not representative of the unsampled slots, so
+ * it is not extrapolated.
  */
 final class CacheSample {
 
-    /** A slot with no more values is never crowded. */
-    private static final int FEW = 16;
+    /** A slot with at most this many values is never crowded. */
+    private static final int FEW_VALUES = 16;
 
-    /** A slot is crowded that has more than one in so many of all values that were found. */
+    /** A slot is crowded if it has more than {@code 1 / SPREAD} of the values found. */
     private static final int SPREAD = 32;
 
-    /** A crowded slot has no equals when a cache has no more slots than so many, or when it has so many times the values of their median. */
+    /**
+     * A crowded slot is an outlier if the sample has at most this many slots, or if the slot exceeds the median by the
+     * factor below.
+     */
     private static final int FEW_SLOTS = 3;
 
-    private static final int OUTLYING = 8;
+    private static final int OUTLIER_FACTOR = 8;
 
-    /** One of every {@code stride} that were added. */
-    private List<Value> kept = new ArrayList<>();
+    /** Every n-th added value, where n is the stride. */
+    private List<Value> retained = new ArrayList<>();
 
     private long count;
     private int slot = -1;
@@ -35,13 +38,13 @@ final class CacheSample {
     private long inFullestSlot;
 
     /**
-     * Counts a value; those of one slot come in a row.
+     * Counts a value. Values of the same slot must be added consecutively.
      *
-     * @param stride one of so many is kept
+     * @param stride one in this many values is retained
      */
     void add(Value value, int stride) {
         if (count++ % stride == 0) {
-            kept.add(value);
+            retained.add(value);
         }
         inSlot = value.key().slot() == slot ? inSlot + 1 : 1;
         slot = value.key().slot();
@@ -54,10 +57,10 @@ final class CacheSample {
     /** Drops every second value: the stride has doubled. */
     void halve() {
         List<Value> half = new ArrayList<>();
-        for (int index = 0; index < kept.size(); index += 2) {
-            half.add(kept.get(index));
+        for (int index = 0; index < retained.size(); index += 2) {
+            half.add(retained.get(index));
         }
-        kept = half;
+        retained = half;
     }
 
     boolean hasCrowdedSlot() {
@@ -65,7 +68,7 @@ final class CacheSample {
     }
 
     private boolean isCrowded(long values) {
-        return values > FEW && values * SPREAD > count;
+        return values > FEW_VALUES && values * SPREAD > count;
     }
 
     int fullestSlot() {
@@ -73,25 +76,25 @@ final class CacheSample {
     }
 
     /**
-     * Returns values of which each stands for {@code stride * times}.
+     * Returns the sampled values, each of which represents {@code stride * times} stored values.
      *
-     * @param times how many slots there are for each that was looked at
+     * @param times ratio of all slots to sampled slots
      */
     List<Value> values(int stride, double times) {
         if (!hasCrowdedSlot()) {
-            return kept;
+            return retained;
         }
-        Map<Integer, Long> bySlot =
-                kept.stream().collect(Collectors.groupingBy(value -> value.key().slot(), Collectors.counting()));
+        Map<Integer, Long> bySlot = retained.stream()
+                .collect(Collectors.groupingBy(value -> value.key().slot(), Collectors.counting()));
         List<Long> sorted = bySlot.values().stream().sorted().toList();
-        long usual = sorted.size() <= FEW_SLOTS ? 0 : OUTLYING * sorted.get(sorted.size() / 2);
+        long outlierThreshold = sorted.size() <= FEW_SLOTS ? 0 : OUTLIER_FACTOR * sorted.get(sorted.size() / 2);
         List<Value> values = new ArrayList<>();
-        double due = 0.5;
-        for (Value value : kept) {
-            long ofSlot = bySlot.getOrDefault(value.key().slot(), 0L);
-            due += ofSlot > usual && isCrowded(ofSlot * stride) ? 1 / times : 1;
-            if (due >= 1) {
-                due--;
+        double credit = 0.5;
+        for (Value value : retained) {
+            long valuesInSlot = bySlot.getOrDefault(value.key().slot(), 0L);
+            credit += valuesInSlot > outlierThreshold && isCrowded(valuesInSlot * stride) ? 1 / times : 1;
+            if (credit >= 1) {
+                credit--;
                 values.add(value);
             }
         }

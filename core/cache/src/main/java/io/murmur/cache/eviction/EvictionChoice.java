@@ -1,7 +1,7 @@
 package io.murmur.cache.eviction;
 
 import io.murmur.cache.eviction.ShardSample.Value;
-import io.murmur.model.CacheBudget;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.ReservedKey;
 import java.util.Comparator;
 import java.util.List;
@@ -9,50 +9,57 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Choice of the values that go from a cache which is past its budget, made on a sample of it. Pure.
+ * Selects, from a sample, the values to evict from a cache that exceeds its size limit. Has no side effects.
  *
- * <p>The queues of S3-FIFO (Yang, Zhang, Qiu, Yue, Vigfusson, SOSP 2023, section 4.1) are kept nowhere: the order of versions is the order of all three. The small queue is the
- * values that nobody has wanted since they came. They go one by one, and leave their {@linkplain io.murmur.model.Cell#ghostExpiry ghosts}. The main queue is all other values. Its oldest part goes
- * by age, together with the ghosts that are as old.
+ * <p>The three queues of S3-FIFO (Yang, Zhang, Qiu, Yue, Vigfusson, SOSP 2023, section 4.1) are implicit, and ordered
+ * by version. The small queue consists of the values unused since insertion. They are evicted individually, and leave
+ * {@linkplain io.murmur.model.Cell#ghostExpiry ghost entries}. All other values form the main queue, whose oldest part
+ * is evicted by age, together with equally old ghost entries.
  *
- * @param singles values that go one by one
- * @param shareByAge share of the cache that is to go by age, 0 to 1
+ * @param singles values to evict individually
+ * @param shareByAge fraction of the cache to evict by age, 0 to 1
  */
 record EvictionChoice(List<Value> singles, double shareByAge) {
 
-    /** Share of the budget from which on something has to go, and that which is left then. */
-    static final double MAX_USED = 0.98;
+    /** Fraction of the size limit above which eviction starts. It evicts down to the low watermark. */
+    static final double HIGH_WATERMARK = 0.98;
 
-    static final double USED_AFTER = 0.95;
+    static final double LOW_WATERMARK = 0.95;
 
-    /** Of the small queue, as the paper has it. */
-    private static final double SMALL_SHARE = 0.1;
+    /** Size of the small queue as a fraction of the cache, as in the paper. */
+    private static final double SMALL_QUEUE_SHARE = 0.1;
 
-    /** In one choice of S3-FIFO. Each costs an atomic operation, so under a flood of new keys the rest goes by age. */
+    /**
+     * Maximum individual evictions per S3-FIFO selection. Each costs an atomic operation, so under a flood of new keys
+     * the rest is evicted by age.
+     */
     private static final int MAX_SINGLES = 512;
 
-    /** For each value; then values go by age alone, which takes the ghosts away. */
-    private static final int MAX_GHOSTS = 2;
+    /** Maximum ghost entries per value. Above it, eviction is by age only, which also removes ghost entries. */
+    private static final int MAX_GHOSTS_PER_VALUE = 2;
 
-    /** Where so many of the oldest values are in the small queue, to evict by age does the same for less. */
+    /**
+     * If this fraction of the oldest values is in the small queue, eviction by age has the same effect at lower cost.
+     */
     private static final double NEARLY_ALL = 0.9;
 
-    /** What expires within this time is chosen last: it makes room by itself, and may be a lease or a lock. */
-    private static final long SOON_MILLIS = 10_000;
+    /** Values that expire within this time are evicted last: they free their space soon, and may be leases or locks. */
+    private static final long EXPIRES_SOON_MILLIS = 10_000;
 
     private static final Comparator<Value> OLDEST_FIRST =
             (one, other) -> Long.compareUnsigned(one.timestamp(), other.timestamp());
 
     /**
-     * Sample of one cache.
+     * A sample of one cache.
      *
-     * @param isEnough whether it is enough to evict from these: they are all its values, or the samples follow each other fast enough
-     * @param wallMillis when it was taken
-     * @param weight of a value, in the measure of the budget that is passed most
+     * @param isEnough whether evicting sampled values suffices, because the sample is complete or sampling is frequent
+     *     enough
+     * @param wallMillis when the sample was taken
+     * @param weight weighs a value in entries or bytes, depending on which limit is exceeded most
      */
     record Sample(List<Value> values, int ghosts, boolean isEnough, long wallMillis, ToLongFunction<Value> weight) {
 
-        /** Returns the oldest values, which make up a share of all. */
+        /** Returns the oldest values that together make up the given fraction of the sample's weight. */
         List<Value> oldest(double share) {
             return first(values.stream().sorted(OLDEST_FIRST).toList(), share);
         }
@@ -66,66 +73,70 @@ record EvictionChoice(List<Value> singles, double shareByAge) {
             return ordered.subList(0, count);
         }
 
-        /** Returns which share of all these values are. */
-        double shareOf(List<Value> some) {
-            return (double) weightOf(some) / Math.max(1, weightOf(values));
+        /** Returns the weight of the given values as a fraction of the sample's weight. */
+        double shareOf(List<Value> subset) {
+            return (double) weightOf(subset) / Math.max(1, weightOf(values));
         }
 
-        private long weightOf(List<Value> some) {
-            return some.stream().mapToLong(weight).sum();
+        private long weightOf(List<Value> subset) {
+            return subset.stream().mapToLong(weight).sum();
         }
 
-        /** What the cluster keeps for itself is not chosen. */
-        private List<Value> candidates(Predicate<Value> isOne, Comparator<Value> order) {
+        /** Returns the matching values in the given order, excluding reserved keys. */
+        private List<Value> candidates(Predicate<Value> filter, Comparator<Value> order) {
             return values.stream()
-                    .filter(value -> !ReservedKey.is(value.key()) && isOne.test(value))
+                    .filter(value -> !ReservedKey.isReserved(value.key()) && filter.test(value))
                     .sorted(order)
                     .toList();
         }
     }
 
     /**
-     * Chooses.
+     * Selects the values to evict under the given policy.
      *
-     * @param used share of the budget, more than {@link #MAX_USED}
-     * @param isOnProbation which values nobody has wanted since they came
+     * @param used used fraction of the size limit, above {@link #HIGH_WATERMARK}
+     * @param isOnProbation tests whether a value is unused since insertion
      */
     static EvictionChoice of(
-            CacheBudget.Eviction eviction, Sample sample, double used, Predicate<Value> isOnProbation) {
+            CacheSizeLimit.Eviction eviction, Sample sample, double used, Predicate<Value> isOnProbation) {
         return switch (eviction) {
-            case LFU -> byQueues(sample, used, isOnProbation);
+            case LFU -> selectByS3Fifo(sample, used, isOnProbation);
             case LRU -> new EvictionChoice(List.of(), excess(used));
             case TTL, NONE -> {
                 List<Value> expiring = sample.candidates(
                         value -> eviction.mayEvict(value.expiresAtMillis()),
-                        Comparator.comparing((Value value) -> value.expiresAtMillis() < sample.wallMillis + SOON_MILLIS)
+                        Comparator.comparing((Value value) ->
+                                        value.expiresAtMillis() < sample.wallMillis + EXPIRES_SOON_MILLIS)
                                 .thenComparingLong(Value::expiresAtMillis));
                 yield new EvictionChoice(sample.first(expiring, excess(used)), 0);
             }
         };
     }
 
-    private static EvictionChoice byQueues(Sample sample, double used, Predicate<Value> isOnProbation) {
-        List<Value> oldest = sample.oldest(Math.max(SMALL_SHARE, excess(used)));
-        if (sample.ghosts > MAX_GHOSTS * sample.values.size()
+    private static EvictionChoice selectByS3Fifo(Sample sample, double used, Predicate<Value> isOnProbation) {
+        List<Value> oldest = sample.oldest(Math.max(SMALL_QUEUE_SHARE, excess(used)));
+        if (sample.ghosts > MAX_GHOSTS_PER_VALUE * sample.values.size()
                 || oldest.stream().filter(isOnProbation).count() >= NEARLY_ALL * oldest.size()) {
             return new EvictionChoice(List.of(), excess(used));
         }
         List<Value> small = sample.candidates(isOnProbation, OLDEST_FIRST);
-        double spare = sample.shareOf(small) - SMALL_SHARE / used;
+        double spare = sample.shareOf(small) - SMALL_QUEUE_SHARE / used;
         List<Value> singles = sample.first(small, Math.min(excess(used), spare)).stream()
                 .limit(MAX_SINGLES)
                 .toList();
         double left = sample.isEnough ? used * (1 - sample.shareOf(singles)) : used;
-        return new EvictionChoice(singles, left > MAX_USED ? (left - USED_AFTER) / used : 0);
+        return new EvictionChoice(singles, left > HIGH_WATERMARK ? (left - LOW_WATERMARK) / used : 0);
     }
 
-    /** Returns whether the small queue has been taken out of these values: then they have had what their first use is worth. */
-    static boolean areOfMainQueue(List<Value> values, Predicate<Value> isOnProbation) {
+    /**
+     * Returns whether nearly all the values are in the main queue. If so, their first use was already spent on
+     * surviving the small queue.
+     */
+    static boolean areInMainQueue(List<Value> values, Predicate<Value> isOnProbation) {
         return values.stream().filter(isOnProbation.negate()).count() >= NEARLY_ALL * values.size();
     }
 
     private static double excess(double used) {
-        return 1 - USED_AFTER / used;
+        return 1 - LOW_WATERMARK / used;
     }
 }

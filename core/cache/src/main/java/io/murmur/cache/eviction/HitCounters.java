@@ -9,14 +9,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the hits and misses of each cache on one shard, and feeds the {@link BudgetForecast}s. Not thread-safe. */
+/** Counts the hits and misses of each cache on one shard, and feeds the {@link HitRatioForecast}s. Not thread-safe. */
 final class HitCounters {
 
     private final Map<String, Hits> hits = new HashMap<>();
 
     private Hits last = new Hits("");
 
-    /** Reads of one cache. */
+    /** Read statistics of one cache. */
     private static final class Hits {
         final String cache;
         long found;
@@ -24,53 +24,58 @@ final class HitCounters {
         long expired;
 
         @Nullable
-        BudgetForecast forecast;
+        HitRatioForecast forecast;
 
         Hits(String cache) {
             this.cache = cache;
         }
     }
 
-    /** Counts a key that has been read. */
-    void read(Key key, boolean isFound) {
-        if (ReservedKey.is(key)) {
+    /** Counts a hit or a miss. */
+    void recordRead(Key key, boolean isFound) {
+        if (ReservedKey.isReserved(key)) {
             return;
         }
-        Hits ofCache = hits(key);
-        if (ofCache.forecast != null) {
-            ofCache.forecast.read(key, isFound);
+        Hits stats = hits(key);
+        if (stats.forecast != null) {
+            stats.forecast.recordRead(key, isFound);
         }
         if (isFound) {
-            ofCache.found++;
+            stats.found++;
         } else {
-            ofCache.missed++;
+            stats.missed++;
         }
     }
 
-    /** Takes note of the cell that a miss has met, before the {@link #read} is counted: one that is a value has expired. */
-    void missed(Key key, @Nullable Cell met) {
-        if (met == null || Cell.isGhost(met) || ReservedKey.is(key)) {
+    /**
+     * Records the cell that a miss found. A live cell means that the value has expired. Call this before
+     * {@link #recordRead}.
+     */
+    void missed(Key key, @Nullable Cell cell) {
+        if (cell == null || Cell.isGhost(cell) || ReservedKey.isReserved(key)) {
             return;
         }
-        Hits ofCache = hits(key);
-        if (met instanceof Cell.Live) {
-            ofCache.expired++;
+        Hits stats = hits(key);
+        if (cell instanceof Cell.Live) {
+            stats.expired++;
         }
-        // The tombstone of nobody is that of a mark which evicts.
-        if (ofCache.forecast != null && !met.version().isOfNobody()) {
-            ofCache.forecast.gone(key);
-        }
-    }
-
-    /** Takes note of a key that is being written. */
-    void written(Key key) {
-        Hits ofCache = hits(key);
-        if (ofCache.forecast != null) {
-            ofCache.forecast.written(key);
+        // A tombstone whose version has no author comes from an eviction, not from a deletion.
+        if (stats.forecast != null && !cell.version().isSynthetic()) {
+            stats.forecast.recordRemoval(key);
         }
     }
 
-    /** Most calls are of the cache of the one before. */
+    void recordWrite(Key key) {
+        Hits stats = hits(key);
+        if (stats.forecast != null) {
+            stats.forecast.recordWrite(key);
+        }
+    }
+
+    /**
+     * Returns the statistics of the key's cache. Remembers the last result, since consecutive requests usually share a
+     * cache.
+     */
     private Hits hits(Key key) {
         if (!last.cache.equals(key.cache())) {
             last = hits.computeIfAbsent(key.cache(), Hits::new);
@@ -78,40 +83,43 @@ final class HitCounters {
         return last;
     }
 
-    /** Tells for how many entries a cache's budget has room. */
-    void budget(String cache, double entries) {
-        Hits ofCache = hits.computeIfAbsent(cache, Hits::new);
-        if (ofCache.forecast == null) {
-            ofCache.forecast = new BudgetForecast(entries);
+    /** Sets the number of entries that fit within a cache's size limit. */
+    void setCapacity(String cache, double entries) {
+        Hits stats = hits.computeIfAbsent(cache, Hits::new);
+        if (stats.forecast == null) {
+            stats.forecast = new HitRatioForecast(entries);
         } else {
-            ofCache.forecast.resize(entries);
+            stats.forecast.resize(entries);
         }
     }
 
-    /** Forgets all caches but these, and the forecasts of those that have no budget: a cache that is made anew begins at 0. */
+    /**
+     * Discards the statistics of dropped caches, so that a recreated cache starts at zero, and the forecasts of caches
+     * without a size limit.
+     */
     void retain(Set<String> caches, Set<String> bounded) {
         hits.keySet().retainAll(caches);
         last = new Hits("");
-        for (Hits ofCache : hits.values()) {
-            if (!bounded.contains(ofCache.cache)) {
-                ofCache.forecast = null;
+        for (Hits stats : hits.values()) {
+            if (!bounded.contains(stats.cache)) {
+                stats.forecast = null;
             }
         }
     }
 
-    /** Returns by cache how many keys were read, and found or not. */
-    Map<String, CacheUse> hits() {
+    /** Returns the hit and miss counts by cache name. */
+    Map<String, CacheUsage> hits() {
         return hits.values().stream()
                 .collect(Collectors.toMap(
-                        one -> one.cache,
-                        one -> new CacheUse(
-                                one.found,
-                                one.missed,
-                                one.expired,
+                        stats -> stats.cache,
+                        stats -> new CacheUsage(
+                                stats.found,
+                                stats.missed,
+                                stats.expired,
                                 0,
                                 0,
                                 0,
                                 0,
-                                one.forecast == null ? CacheUse.Forecast.NONE : one.forecast.result())));
+                                stats.forecast == null ? CacheUsage.Forecast.NONE : stats.forecast.result())));
     }
 }

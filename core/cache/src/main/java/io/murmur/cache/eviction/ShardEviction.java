@@ -18,32 +18,32 @@ import org.jspecify.annotations.Nullable;
 public final class ShardEviction implements AccessListener {
 
     private final HitCounters counters = new HitCounters();
-    private final SharedUses sharedUses;
-    private final EvictionSchedule schedule;
+    private final AccessReporter accessReporter;
+    private final EvictionScheduler scheduler;
 
     /** @param shares the same instance for all shards of the node */
     public ShardEviction(
-            QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum, BudgetShares shares) {
-        this.sharedUses = new SharedUses(environment, settings, quorum.plans());
-        this.schedule = new EvictionSchedule(
-                environment, settings, new Evictions(environment, settings, quorum), quorum, counters, shares);
+            QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum, SizeLimitShares shares) {
+        this.accessReporter = new AccessReporter(environment, settings, quorum.plans());
+        this.scheduler = new EvictionScheduler(
+                environment, settings, new Evictor(environment, settings, quorum), quorum, counters, shares);
     }
 
     /** Switches to the current cache definitions and their size limits. */
     public void cachesChanged() {
-        schedule.budgetsChanged();
+        scheduler.sizeLimitsChanged();
     }
 
-    /** Returns, by name, the usage of each cache that has been accessed or has a size limit. */
-    public Map<String, CacheUse> uses() {
-        Map<String, CacheUse> uses = new HashMap<>(counters.hits());
-        schedule.uses().forEach((cache, use) -> uses.merge(cache, use, CacheUse::plus));
+    /** Returns the usage of each cache that has been accessed or has a size limit. */
+    public Map<String, CacheUsage> uses() {
+        Map<String, CacheUsage> uses = new HashMap<>(counters.hits());
+        scheduler.uses().forEach((cache, use) -> uses.merge(cache, use, CacheUsage::plus));
         return uses;
     }
 
     @Override
     public void onRead(Key key, boolean isFound) {
-        counters.read(key, isFound);
+        counters.recordRead(key, isFound);
     }
 
     @Override
@@ -52,12 +52,12 @@ public final class ShardEviction implements AccessListener {
     }
 
     @Override
-    public void onReplicasRead(Key key, @Nullable Cell found, ReplicaPlan plan, int asked) {
-        sharedUses.share(key, found, plan, asked);
+    public void onReplicasRead(Key key, @Nullable Cell found, ReplicaPlan plan, int queried) {
+        accessReporter.report(key, found, plan, queried);
     }
 
     @Override
     public void onPut(Key key) {
-        counters.written(key);
+        counters.recordWrite(key);
     }
 }

@@ -1,7 +1,7 @@
 package io.murmur.cache.eviction;
 
 import io.murmur.cluster.Storage;
-import io.murmur.model.CacheBudget;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
@@ -19,28 +19,32 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sample of the values that a shard holds: those of some slots, whose keys are spread by a hash. Of few values it has all. Where hash tags crowd a cache into
- * few slots, it goes on for more of them ({@link CacheSample}). On the shard's thread.
+ * Samples a shard's values by scanning a range of slots, which is representative because keys are hashed to slots. A
+ * small shard is scanned completely. If hash tags crowd a cache into few slots, the scan covers more slots
+ * ({@link CacheSample}). Confined to the shard's thread.
  */
 public final class ShardSample {
 
-    private static final int LONGEST_PAGE = 256;
+    private static final int MAX_PAGE_SIZE = 256;
 
-    /** Of the cells of a page, as far as those before tell: values may have megabytes. */
+    /** Target size of a scan page, estimated from the previous page. Single values may be megabytes. */
     private static final int PAGE_BYTES = 1 << 20;
 
-    private static final int FIRST_PAGE = 4;
+    private static final int FIRST_PAGE_SIZE = 4;
 
-    /** So many bytes are enough in any case, and so many times as many cells as are wanted, where most are of other caches. */
+    /**
+     * Sampling also stops after this many bytes, or after a multiple of the target cell count if most cells belong to
+     * other caches.
+     */
     private static final long MAX_BYTES = 32 << 20;
 
-    private static final int MAX_TIMES = 16;
+    private static final int MAX_SCAN_FACTOR = 16;
 
-    /** So many cells of one slot count towards giving up on a crowded cache: who has passed a very full slot is to see others yet. */
-    private static final int COUNTED_OF_SLOT = 256;
+    /** Maximum cells per slot that count towards the effort limit, so that one very full slot does not end the scan. */
+    private static final int MAX_COUNTED_PER_SLOT = 256;
 
-    /** Of more than so many times as many values as are wanted, not all are kept. */
-    private static final int KEPT_TIMES = 8;
+    /** The sample is thinned once it exceeds this multiple of the target cell count. */
+    private static final int MAX_RETAINED_FACTOR = 8;
 
     private final Storage storage;
     private final Clock clock;
@@ -48,57 +52,58 @@ public final class ShardSample {
     private final IntPredicate owned;
     private final Predicate<String> wanted;
     private final int firstSlot;
-    private final int enough;
-    private final long most;
-    private final Consumer<@Nullable Found> then;
+    private final int targetCells;
+    private final long maxCells;
+    private final Consumer<@Nullable Result> callback;
     private final Map<String, CacheSample> caches = new TreeMap<>();
     private final Map<String, Integer> ghosts = new HashMap<>();
     private boolean hasWrapped;
     private @Nullable Key last;
-    private int limit = FIRST_PAGE;
-    private long seen;
-    private long seenOfAll;
+    private int limit = FIRST_PAGE_SIZE;
+    private long matchingCells;
+    private long scannedCells;
     private long bytes;
     private long inSlot;
 
-    /** Cells that count towards giving up; long ones several times. */
+    /** Cells counted towards the limit for scanning a crowded cache. Large cells count several times. */
     private double effort;
 
     private long added;
     private int stride = 1;
 
     /**
-     * Where to look, and for how long.
+     * The start and size of a sample.
      *
-     * @param firstSlot where to begin
-     * @param enough so many cells of the wanted caches, and then to the end of a slot
-     * @param most so many cells in any case; the rest of a slot that has more is not counted
+     * @param firstSlot slot at which the scan starts
+     * @param targetCells target number of cells of the wanted caches; the scan then finishes the current slot
+     * @param maxCells hard limit on scanned cells, which may end the scan within a slot
      */
-    public record Extent(int firstSlot, int enough, long most) {}
+    public record Extent(int firstSlot, int targetCells, long maxCells) {}
 
     /**
-     * Value of a key.
+     * Describes a sampled value.
      *
-     * @param timestamp of its version
-     * @param bytes as of {@link CacheBudget#bytesOf}
-     * @param expiresAtMillis as of {@link Cell.Live}
+     * @param timestamp timestamp of its version
+     * @param bytes its size according to {@link CacheSizeLimit#bytesOf}
+     * @param expiresAtMillis its expiry time, as in {@link Cell.Live}
      */
     public record Value(Key key, long timestamp, long bytes, long expiresAtMillis) {}
 
     /**
-     * What was found.
+     * A completed sample.
      *
-     * @param byCache values by the names of their caches
-     * @param ghosts how many {@linkplain Cell#ghostExpiry ghosts} each cache has
-     * @param times how often as many the whole shard holds
-     * @param crowdedSlot of a sample of all slots, one that hash tags have crowded: a sample that begins elsewhere may miss it
+     * @param byCache sampled values by cache name
+     * @param ghosts number of sampled {@linkplain Cell#ghostExpiry ghost entries} by cache name
+     * @param scale factor that extrapolates the sample to the whole shard
+     * @param crowdedSlot a slot crowded by hash tags, which a sample that starts elsewhere might miss; present only if
+     *     all slots were scanned
      */
-    public record Found(
-            Map<String, List<Value>> byCache, Map<String, Integer> ghosts, double times, OptionalInt crowdedSlot) {
+    public record Result(
+            Map<String, List<Value>> byCache, Map<String, Integer> ghosts, double scale, OptionalInt crowdedSlot) {
 
-        /** Returns whether these are all values of the shard. */
-        boolean isWhole() {
-            return times == 1;
+        /** Returns whether the sample contains all values of the shard. */
+        boolean isComplete() {
+            return scale == 1;
         }
 
         /** Returns the values of one cache. */
@@ -114,25 +119,25 @@ public final class ShardSample {
             IntPredicate owned,
             Predicate<String> wanted,
             Extent extent,
-            Consumer<@Nullable Found> then) {
+            Consumer<@Nullable Result> callback) {
         this.storage = storage;
         this.clock = clock;
         this.loop = loop;
         this.owned = owned;
         this.wanted = wanted;
         this.firstSlot = extent.firstSlot();
-        this.enough = extent.enough();
-        this.most = extent.most();
-        this.then = then;
+        this.targetCells = extent.targetCells();
+        this.maxCells = extent.maxCells();
+        this.callback = callback;
     }
 
     /**
-     * Takes a sample.
+     * Takes a sample asynchronously.
      *
-     * @param loop the shard's, which gets its turn between the pages
-     * @param owned which partitions are the shard's, and owned by this node
-     * @param wanted caches that are of interest
-     * @param then told once; null when the storage could not be read
+     * @param loop the shard's event loop, which runs other tasks between pages
+     * @param owned selects the partitions of this shard that this node owns
+     * @param wanted selects the caches to sample
+     * @param callback called once, with null if the storage could not be read
      */
     public static void take(
             Storage storage,
@@ -142,16 +147,17 @@ public final class ShardSample {
             IntPredicate owned,
             Predicate<String> wanted,
             Extent extent,
-            Consumer<@Nullable Found> then) {
-        new ShardSample(storage, clock, loop, slot -> owned.test(ring.partitionOf(slot)), wanted, extent, then).step();
+            Consumer<@Nullable Result> callback) {
+        new ShardSample(storage, clock, loop, slot -> owned.test(ring.partitionOf(slot)), wanted, extent, callback)
+                .step();
     }
 
     private void step() {
         storage.scan(hasWrapped ? 0 : firstSlot, hasWrapped ? firstSlot - 1 : Slots.COUNT - 1, last, limit, outcome -> {
             switch (outcome) {
                 case Storage.ScanOutcome.Page page -> take(page);
-                // What is damaged is told elsewhere.
-                case Storage.ScanOutcome.Refused ignored -> then.accept(null);
+                // The storage reports damage itself.
+                case Storage.ScanOutcome.Refused ignored -> callback.accept(null);
             }
         });
     }
@@ -162,22 +168,22 @@ public final class ShardSample {
         for (Storage.Entry entry : page.entries()) {
             int slot = entry.key().slot();
             boolean isNextSlot = last != null && last.slot() != slot;
-            if ((isNextSlot && isEnough()) || seenOfAll > most) {
-                end(times(slot));
+            if ((isNextSlot && isEnough()) || scannedCells > maxCells) {
+                end(scale(slot));
                 return;
             }
             last = entry.key();
-            seenOfAll++;
+            scannedCells++;
             bytes += entry.cell().weightBytes();
             inSlot = isNextSlot ? 1 : inSlot + 1;
-            if (inSlot <= COUNTED_OF_SLOT) {
-                effort += Math.max(1, (double) entry.cell().weightBytes() * enough / MAX_BYTES);
+            if (inSlot <= MAX_COUNTED_PER_SLOT) {
+                effort += Math.max(1, (double) entry.cell().weightBytes() * targetCells / MAX_BYTES);
             }
             boolean isWanted = wanted.test(entry.key().cache());
             if (Cell.isGhost(entry.cell())) {
                 ghosts.merge(entry.key().cache(), 1, Integer::sum);
             } else if (isWanted) {
-                seen++;
+                matchingCells++;
             }
             Cell.Live live = Cell.visible(entry.cell(), now);
             largest = Math.max(largest, live == null ? 0 : live.value().length);
@@ -185,34 +191,37 @@ public final class ShardSample {
                 add(new Value(
                         entry.key(),
                         live.version().timestamp(),
-                        CacheBudget.bytesOf(entry.key(), live),
+                        CacheSizeLimit.bytesOf(entry.key(), live),
                         live.expiresAtMillis()));
             }
         }
-        boolean isMore = page.more() && !page.entries().isEmpty();
-        if (!isMore && (hasWrapped || firstSlot == 0)) {
+        boolean hasMore = page.more() && !page.entries().isEmpty();
+        if (!hasMore && (hasWrapped || firstSlot == 0)) {
             end(1);
             return;
         }
-        if (!isMore) {
+        if (!hasMore) {
             hasWrapped = true;
             last = null;
         }
-        limit = Math.clamp(PAGE_BYTES / largest, 1, LONGEST_PAGE);
+        limit = Math.clamp(PAGE_BYTES / largest, 1, MAX_PAGE_SIZE);
         loop.execute(this::step);
     }
 
     private void add(Value value) {
         caches.computeIfAbsent(value.key().cache(), name -> new CacheSample()).add(value, stride);
-        if (++added > (long) KEPT_TIMES * enough * stride) {
+        if (++added > (long) MAX_RETAINED_FACTOR * targetCells * stride) {
             stride *= 2;
             caches.values().forEach(CacheSample::halve);
         }
     }
 
     private boolean isEnough() {
-        return (seen >= enough || seenOfAll >= (long) MAX_TIMES * enough || bytes >= MAX_BYTES)
-                && (effort >= (double) MAX_TIMES * enough || crowded().isEmpty());
+        return (matchingCells >= targetCells
+                        || scannedCells >= (long) MAX_SCAN_FACTOR * targetCells
+                        || bytes >= MAX_BYTES)
+                && (effort >= (double) MAX_SCAN_FACTOR * targetCells
+                        || crowded().isEmpty());
     }
 
     private OptionalInt crowded() {
@@ -222,25 +231,25 @@ public final class ShardSample {
                 .findFirst();
     }
 
-    /** @param times how many slots there are for each that was looked at */
-    private void end(double times) {
+    /** @param scale ratio of all slots to scanned slots */
+    private void end(double scale) {
         Map<String, List<Value>> values = new HashMap<>();
-        caches.forEach((name, cache) -> values.put(name, cache.values(stride, times)));
+        caches.forEach((name, cache) -> values.put(name, cache.values(stride, scale)));
         ghosts.replaceAll((name, count) -> count / stride);
-        then.accept(new Found(values, ghosts, times * stride, times == 1 ? crowded() : OptionalInt.empty()));
+        callback.accept(new Result(values, ghosts, scale * stride, scale == 1 ? crowded() : OptionalInt.empty()));
     }
 
-    /** @param end the first slot that was not looked at */
-    private double times(int end) {
+    /** Returns the ratio of all local slots to those scanned before slot {@code end}. */
+    private double scale(int end) {
         int all = 0;
-        int lookedAt = 0;
+        int scanned = 0;
         for (int slot = 0; slot < Slots.COUNT; slot++) {
             boolean isBefore = slot < end;
             if (owned.test(slot)) {
                 all++;
-                lookedAt += (hasWrapped ? slot >= firstSlot || isBefore : slot >= firstSlot && isBefore) ? 1 : 0;
+                scanned += (hasWrapped ? slot >= firstSlot || isBefore : slot >= firstSlot && isBefore) ? 1 : 0;
             }
         }
-        return all / Math.max(1.0, lookedAt);
+        return all / Math.max(1.0, scanned);
     }
 }

@@ -9,7 +9,7 @@ import io.murmur.model.Slots;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.feed.FollowerGroup;
+import io.murmur.protocol.feed.ConsumerGroupState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,19 +18,20 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Journal of which keys of a cache have changed, in the order in which this node heard of it, for those who follow the cache. A key is in it once for as long as nobody has
- * been told of it. When changes may have been missed it begins anew, and followers look through what has changed since then. On the control thread.
+ * Records the changed keys of one cache for change-feed consumers, in the order in which this node learned of them.
+ * Repeated changes of a key share one entry until it is delivered. If changes may have been missed, the journal
+ * restarts with a new id, and consumers catch up by scanning the cache. Confined to the control thread.
  */
 final class ChangeJournal implements ChangeTracker.Listener {
 
-    /** Who is further behind looks through the cache instead. */
-    static final int MOST_CHANGES = 1 << 18;
+    /** Maximum retained entries. A consumer that lags further behind scans the cache instead. */
+    static final int MAX_CHANGES = 1 << 18;
 
-    /** Of keys and values in one answer. */
-    private static final int MOST_BYTES = 1 << 20;
+    /** Approximate maximum size of the keys and values in one reply. */
+    private static final int MAX_REPLY_BYTES = 1 << 20;
 
-    /** Of keys that are kept, with what it takes to keep them. */
-    private static final long MOST_KEPT_BYTES = 64 << 20;
+    /** Maximum memory for retained keys, including per-entry overhead. */
+    private static final long MAX_RETAINED_BYTES = 64 << 20;
 
     private static final int ENTRY_BYTES = 200;
 
@@ -38,23 +39,23 @@ final class ChangeJournal implements ChangeTracker.Listener {
     private final Clock clock;
     private final RandomGenerator random;
 
-    /** In the order of their numbers, up to {@link #last}. The first ones may be forgotten already: they are removed many at a time. */
+    /** Entries in sequence order, up to {@link #last}. Discarded entries at the front are removed in batches. */
     private final List<Entry> entries = new ArrayList<>();
 
-    /** Keys of the entries that nobody has been told. */
-    private final Set<Key> untold = new HashSet<>();
+    /** Keys of the entries not yet delivered to any consumer. */
+    private final Set<Key> undelivered = new HashSet<>();
 
     private long id;
     private long last;
-    private long forgotten;
+    private long lastDiscarded;
 
-    /** The greatest number that anybody has been told, or that is forgotten. */
-    private long told;
+    /** Highest sequence number that has been delivered or discarded. */
+    private long lastDelivered;
 
-    private long keptBytes;
+    private long retainedBytes;
 
-    /** When all owners were heard of last. */
-    private long heardAllMillis;
+    /** Last time at which all live nodes were reporting. */
+    private long allReportingMillis;
 
     private boolean isOpen;
 
@@ -64,27 +65,27 @@ final class ChangeJournal implements ChangeTracker.Listener {
         this.cache = cache;
         this.clock = clock;
         this.random = random;
-        begin();
+        reset();
     }
 
-    /** From now on every change is heard of. */
+    /** Starts serving consumers. Called once the tracker receives every change. */
     void open() {
         isOpen = true;
-        heardAllMillis = clock.wallMillis();
+        allReportingMillis = clock.wallMillis();
     }
 
-    /** All owners are heard of at this moment. */
-    void hearsAll() {
-        heardAllMillis = clock.wallMillis();
+    /** Records that all live nodes are currently reporting. */
+    void markAllReporting() {
+        allReportingMillis = clock.wallMillis();
     }
 
-    private void begin() {
+    private void reset() {
         id = random.nextLong() | 1;
         entries.clear();
-        untold.clear();
-        keptBytes = 0;
-        forgotten = last;
-        told = last;
+        undelivered.clear();
+        retainedBytes = 0;
+        lastDiscarded = last;
+        lastDelivered = last;
     }
 
     @Override
@@ -106,23 +107,23 @@ final class ChangeJournal implements ChangeTracker.Listener {
 
     @Override
     public void lost() {
-        begin();
+        reset();
     }
 
     private void add(Key key, long nowMillis) {
-        if (!untold.add(key)) {
+        if (!undelivered.add(key)) {
             return;
         }
         last++;
         entries.add(new Entry(key, nowMillis));
-        keptBytes += ENTRY_BYTES + key.bytes().length;
-        while (last - forgotten > MOST_CHANGES || keptBytes > MOST_KEPT_BYTES) {
-            markTold(forgotten + 1);
-            keptBytes -= ENTRY_BYTES + entry(++forgotten).key().bytes().length;
+        retainedBytes += ENTRY_BYTES + key.bytes().length;
+        while (last - lastDiscarded > MAX_CHANGES || retainedBytes > MAX_RETAINED_BYTES) {
+            markDelivered(lastDiscarded + 1);
+            retainedBytes -= ENTRY_BYTES + entry(++lastDiscarded).key().bytes().length;
         }
-        int kept = (int) (last - forgotten);
-        if (entries.size() - kept > kept / 8) {
-            entries.subList(0, entries.size() - kept).clear();
+        int retained = (int) (last - lastDiscarded);
+        if (entries.size() - retained > retained / 8) {
+            entries.subList(0, entries.size() - retained).clear();
         }
     }
 
@@ -130,45 +131,49 @@ final class ChangeJournal implements ChangeTracker.Listener {
         return entries.get(entries.size() - 1 - (int) (last - number));
     }
 
-    /** The keys of the entries up to this number get a new entry when they change again. */
-    private void markTold(long number) {
-        while (told < number) {
-            untold.remove(entry(++told).key());
+    /** Marks entries up to a sequence number as delivered, so that the next change of their keys adds a new entry. */
+    private void markDelivered(long number) {
+        while (lastDelivered < number) {
+            undelivered.remove(entry(++lastDelivered).key());
         }
     }
 
-    /** Returns about how many keys the answer will have; 0 when even the last of them has changed so long ago that its reports are forgotten. */
-    long recentKeysFor(ClientRequest.GetChanges asked) {
-        int shares = Integer.bitCount(asked.shares() & ((1 << FollowerGroup.SHARES) - 1));
-        if (!goesOn(asked) || asked.number() == last || shares == 0) {
+    /**
+     * Estimates the number of keys in the reply. Returns 0 if the tracker has already discarded the reports of all of
+     * them.
+     */
+    long recentKeysFor(ClientRequest.GetChanges request) {
+        int shares = Integer.bitCount(request.shares() & ((1 << ConsumerGroupState.SHARES) - 1));
+        if (!canResume(request) || request.number() == last || shares == 0) {
             return 0;
         }
-        long until = Math.min(last, asked.number() + Math.max(1, (long) asked.most() * FollowerGroup.SHARES / shares));
-        boolean isRecent = clock.wallMillis() - entry(until).atMillis() < ChangeTracker.SETTLING.toMillis();
-        return isRecent ? Math.ceilDiv((until - asked.number()) * shares, FollowerGroup.SHARES) : 0;
+        long until = Math.min(
+                last, request.number() + Math.max(1, (long) request.limit() * ConsumerGroupState.SHARES / shares));
+        boolean isRecent = clock.wallMillis() - entry(until).atMillis() < ChangeTracker.REPORT_RETENTION.toMillis();
+        return isRecent ? Math.ceilDiv((until - request.number()) * shares, ConsumerGroupState.SHARES) : 0;
     }
 
-    private boolean goesOn(ClientRequest.GetChanges asked) {
-        return asked.journal() == id && asked.number() >= forgotten && asked.number() <= last;
+    private boolean canResume(ClientRequest.GetChanges request) {
+        return request.journal() == id && request.number() >= lastDiscarded && request.number() <= last;
     }
 
-    /** Returns what has changed since the place that is asked for, with the values that have been read. */
-    ClientReply.ChangedKeys answer(ClientRequest.GetChanges asked, ReportedReads.Values read) {
+    /** Returns the keys changed since the requested position, with their values where known. */
+    ClientReply.ChangedKeys poll(ClientRequest.GetChanges request, ReportedReads.Values read) {
         if (!isOpen) {
             return new ClientReply.ChangedKeys(0, 0, 0, false, List.of());
         }
-        if (!goesOn(asked)) {
-            // Who goes on from here is told of all that changes from now on, also of what is in the journal already.
-            markTold(last);
-            return new ClientReply.ChangedKeys(id, last, toldUntil(clock.wallMillis()), false, List.of());
+        if (!canResume(request)) {
+            // A consumer that resumes here must see all later changes, including those of keys already in the journal.
+            markDelivered(last);
+            return new ClientReply.ChangedKeys(id, last, deliveredUntil(clock.wallMillis()), false, List.of());
         }
         List<Key> keys = new ArrayList<>();
         List<Optional<ClientReply.Value>> values = new ArrayList<>();
-        long reached = asked.number();
+        long reached = request.number();
         int bytes = 0;
-        while (reached < last && keys.size() < asked.most() && bytes <= MOST_BYTES) {
+        while (reached < last && keys.size() < request.limit() && bytes <= MAX_REPLY_BYTES) {
             Key key = entry(++reached).key();
-            if ((asked.shares() >>> FollowerGroup.shareOf(key) & 1) != 0 || ClearMark.isKey(key)) {
+            if ((request.shares() >>> ConsumerGroupState.shareOf(key) & 1) != 0 || ClearMark.isKey(key)) {
                 Optional<ClientReply.Value> value = read.of(key);
                 Cell.Live cell = value.isEmpty() ? null : value.get().cell();
                 keys.add(key);
@@ -176,13 +181,13 @@ final class ChangeJournal implements ChangeTracker.Listener {
                 bytes += key.bytes().length + (cell == null ? 0 : cell.value().length);
             }
         }
-        markTold(reached);
-        long heardMillis =
+        markDelivered(reached);
+        long receivedMillis =
                 reached == last ? clock.wallMillis() : entry(reached + 1).atMillis();
-        return new ClientReply.ChangedKeys(id, reached, toldUntil(heardMillis), true, keys, values);
+        return new ClientReply.ChangedKeys(id, reached, deliveredUntil(receivedMillis), true, keys, values);
     }
 
-    private long toldUntil(long heardMillis) {
-        return Math.max(1, Math.min(heardMillis, heardAllMillis) - ChangePosition.LONGEST_WAY.toMillis());
+    private long deliveredUntil(long receivedMillis) {
+        return Math.max(1, Math.min(receivedMillis, allReportingMillis) - ChangePosition.MAX_WRITE_DELAY.toMillis());
     }
 }

@@ -18,25 +18,28 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Journals of the caches that are followed by way of this node, each kept from the first question for it until nobody has asked for {@link #IDLE}. So a cache that nobody
- * follows costs nothing. On the control thread.
+ * Serves change-feed consumers from one {@link ChangeJournal} per cache. A journal is created by the first poll and
+ * discarded after {@link #IDLE_TIMEOUT} without one, so a cache without consumers costs nothing. Confined to the
+ * control thread.
  */
 public final class ChangeJournals {
 
-    /** Time enough for a follower to start again, and to go on where it was. */
-    static final Duration IDLE = Duration.ofMinutes(15);
+    /** Long enough for a consumer to restart and resume from its position. */
+    static final Duration IDLE_TIMEOUT = Duration.ofMinutes(15);
 
     private final Clock clock;
     private final Timers timers;
     private final RandomGenerator random;
     private final Caches caches;
     private final Supplier<ChangeTracker> trackers;
-    private final int keysWorthAReport;
-    private final Map<String, Followed> followed = new HashMap<>();
+    private final int minKeysPerReport;
+    private final Map<String, Feed> feeds = new HashMap<>();
 
     /**
-     * @param trackers makes trackers for followers
-     * @param keysWorthAReport an answer has the values of its keys when there are so many for each reporting shard
+     * Creates an empty set of journals.
+     *
+     * @param trackers creates the tracker of each journal
+     * @param minKeysPerReport minimum number of keys per reporting shard for a reply to include their values
      */
     public ChangeJournals(
             Clock clock,
@@ -44,8 +47,8 @@ public final class ChangeJournals {
             RandomGenerator random,
             Caches caches,
             Supplier<ChangeTracker> trackers,
-            int keysWorthAReport) {
-        this.keysWorthAReport = keysWorthAReport;
+            int minKeysPerReport) {
+        this.minKeysPerReport = minKeysPerReport;
         this.clock = clock;
         this.timers = timers;
         this.random = random;
@@ -53,70 +56,70 @@ public final class ChangeJournals {
         this.trackers = trackers;
     }
 
-    private static final class Followed {
+    private static final class Feed {
         private final ChangeTracker tracker;
         private final ChangeJournal journal;
-        private long askedNanos;
+        private long lastPollNanos;
 
-        Followed(ChangeTracker tracker, ChangeJournal journal) {
+        Feed(ChangeTracker tracker, ChangeJournal journal) {
             this.tracker = tracker;
             this.journal = journal;
         }
     }
 
-    /** Answers a follower, within 50 ms; the first question for a cache begins its journal. */
-    public void answer(ClientRequest.GetChanges asked, Consumer<ClientReply.Result> then) {
-        String cache = asked.cache();
+    /** Replies to a consumer's poll within 50 ms. The first poll of a cache creates its journal. */
+    public void poll(ClientRequest.GetChanges request, Consumer<ClientReply.Result> callback) {
+        String cache = request.cache();
         CacheSettings settings = caches.get(cache);
         if (settings == null) {
-            then.accept(new ClientReply.Failed(QuorumFailures.unknownCache(cache)));
+            callback.accept(new ClientReply.Failed(QuorumFailures.unknownCache(cache)));
             return;
         }
-        if (asked.refusesEviction()
+        if (request.failsIfEvictable()
                 && caches.isBounded(settings)
-                && settings.budget().eviction().isByUse()) {
-            then.accept(new ClientReply.Failed(new Failure.BadRequest("cache '" + cache
+                && settings.sizeLimit().eviction().isAccessBased()) {
+            callback.accept(new ClientReply.Failed(new Failure.BadRequest("cache '" + cache
                     + "' may evict a value before it is written behind; set its eviction to ttl or none")));
             return;
         }
-        Followed one = followed.get(cache);
-        if (one == null) {
-            one = new Followed(trackers.get(), new ChangeJournal(cache, clock, random));
-            followed.put(cache, one);
-            one.tracker.listen(one.journal);
-            one.tracker.track(cache, one.journal::open);
-            endIfIdle(cache, one);
+        Feed feed = feeds.get(cache);
+        if (feed == null) {
+            feed = new Feed(trackers.get(), new ChangeJournal(cache, clock, random));
+            feeds.put(cache, feed);
+            feed.tracker.setListener(feed.journal);
+            feed.tracker.track(cache, feed.journal::open);
+            closeWhenIdle(cache, feed);
         }
-        one.askedNanos = clock.monotonicNanos();
-        if (one.tracker.isCutOff()) {
-            then.accept(new ClientReply.Failed(new Failure.Unavailable(0, 1)));
+        feed.lastPollNanos = clock.monotonicNanos();
+        if (feed.tracker.isIsolated()) {
+            callback.accept(new ClientReply.Failed(new Failure.Unavailable(0, 1)));
             return;
         }
-        if (one.tracker.hearsAll()) {
-            one.journal.hearsAll();
+        if (feed.tracker.areAllReporting()) {
+            feed.journal.markAllReporting();
         }
-        ChangeJournal journal = one.journal;
-        long recent = journal.recentKeysFor(asked);
-        if (recent > 0 && recent >= (long) keysWorthAReport * one.tracker.reportingShards()) {
-            one.tracker.read(values -> then.accept(journal.answer(asked, values)));
+        ChangeJournal journal = feed.journal;
+        long recent = journal.recentKeysFor(request);
+        if (recent > 0 && recent >= (long) minKeysPerReport * feed.tracker.reportingShards()) {
+            feed.tracker.read(values -> callback.accept(journal.poll(request, values)));
         } else {
-            then.accept(journal.answer(asked, ReportedReads.Values.NONE));
+            callback.accept(journal.poll(request, ReportedReads.Values.NONE));
         }
     }
 
-    private void endIfIdle(String cache, Followed one) {
-        timers.after(IDLE, () -> {
-            if (clock.monotonicNanos() - one.askedNanos >= IDLE.toNanos()) {
-                followed.remove(cache);
-                one.tracker.end();
+    private void closeWhenIdle(String cache, Feed feed) {
+        timers.after(IDLE_TIMEOUT, () -> {
+            if (clock.monotonicNanos() - feed.lastPollNanos >= IDLE_TIMEOUT.toNanos()) {
+                feeds.remove(cache);
+                feed.tracker.stop();
             } else {
-                endIfIdle(cache, one);
+                closeWhenIdle(cache, feed);
             }
         });
     }
 
-    /** Takes what an owner reports. */
+    /** Passes a replica's change report to the trackers. */
     public void receive(NodeId from, TrackingMessage.Changes report) {
-        followed.values().forEach(one -> one.tracker.receive(from, report));
+        feeds.values().forEach(feed -> feed.tracker.receive(from, report));
     }
 }

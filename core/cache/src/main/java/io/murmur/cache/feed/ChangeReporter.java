@@ -4,8 +4,8 @@ import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.AsOf;
 import io.murmur.cluster.message.TrackingMessage.Change;
-import io.murmur.cluster.message.TrackingMessage.Held;
 import io.murmur.cluster.message.TrackingMessage.SlotRange;
+import io.murmur.cluster.message.TrackingMessage.StoredCell;
 import io.murmur.cluster.wire.PackedChanges;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
@@ -19,7 +19,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
-import io.murmur.quorum.paxos.GroupLock;
+import io.murmur.quorum.paxos.TransactionLock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,34 +27,39 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reporter of changes to a shard's replica, for nodes whose clients keep values ({@link ChangeTracker}). Every cell that the storage takes is reported, be it written,
- * handed over as a hint, repaired or copied: so a change is heard of whatever has become of the node that coordinated it. For followers it also says what is held now, which saves them a read ({@link ReportedReads}). On the shard's thread.
+ * Reports changes in one shard's storage to the {@link ChangeTracker}s of subscribed nodes. Every stored cell is
+ * reported, whether it came from a write, a hint, a repair or bootstrapping, so a change is noticed even if its
+ * coordinator fails. Reports for change feeds also describe the stored cell, which saves a read
+ * ({@link ReportedReads}). Confined to the shard's thread.
  */
 public final class ChangeReporter implements CellObserver {
 
-    /** Who has not asked for so long is told no more. */
+    /** A subscription expires unless it is renewed within this time. */
     static final Duration LEASE = Duration.ofSeconds(5);
 
-    /** They keep nothing that could be old; a message for each change would cost as much as the change. */
-    private static final Duration PATIENCE_OF_FOLLOWERS = Duration.ofMillis(50);
+    /**
+     * Batching delay for change feeds. Consumers cache nothing that could go stale, and one message per change would
+     * cost as much as the write.
+     */
+    private static final Duration FEED_BATCH_DELAY = Duration.ofMillis(50);
 
-    /** Of changes and keys in one message, about: so most are short messages. */
-    private static final int MOST_BYTES = 56 << 10;
+    /** Approximate maximum size of a report, chosen so that most reports count as small messages. */
+    private static final int MAX_REPORT_BYTES = 56 << 10;
 
-    /** A longer value is left for the follower to read. */
+    /** Larger values are omitted from reports, and the consumer reads them separately. */
     private static final int MAX_VALUE_BYTES = 4 << 10;
 
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
     private final QuorumShard quorum;
-    private final List<Listener> listeners = new ArrayList<>();
+    private final List<Subscription> subscriptions = new ArrayList<>();
 
     /**
-     * Tracker of a node, which may have several.
+     * Identifies one of a node's trackers.
      *
-     * @param id of what it tracks
+     * @param id the subscription id
      */
-    private record Asker(NodeId node, long id) {}
+    private record Subscriber(NodeId node, long id) {}
 
     public ChangeReporter(QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum) {
         this.environment = environment;
@@ -62,47 +67,48 @@ public final class ChangeReporter implements CellObserver {
         this.quorum = quorum;
     }
 
-    /** Has a node be told of changes from now on, and returns whether it had not asked for that lately. */
-    public boolean receive(NodeId from, TrackingMessage.Track track) {
-        Asker asker = new Asker(from, track.id());
-        Listener listener = listeners.stream()
-                .filter(one -> one.asker.equals(asker))
+    /** Starts or renews a subscription, and sends a report. Returns whether the subscription is new or had expired. */
+    public boolean receive(NodeId from, TrackingMessage.Track request) {
+        Subscriber subscriber = new Subscriber(from, request.id());
+        Subscription subscription = subscriptions.stream()
+                .filter(candidate -> candidate.subscriber.equals(subscriber))
                 .findAny()
                 .orElse(null);
-        boolean isNew = listener == null || listener.hasLapsed();
-        if (listener == null) {
-            listeners.removeIf(Listener::hasLapsed);
-            listener = new Listener(asker, track);
-            listeners.add(listener);
+        boolean isNew = subscription == null || subscription.hasExpired();
+        if (subscription == null) {
+            subscriptions.removeIf(Subscription::hasExpired);
+            subscription = new Subscription(subscriber, request);
+            subscriptions.add(subscription);
         }
-        listener.heardNanos = environment.clock().monotonicNanos();
-        listener.question = Math.max(listener.question, track.question());
-        listener.report();
+        subscription.renewedNanos = environment.clock().monotonicNanos();
+        subscription.pollNumber = Math.max(subscription.pollNumber, request.sequence());
+        subscription.report();
         return isNew;
     }
 
-    /** Returns whether some node is to be told when values of a cache expire. */
+    /** Returns whether any node subscribes to the expiries of a cache. */
     public boolean reportsExpiriesOf(String cache) {
-        return listeners.stream()
-                .anyMatch(listener ->
-                        listener.isForFollowers && !listener.hasLapsed() && listener.caches.contains(cache));
+        return subscriptions.stream()
+                .anyMatch(subscription -> subscription.isForChangeFeed
+                        && !subscription.hasExpired()
+                        && subscription.caches.contains(cache));
     }
 
     /** Reports that a key's value has expired. */
     public void expired(Key key) {
-        for (Listener listener : listeners) {
-            if (listener.isForFollowers && listener.caches.contains(key.cache())) {
-                listener.noteExpired(key);
+        for (Subscription subscription : subscriptions) {
+            if (subscription.isForChangeFeed && subscription.caches.contains(key.cache())) {
+                subscription.addExpired(key);
             }
         }
     }
 
     @Override
-    public void changed(Key key, @Nullable Cell former, Cell now) {
-        if (listeners.isEmpty()) {
+    public void changed(Key key, @Nullable Cell previous, Cell now) {
+        if (subscriptions.isEmpty()) {
             return;
         }
-        if (former == null || now.version().isAfter(former.version())) {
+        if (previous == null || now.version().isAfter(previous.version())) {
             overwritten(key, now, true);
         } else {
             changed(key.slot(), key.slot());
@@ -111,39 +117,47 @@ public final class ChangeReporter implements CellObserver {
 
     @Override
     public void overwritten(Key key, Cell written, boolean isRead) {
-        // What is evicted was not changed, and what the cluster keeps for itself is nobody's.
-        if (listeners.isEmpty() || ClearMark.isEviction(key, written.version()) || ReservedKey.is(key)) {
+        // Evictions are not changes, and reserved keys are invisible to clients.
+        if (subscriptions.isEmpty() || ClearMark.isEviction(key, written.version()) || ReservedKey.isReserved(key)) {
             return;
         }
         String cache = ClearMark.cacheOf(key.cache());
-        for (Listener listener : listeners) {
-            if (!listener.caches.contains(cache)) {
+        for (Subscription subscription : subscriptions) {
+            if (!subscription.caches.contains(cache)) {
                 continue;
             }
             if (Cell.isGhost(written)) {
-                listener.doubt(key.slot(), key.slot());
+                subscription.invalidate(key.slot(), key.slot());
             } else {
-                Held held = listener.isForFollowers && isRead ? held(key, written, listener.asker.node()) : null;
-                listener.note(new Change(key, written.version(), held));
+                StoredCell held = subscription.isForChangeFeed && isRead
+                        ? held(key, written, subscription.subscriber.node())
+                        : null;
+                subscription.add(new Change(key, written.version(), held));
             }
         }
     }
 
-    /** Returns null where a read has more to do than to compare cells, as when an atomic operation has to do with this one. */
-    private @Nullable Held held(Key key, Cell cell, NodeId asker) {
+    /**
+     * Describes the stored cell for a report. Returns null if it needs a regular read, for example because it is large
+     * or involved in an atomic operation.
+     */
+    private @Nullable StoredCell held(Key key, Cell cell, NodeId subscriber) {
         if (ClearMark.isKey(key)
                 || cell.weightBytes() > MAX_VALUE_BYTES
-                || GroupLock.of(cell) != null
+                || TransactionLock.of(cell) != null
                 || quorum.isUnsettled(key, cell)) {
             return null;
         }
-        return new Held(Digest.of(cell).checksum(), sendsCell(key, asker) ? cell : null);
+        return new StoredCell(Digest.of(cell).checksum(), sendsCell(key, subscriber) ? cell : null);
     }
 
-    /** One owner does: who asks, or else the first one. */
-    private boolean sendsCell(Key key, NodeId asker) {
+    /**
+     * Returns whether this replica sends the full cell. Only one does: the subscriber if it is a replica, otherwise the
+     * first replica.
+     */
+    private boolean sendsCell(Key key, NodeId subscriber) {
         NodeId self = environment.self();
-        if (asker.equals(self)) {
+        if (subscriber.equals(self)) {
             return true;
         }
         Ring ring = environment.ring().current();
@@ -152,74 +166,77 @@ public final class ChangeReporter implements CellObserver {
             return false;
         }
         CacheSettings cache = settings.caches().get(key.cache());
-        return cache != null && !ring.isOwner(asker, partition, cache.replicas());
+        return cache != null && !ring.isOwner(subscriber, partition, cache.replicas());
     }
 
-    /** That is no change: the other owners hold what this one has lost, what was purged had been absent before, and a clear has its mark. */
+    /**
+     * Invalidates the reported cells of these slots, but reports no change: lost cells exist on other replicas, purged
+     * cells were already absent, and a clear is reported through its mark.
+     */
     @Override
     public void changed(int firstSlot, int lastSlot) {
-        listeners.forEach(listener -> listener.doubt(firstSlot, lastSlot));
+        subscriptions.forEach(subscription -> subscription.invalidate(firstSlot, lastSlot));
     }
 
-    /** Node that is told of changes. */
-    private final class Listener {
-        private final Asker asker;
+    /** Buffers and sends the reports for one subscriber. */
+    private final class Subscription {
+        private final Subscriber subscriber;
         private final Set<String> caches;
-        private final boolean isForFollowers;
+        private final boolean isForChangeFeed;
         private final long stream = environment.random().nextLong();
         private final List<Key> expired = new ArrayList<>();
-        private final List<SlotRange> doubted = new ArrayList<>();
-        private long question;
+        private final List<SlotRange> invalidated = new ArrayList<>();
+        private long pollNumber;
         private PackedChanges changes = new PackedChanges();
         private long expiredBytes;
         private long reports;
-        private long heardNanos;
-        private boolean isDue;
+        private long renewedNanos;
+        private boolean isScheduled;
 
-        Listener(Asker asker, TrackingMessage.Track track) {
-            this.asker = asker;
-            this.caches = Set.copyOf(track.caches());
-            this.isForFollowers = track.isForFollowers();
+        Subscription(Subscriber subscriber, TrackingMessage.Track request) {
+            this.subscriber = subscriber;
+            this.caches = Set.copyOf(request.caches());
+            this.isForChangeFeed = request.isForChangeFeed();
         }
 
-        boolean hasLapsed() {
-            return environment.clock().monotonicNanos() - heardNanos > LEASE.toNanos();
+        boolean hasExpired() {
+            return environment.clock().monotonicNanos() - renewedNanos > LEASE.toNanos();
         }
 
-        /** Whatever changes in one turn of the thread is reported together; for followers, whatever changes within a moment. */
-        void note(Change change) {
+        /** Queues a change. Changes are batched per event-loop iteration, or for a short delay for change feeds. */
+        void add(Change change) {
             changes.add(change);
             reportSoon(changes.size());
         }
 
-        void noteExpired(Key key) {
+        void addExpired(Key key) {
             expired.add(key);
             expiredBytes += key.bytes().length;
             reportSoon(expired.size());
         }
 
-        /** Takes back what was said to be held in some slots. That can wait for the next report. */
-        void doubt(int firstSlot, int lastSlot) {
-            if (doubted.size() == TrackingMessage.MAX_CHANGES) {
-                doubted.set(0, new SlotRange(0, Slots.COUNT - 1));
-            } else if (isForFollowers) {
-                doubted.add(new SlotRange(firstSlot, lastSlot));
+        /** Invalidates, with the next report, the cells reported so far for these slots. */
+        void invalidate(int firstSlot, int lastSlot) {
+            if (invalidated.size() == TrackingMessage.MAX_CHANGES) {
+                invalidated.set(0, new SlotRange(0, Slots.COUNT - 1));
+            } else if (isForChangeFeed) {
+                invalidated.add(new SlotRange(firstSlot, lastSlot));
             }
         }
 
         private void reportSoon(int size) {
-            if (size == TrackingMessage.MAX_CHANGES || changes.bytes() + expiredBytes > MOST_BYTES) {
+            if (size == TrackingMessage.MAX_CHANGES || changes.bytes() + expiredBytes > MAX_REPORT_BYTES) {
                 report();
-            } else if (!isDue) {
-                isDue = true;
-                environment.timers().after(isForFollowers ? PATIENCE_OF_FOLLOWERS : Duration.ZERO, this::reportDue);
+            } else if (!isScheduled) {
+                isScheduled = true;
+                environment.timers().after(isForChangeFeed ? FEED_BATCH_DELAY : Duration.ZERO, this::reportDue);
             }
         }
 
         private void reportDue() {
-            isDue = false;
-            if (hasLapsed()) {
-                listeners.remove(this);
+            isScheduled = false;
+            if (hasExpired()) {
+                subscriptions.remove(this);
             } else if (!changes.isEmpty() || !expired.isEmpty()) {
                 report();
             }
@@ -229,9 +246,9 @@ public final class ChangeReporter implements CellObserver {
             environment
                     .network()
                     .send(
-                            asker.node(),
+                            subscriber.node(),
                             new TrackingMessage.Changes(
-                                    asker.id(),
+                                    subscriber.id(),
                                     stream,
                                     settings.shard(),
                                     settings.shards(),
@@ -239,13 +256,13 @@ public final class ChangeReporter implements CellObserver {
                                     changes,
                                     List.copyOf(expired),
                                     new AsOf(
-                                            question,
+                                            pollNumber,
                                             environment.ring().current().epoch(),
-                                            List.copyOf(doubted))));
+                                            List.copyOf(invalidated))));
             reports++;
             changes = new PackedChanges();
             expired.clear();
-            doubted.clear();
+            invalidated.clear();
             expiredBytes = 0;
         }
     }

@@ -32,49 +32,53 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracker of changes to keys whose values clients of this node keep or follow. It tells of each change as soon as no read can miss it, and of most changes once. For followers it can also {@link #read} what has changed.
+ * Tracks changed keys for this node's client-side caches or change-feed consumers. Notifies its listener as soon as no
+ * read can miss a change, usually once. For change feeds it can also {@link #read} the new values.
  *
- * <p><b>The problem.</b> A client that keeps a value must hear when it is old. But any node may coordinate the write, and die in the midst of it; hints and repairs then bring
- * it to the owners. And a client that is told too early reads the old value once more, and keeps that.
+ * <p>Coordinators cannot send these notifications: one may fail during a write that hints or repair complete later. A
+ * notification must not be early either, or the client would read and cache the stale value again.
  *
- * <p><b>The idea.</b> Each owner reports every cell that it takes ({@link ChangeReporter}). A change is told when the owners that have not reported it are too few for a read at the
- * cache's level. So of two reads one was before, and its client is told behind its answer; the other finds the change. Where that takes longer than {@link #SETTLING}, as when an
- * owner is away, it is told then, and once more for each owner that comes later.
+ * <p>So each replica reports every cell that it stores ({@link ChangeReporter}). The listener is notified when the
+ * replicas that have not reported a change are too few to serve a read at the cache's level. Any read then either
+ * precedes the notification or sees the change. If that takes longer than {@link #REPORT_RETENTION}, for example
+ * because a replica is down, the listener is notified anyway, and again for each replica that reports later.
  *
- * <p><b>What may be lost.</b> Reports are numbered. When one is missing, when an owner has said nothing for {@link #SILENCE}, and when one is heard of again, clients are told that
- * anything may have changed. So nobody keeps an old value for longer than that. On the control thread.
+ * <p>Reports are numbered. If one is missing, or a replica is silent for {@link #SILENCE_TIMEOUT} or resumes reporting,
+ * the listener is notified that any key may have changed. This bounds how long a client caches a stale value.
+ *
+ * <p>Confined to the control thread.
  */
 public final class ChangeTracker {
 
-    /** Longest time without a word from an owner that is asked every {@link #ASK_EVERY}. */
-    static final Duration SILENCE = Duration.ofSeconds(3);
+    /** Maximum time without a report from a replica, which is polled every {@link #POLL_INTERVAL}. */
+    static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(3);
 
-    private static final Duration ASK_EVERY = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+    private static final Duration TICK_INTERVAL = Duration.ofMillis(100);
 
-    /** Owners that have not answered by then are taken to be away. */
-    private static final Duration OPENING = Duration.ofSeconds(1);
+    /** Nodes that do not reply to a new subscription within this time are treated as down. */
+    private static final Duration SUBSCRIBE_TIMEOUT = Duration.ofSeconds(1);
 
-    /** So long the reports of a key are kept. */
-    static final Duration SETTLING = Duration.ofSeconds(1);
+    /** How long the reports of a key are retained. */
+    static final Duration REPORT_RETENTION = Duration.ofSeconds(1);
 
-    /** Of cells that are kept for {@link #read}. */
-    private static final long MOST_CELL_BYTES = 32 << 20;
+    /** Maximum total size of the cells retained for {@link #read}. */
+    private static final long MAX_CELL_BYTES = 32 << 20;
 
-    /** Whoever keeps values, or hands them to those who do. On the control thread. */
+    /** Receives change notifications on the control thread. */
     public interface Listener {
 
-        /** These keys have other values than before, or none; each with the version that no read can miss. */
+        /** Called when keys were written or deleted. Each change has a version that no read can miss. */
         void changed(List<Change> changes);
 
-        /** No key of this cache has the value that it had. */
+        /** Called when a cache was cleared. */
         void cleared(String cache);
 
-        /** Any key may have changed. */
+        /** Called when reports may have been lost, so that any key may have changed. */
         void lost();
 
-        /** The values of these keys have expired; told to followers alone. */
+        /** Called when values have expired. Only change-feed trackers call this. */
         default void expired(List<Key> keys) {}
     }
 
@@ -84,9 +88,9 @@ public final class ChangeTracker {
     private final Network network;
     private final RandomGenerator random;
     private final Supplier<@Nullable Ring> rings;
-    private final Predicate<NodeId> isAway;
+    private final Predicate<NodeId> isDown;
     private final Caches settings;
-    private final boolean isForFollowers;
+    private final boolean isForChangeFeed;
     private final Set<String> caches = new TreeSet<>();
     private final ReportStreams streams = new ReportStreams();
     private final List<Runnable> waiting = new ArrayList<>();
@@ -106,20 +110,22 @@ public final class ChangeTracker {
     };
 
     private long id;
-    private long questions;
-    private long reportsTaken;
+    private long polls;
+    private long reportsReceived;
     private long cellBytes;
-    private long beganNanos;
-    private long askedNanos;
+    private long subscribedNanos;
+    private long lastPollNanos;
     private boolean isOpen;
-    private boolean isOpenedAnew;
-    private boolean isLooking;
+    private boolean isResubscribing;
+    private boolean isTicking;
 
     /**
-     * @param rings gives the newest ring that this node knows; null where there is none yet
-     * @param isAway whether a node is known to be, so that no answer is waited for
-     * @param isForFollowers whether it is for those who read at QUORUM what has changed, and want to hear of expiries; else for clients that keep what they have read at the
-     *     cache's own level, and for how long
+     * Creates an idle tracker.
+     *
+     * @param rings supplies this node's newest ring, or null if it has none yet
+     * @param isDown tests whether a node is known to be down, so that its reply is not awaited
+     * @param isForChangeFeed true for change feeds, which read at QUORUM and need expiry notifications; false for
+     *     client-side caches, which read at the cache's level and know each TTL
      */
     public ChangeTracker(
             NodeId self,
@@ -128,143 +134,142 @@ public final class ChangeTracker {
             Network network,
             RandomGenerator random,
             Supplier<@Nullable Ring> rings,
-            Predicate<NodeId> isAway,
+            Predicate<NodeId> isDown,
             Caches settings,
-            boolean isForFollowers) {
+            boolean isForChangeFeed) {
         this.self = self;
         this.clock = clock;
         this.timers = timers;
         this.network = network;
         this.random = random;
         this.rings = rings;
-        this.isAway = isAway;
+        this.isDown = isDown;
         this.settings = settings;
-        this.isForFollowers = isForFollowers;
+        this.isForChangeFeed = isForChangeFeed;
         this.reads = new ReportedReads(clock, timers, rings, streams, reports);
     }
 
-    /** Has somebody told of what changes. */
-    public void listen(Listener whom) {
-        listener = whom;
+    public void setListener(Listener newListener) {
+        listener = newListener;
     }
 
     /**
-     * Tracks a cache until {@link #end}.
+     * Tracks a cache until {@link #stop}.
      *
-     * @param then run once every change to what is read from now on will be told
+     * @param callback runs once all later changes are certain to be reported
      */
-    public void track(String cache, Runnable then) {
+    public void track(String cache, Runnable callback) {
         if (isOpen && caches.contains(cache)) {
-            then.run();
+            callback.run();
             return;
         }
-        waiting.add(then);
+        waiting.add(callback);
         if (caches.add(cache)) {
-            open();
+            subscribe();
         }
     }
 
-    /** Tracks nothing more: nobody keeps any value. */
-    public void end() {
+    /** Stops tracking all caches, and runs any pending callbacks. */
+    public void stop() {
         caches.clear();
         streams.clear();
-        forgetReports();
+        clearReports();
         cleared.clear();
         isOpen = false;
-        isOpenedAnew = false;
+        isResubscribing = false;
         runWaiting();
     }
 
-    /** Owners go by one list of caches, so that another one begins anew. */
-    private void open() {
-        isOpenedAnew |= isOpen;
+    /** Starts a new subscription, because the cache list of an existing one cannot change. */
+    private void subscribe() {
+        isResubscribing |= isOpen;
         isOpen = false;
         id = random.nextLong();
         streams.clear();
-        beganNanos = clock.monotonicNanos();
-        ask();
-        if (!isLooking) {
-            isLooking = true;
-            lookLater();
+        subscribedNanos = clock.monotonicNanos();
+        poll();
+        if (!isTicking) {
+            isTicking = true;
+            scheduleTick();
         }
     }
 
-    private void ask() {
-        askedNanos = clock.monotonicNanos();
-        questions++;
+    private void poll() {
+        lastPollNanos = clock.monotonicNanos();
+        polls++;
         Ring ring = rings.get();
         if (ring != null) {
-            TrackingMessage.Track track = new TrackingMessage.Track(id, List.copyOf(caches), isForFollowers, questions);
-            ring.participants().forEach(member -> network.send(member.id(), track));
+            TrackingMessage.Track request = new TrackingMessage.Track(id, List.copyOf(caches), isForChangeFeed, polls);
+            ring.participants().forEach(member -> network.send(member.id(), request));
         }
     }
 
-    /** Returns how many shards answer a question. */
+    /** Returns the number of shards, on all nodes, that reply to a poll. */
     int reportingShards() {
         return streams.size();
     }
 
-    /** Reads the keys that have changed lately at QUORUM, all by one question to the owners. */
-    void read(Consumer<ReportedReads.Values> then) {
-        reads.await(questions + 1, then);
-        ask();
+    /** Reads all recently changed keys at QUORUM, with a single poll of the replicas. */
+    void read(Consumer<ReportedReads.Values> callback) {
+        reads.await(polls + 1, callback);
+        poll();
     }
 
-    // ---- what owners report
+    // ---- reports from replicas
 
-    /** Takes what an owner reports. */
+    /** Processes a replica's change report. */
     public void receive(NodeId from, TrackingMessage.Changes report) {
         if (report.id() != id || caches.isEmpty()) {
             return;
         }
-        ReportStreams.Place place = streams.take(from, report, clock.monotonicNanos());
-        if (place == ReportStreams.Place.PASSED) {
+        ReportStreams.Order order = streams.accept(from, report, clock.monotonicNanos());
+        if (order == ReportStreams.Order.STALE) {
             return;
         }
-        if (place == ReportStreams.Place.BEHIND_A_GAP || (place == ReportStreams.Place.FIRST && isOpen)) {
-            lose();
+        if (order == ReportStreams.Order.AFTER_GAP || (order == ReportStreams.Order.FIRST && isOpen)) {
+            invalidateAll();
         }
-        reportsTaken++;
-        take(from, report.changes());
+        reportsReceived++;
+        recordChanges(from, report.changes());
         if (!report.expired().isEmpty()) {
             listener.expired(report.expired());
         }
-        if (!isOpen && haveAllAnswered()) {
-            opened();
+        if (!isOpen && haveAllReplied()) {
+            onSubscribed();
         }
-        reads.took(report.asOf(), reportsTaken);
+        reads.onReport(report.asOf(), reportsReceived);
     }
 
-    /** Whether every node reports that is there. */
-    boolean hearsAll() {
-        return isOpen && haveAllAnswered();
+    /** Returns whether every live node is reporting. */
+    boolean areAllReporting() {
+        return isOpen && haveAllReplied();
     }
 
-    /** Whether so few nodes report that others may go on without this one. */
-    boolean isCutOff() {
+    /** Returns whether at most half of the nodes are reporting, so that the others may accept writes unnoticed. */
+    boolean isIsolated() {
         Ring ring = rings.get();
         return isOpen
                 && ring != null
                 && 2
                                 * ring.participants().stream()
-                                        .filter(member -> streams.hearsAllOf(member.id()))
+                                        .filter(member -> streams.areAllShardsReporting(member.id()))
                                         .count()
                         <= ring.participants().size();
     }
 
-    private boolean haveAllAnswered() {
+    private boolean haveAllReplied() {
         Ring ring = rings.get();
         return ring != null
                 && ring.participants().stream()
                         .map(Member::id)
-                        .allMatch(node -> isAway.test(node) || streams.hearsAllOf(node));
+                        .allMatch(node -> isDown.test(node) || streams.areAllShardsReporting(node));
     }
 
-    private void opened() {
+    private void onSubscribed() {
         isOpen = true;
-        if (isOpenedAnew) {
-            isOpenedAnew = false;
-            lose();
+        if (isResubscribing) {
+            isResubscribing = false;
+            invalidateAll();
         }
         runWaiting();
     }
@@ -275,100 +280,101 @@ public final class ChangeTracker {
         all.forEach(Runnable::run);
     }
 
-    /** What was told before rests on owners that were not heard of, or on reports that nobody has. */
-    private void lose() {
-        forgetReports();
+    /** Discards all reports and notifies the listener that changes may have been missed. */
+    private void invalidateAll() {
+        clearReports();
         listener.lost();
     }
 
-    private void forgetReports() {
+    private void clearReports() {
         reports.clear();
         cellBytes = 0;
     }
 
-    private void take(NodeId from, List<Change> changes) {
-        List<Change> told = new ArrayList<>();
+    private void recordChanges(NodeId from, List<Change> changes) {
+        List<Change> notifications = new ArrayList<>();
         long now = clock.monotonicNanos();
         for (Change change : changes) {
-            KeyReports known = reportsOf(change.key(), now);
-            if (known == null) {
+            KeyReports keyReports = reportsOf(change.key(), now);
+            if (keyReports == null) {
                 continue;
             }
-            // Before all are heard, an owner's stream may begin anew unnoticed.
-            boolean counts = isOpen && cellBytes < MOST_CELL_BYTES;
-            cellBytes -= known.cellBytes();
-            known.add(from, change.version(), counts ? change.held() : null, reportsTaken);
-            cellBytes += known.cellBytes();
-            Version news = known.newestUntold() == null ? null : news(change.key(), known);
-            if (news != null) {
-                known.markNotified(news);
-                told.add(new Change(change.key(), news));
+            // Until the subscription is established, a replica's stream may restart unnoticed.
+            boolean retainsCell = isOpen && cellBytes < MAX_CELL_BYTES;
+            cellBytes -= keyReports.cellBytes();
+            keyReports.add(from, change.version(), retainsCell ? change.stored() : null, reportsReceived);
+            cellBytes += keyReports.cellBytes();
+            Version versionToNotify =
+                    keyReports.newestPending() == null ? null : versionToNotify(change.key(), keyReports);
+            if (versionToNotify != null) {
+                keyReports.markNotified(versionToNotify);
+                notifications.add(new Change(change.key(), versionToNotify));
             }
         }
-        tell(told);
+        notifyListener(notifications);
     }
 
-    /** Returns null where this node does not know the key's owners. */
+    /** Returns the reports of a key, creating the entry if needed. May return null while this node has no ring. */
     private @Nullable KeyReports reportsOf(Key key, long nowNanos) {
-        KeyReports known = reports.get(key);
+        KeyReports keyReports = reports.get(key);
         Ring ring = rings.get();
-        if (ring == null || (known != null && known.isPlannedFor(ring))) {
-            return known;
+        if (ring == null || (keyReports != null && keyReports.isPlannedFor(ring))) {
+            return keyReports;
         }
-        CacheSettings cache = settings.getToClear(ClearMark.cacheOf(key.cache()));
+        CacheSettings cache = settings.getIncludingClosed(ClearMark.cacheOf(key.cache()));
         ReplicaPlan plan = plan(ring, key, cache == null ? ring.replicas() : cache.replicas());
-        if (known == null) {
-            known = new KeyReports(nowNanos, plan);
-            reports.put(key, known);
+        if (keyReports == null) {
+            keyReports = new KeyReports(nowNanos, plan);
+            reports.put(key, keyReports);
         }
-        known.replan(plan);
-        return known;
+        keyReports.replan(plan);
+        return keyReports;
     }
 
-    private void tell(List<Change> all) {
-        List<Change> ofKeys = new ArrayList<>(all.size());
+    private void notifyListener(List<Change> all) {
+        List<Change> keyChanges = new ArrayList<>(all.size());
         for (Change change : all) {
             if (ClearMark.isKey(change.key())) {
                 cleared.add(ClearMark.cacheOf(change.key().cache()));
             } else {
-                ofKeys.add(change);
+                keyChanges.add(change);
             }
         }
-        if (!ofKeys.isEmpty()) {
-            listener.changed(ofKeys);
+        if (!keyChanges.isEmpty()) {
+            listener.changed(keyChanges);
         }
     }
 
-    /** Returns the newest version that no read can miss; null when it has been told. */
-    private @Nullable Version news(Key key, KeyReports known) {
-        CacheSettings cache = settings.getToClear(ClearMark.cacheOf(key.cache()));
+    /** Returns the newest version that no read can miss, or null if the listener already knows it. */
+    private @Nullable Version versionToNotify(Key key, KeyReports keyReports) {
+        CacheSettings cache = settings.getIncludingClosed(ClearMark.cacheOf(key.cache()));
         if (cache == null) {
             return null;
         }
-        ReplicaPlan plan = known.plan();
-        QuorumRule read = plan.requirement(isForFollowers ? Level.QUORUM : cache.readLevel());
-        Version news = null;
-        for (int i = 0; i < known.size(); i++) {
-            Version version = known.version(i);
-            if (known.isNews(version)
-                    && (news == null || version.isAfter(news))
-                    && !read.isMetBy(withoutIt(known, version, plan), plan)) {
-                news = version;
+        ReplicaPlan plan = keyReports.plan();
+        QuorumRule read = plan.rule(isForChangeFeed ? Level.QUORUM : cache.readLevel());
+        Version versionToNotify = null;
+        for (int i = 0; i < keyReports.size(); i++) {
+            Version version = keyReports.version(i);
+            if (keyReports.needsNotification(version)
+                    && (versionToNotify == null || version.isAfter(versionToNotify))
+                    && !read.isMetBy(replicasWithout(keyReports, version, plan), plan)) {
+                versionToNotify = version;
             }
         }
-        return news;
+        return versionToNotify;
     }
 
-    /** Returns the owners that may not hold a version yet, and can be read from. */
-    private int withoutIt(KeyReports known, Version version, ReplicaPlan plan) {
-        int places = 0;
-        for (int place = 0; place < plan.size(); place++) {
-            NodeId owner = plan.node(place);
-            if (!known.holds(owner, version) && (!isOpen || streams.hearsAnyOf(owner))) {
-                places |= 1 << place;
+    /** Returns a bit mask of the reachable replicas that may not store the version yet. */
+    private int replicasWithout(KeyReports keyReports, Version version, ReplicaPlan plan) {
+        int mask = 0;
+        for (int index = 0; index < plan.size(); index++) {
+            NodeId replica = plan.node(index);
+            if (!keyReports.hasReported(replica, version) && (!isOpen || streams.isAnyShardReporting(replica))) {
+                mask |= 1 << index;
             }
         }
-        return places;
+        return mask;
     }
 
     private ReplicaPlan plan(Ring ring, Key key, int replicas) {
@@ -379,34 +385,34 @@ public final class ChangeTracker {
     }
 
     /**
-     * Write that this node has coordinated.
+     * A write that this node has coordinated.
      *
-     * @param owners how many hold it for certain
+     * @param replicas number of replicas known to store it
      */
-    public record Written(Key key, Version version, int owners) {}
+    public record Written(Key key, Version version, int replicas) {}
 
-    /** Takes it that writes are done: clients of this node may then hear of them before the writer has its answer. */
+    /** Records completed writes, so that this node's clients can be notified before the writer gets its reply. */
     public void written(List<Written> writes) {
         if (!isOpen) {
             return;
         }
-        List<Change> told = new ArrayList<>();
+        List<Change> notifications = new ArrayList<>();
         for (Written write : writes) {
             if (ClearMark.isKey(write.key())) {
-                // The marks of its partitions are reported behind it, and told once more.
+                // Replicas report the per-partition clear marks later, which causes a second notification.
                 listener.cleared(ClearMark.cacheOf(write.key().cache()));
                 continue;
             }
-            KeyReports known = reportsOf(write.key(), clock.monotonicNanos());
-            if (known != null && known.isNews(write.version()) && !mayBeMissed(write)) {
-                known.markNotified(write.version());
-                told.add(new Change(write.key(), write.version()));
+            KeyReports keyReports = reportsOf(write.key(), clock.monotonicNanos());
+            if (keyReports != null && keyReports.needsNotification(write.version()) && !mayBeMissed(write)) {
+                keyReports.markNotified(write.version());
+                notifications.add(new Change(write.key(), write.version()));
             }
         }
-        tell(told);
+        notifyListener(notifications);
     }
 
-    /** Returns whether there may be a read that does not find it. */
+    /** Returns whether a read at the cache's level could miss the write. */
     private boolean mayBeMissed(Written write) {
         CacheSettings cache = settings.get(write.key().cache());
         Ring ring = rings.get();
@@ -415,56 +421,59 @@ public final class ChangeTracker {
         }
         ReplicaPlan plan = plan(ring, write.key(), cache.replicas());
         return plan.isJoint()
-                || plan.size() - write.owners()
-                        >= plan.requirement(cache.readLevel()).requiredOwners();
+                || plan.size() - write.replicas()
+                        >= plan.rule(cache.readLevel()).requiredInCurrentList();
     }
 
-    // ---- what takes its time
+    // ---- periodic work
 
-    private void lookLater() {
-        timers.after(LOOK_EVERY, this::look);
+    private void scheduleTick() {
+        timers.after(TICK_INTERVAL, this::tick);
     }
 
-    private void look() {
+    private void tick() {
         if (caches.isEmpty()) {
-            isLooking = false;
+            isTicking = false;
             return;
         }
-        lookLater();
+        scheduleTick();
         long now = clock.monotonicNanos();
-        if (!isOpen && now - beganNanos > OPENING.toNanos()) {
-            opened();
+        if (!isOpen && now - subscribedNanos > SUBSCRIBE_TIMEOUT.toNanos()) {
+            onSubscribed();
         }
-        if (streams.forgetSilent(now - SILENCE.toNanos()) && isOpen) {
-            lose();
+        if (streams.removeSilent(now - SILENCE_TIMEOUT.toNanos()) && isOpen) {
+            invalidateAll();
         }
-        settle(now);
+        expireReports(now);
         List.copyOf(cleared).forEach(cache -> {
             cleared.remove(cache);
             listener.cleared(cache);
         });
-        if (!isOpen || now - askedNanos >= ASK_EVERY.toNanos()) {
-            ask();
+        if (!isOpen || now - lastPollNanos >= POLL_INTERVAL.toNanos()) {
+            poll();
         }
     }
 
-    /** Tells of what some owners have had for long, and forgets what has been told. */
-    private void settle(long now) {
-        List<Change> settled = new ArrayList<>();
+    /**
+     * Discards reports older than {@link #REPORT_RETENTION}, and notifies the listener of any changes still pending in
+     * them.
+     */
+    private void expireReports(long now) {
+        List<Change> overdue = new ArrayList<>();
         Iterator<Map.Entry<Key, KeyReports>> eldest = reports.entrySet().iterator();
         while (eldest.hasNext()) {
             Map.Entry<Key, KeyReports> entry = eldest.next();
-            KeyReports known = entry.getValue();
-            if (known.ageNanos(now) < SETTLING.toNanos()) {
+            KeyReports keyReports = entry.getValue();
+            if (keyReports.ageNanos(now) < REPORT_RETENTION.toNanos()) {
                 break;
             }
             eldest.remove();
-            cellBytes -= known.cellBytes();
-            Version newest = known.newestUntold();
+            cellBytes -= keyReports.cellBytes();
+            Version newest = keyReports.newestPending();
             if (newest != null) {
-                settled.add(new Change(entry.getKey(), newest));
+                overdue.add(new Change(entry.getKey(), newest));
             }
         }
-        tell(settled);
+        notifyListener(overdue);
     }
 }

@@ -1,6 +1,6 @@
 package io.murmur.cache.feed;
 
-import io.murmur.cluster.message.TrackingMessage.Held;
+import io.murmur.cluster.message.TrackingMessage.StoredCell;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
@@ -10,32 +10,35 @@ import java.util.Arrays;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Versions of one key that its owners have reported lately to a {@link ChangeTracker}, and the newest cell that they have said they hold. There is one for each write of the last second, so it is small. */
+/**
+ * The versions of one key that its replicas recently reported to a {@link ChangeTracker}, and the newest cell that they
+ * reported storing. Kept compact, because there is an instance for every key written in the last second.
+ */
 final class KeyReports {
 
-    private static final int USUAL_OWNERS = 3;
+    private static final int INITIAL_CAPACITY = 3;
 
     /** When the first report came, on the monotonic clock. */
     private final long sinceNanos;
 
-    /** Its owners, by the ring of the last report. */
+    /** The key's replicas, according to the ring at the time of the last report. */
     private ReplicaPlan plan;
 
-    /** The newest version that listeners have been told. */
-    private @Nullable Version told;
+    /** The newest version of which the listener has been notified. */
+    private @Nullable Version notified;
 
-    private NodeId[] owners = new NodeId[USUAL_OWNERS];
-    private Version[] versions = new Version[USUAL_OWNERS];
+    private NodeId[] replicas = new NodeId[INITIAL_CAPACITY];
+    private Version[] versions = new Version[INITIAL_CAPACITY];
     private int size;
 
-    /** The cell that is said to be held: its version, its checksum, and itself once an owner has sent it. */
-    private @Nullable Version heldVersion;
+    /** Version of the newest cell reported as stored. The cell itself is null until a replica sends it. */
+    private @Nullable Version storedVersion;
 
-    private int heldChecksum;
+    private int storedChecksum;
     private @Nullable Cell cell;
-    private long heldIn;
+    private long firstReportNumber;
 
-    /** Owners whose last word is that they hold it, by their places in here. */
+    /** Bit mask of the replicas whose latest report confirms that cell, by index in {@link #replicas}. */
     private int holders;
 
     KeyReports(long sinceNanos, ReplicaPlan plan) {
@@ -64,115 +67,115 @@ final class KeyReports {
 
     /** Records that the listeners have been notified of {@code version}. */
     void markNotified(Version version) {
-        told = version;
+        notified = version;
     }
 
     /**
-     * Notes an owner's report.
+     * Records a replica's report.
      *
-     * @param held null where it has not said that it holds this version, or that is not to count
-     * @param report its number among all that the tracker has taken
+     * @param held the stored cell, or null if the report omits it or it must be ignored
+     * @param report sequence number of the report within the tracker
      */
-    void add(NodeId owner, Version version, @Nullable Held held, long report) {
-        int place = placeOf(owner);
-        addVersion(place, owner, version);
-        holders &= ~(1 << place);
-        if (held == null || place >= Integer.SIZE) {
+    void add(NodeId replica, Version version, @Nullable StoredCell held, long report) {
+        int index = indexOf(replica);
+        addVersion(index, replica, version);
+        holders &= ~(1 << index);
+        if (held == null || index >= Integer.SIZE) {
             return;
         }
-        if (heldVersion == null || version.isAfter(heldVersion)) {
-            heldVersion = versions[place].equals(version) ? versions[place] : version;
-            heldChecksum = held.checksum();
-            heldIn = report;
+        if (storedVersion == null || version.isAfter(storedVersion)) {
+            storedVersion = versions[index].equals(version) ? versions[index] : version;
+            storedChecksum = held.checksum();
+            firstReportNumber = report;
             cell = null;
             holders = 0;
         }
-        if (version.equals(heldVersion) && held.checksum() == heldChecksum) {
-            holders |= 1 << place;
+        if (version.equals(storedVersion) && held.checksum() == storedChecksum) {
+            holders |= 1 << index;
             cell = cell == null ? held.cell() : cell;
         }
     }
 
-    /** Keeps each owner's newest. */
-    private void addVersion(int place, NodeId owner, Version version) {
-        if (place == owners.length) {
-            owners = Arrays.copyOf(owners, 2 * size);
+    /** Records a version if it is the replica's newest. */
+    private void addVersion(int index, NodeId replica, Version version) {
+        if (index == replicas.length) {
+            replicas = Arrays.copyOf(replicas, 2 * size);
             versions = Arrays.copyOf(versions, 2 * size);
         }
-        if (place == size) {
-            owners[size++] = owner;
-        } else if (!version.isAfter(versions[place])) {
+        if (index == size) {
+            replicas[size++] = replica;
+        } else if (!version.isAfter(versions[index])) {
             return;
         }
-        // Owners mostly report the same version, and one copy of it is enough.
-        versions[place] = version.equals(versions[0]) ? versions[0] : version;
+        // Replicas usually report the same version, so share one instance.
+        versions[index] = version.equals(versions[0]) ? versions[0] : version;
     }
 
-    private int placeOf(NodeId owner) {
-        int place = 0;
-        while (place < size && !owners[place].equals(owner)) {
-            place++;
+    private int indexOf(NodeId replica) {
+        int index = 0;
+        while (index < size && !replicas[index].equals(replica)) {
+            index++;
         }
-        return place;
+        return index;
     }
 
-    /** Returns how many owners have reported. */
+    /** Returns the number of replicas that have reported. */
     int size() {
         return size;
     }
 
-    /** Returns what one of them has reported, by its place from 0. */
-    Version version(int place) {
-        return versions[place];
+    /** Returns the newest version reported by the replica at this index. */
+    Version version(int index) {
+        return versions[index];
     }
 
-    /** Returns whether an owner has reported this version or a newer one. */
-    boolean holds(NodeId owner, Version version) {
-        int place = placeOf(owner);
-        return place < size && !version.isAfter(versions[place]);
+    /** Returns whether a replica has reported this version or a newer one. */
+    boolean hasReported(NodeId replica, Version version) {
+        int index = indexOf(replica);
+        return index < size && !version.isAfter(versions[index]);
     }
 
-    /** Returns whether a version is newer than what has been told. */
-    boolean isNews(Version version) {
-        return told == null || version.isAfter(told);
+    /** Returns whether a version is newer than the last notification. */
+    boolean needsNotification(Version version) {
+        return notified == null || version.isAfter(notified);
     }
 
-    /** Returns the newest version that was reported; null when it has been told. */
+    /** Returns the newest reported version, or null if the listener has already been notified of it. */
     @Nullable
-    Version newestUntold() {
+    Version newestPending() {
         Version newest = null;
-        for (int place = 0; place < size; place++) {
-            if (isNews(versions[place]) && (newest == null || versions[place].isAfter(newest))) {
-                newest = versions[place];
+        for (int index = 0; index < size; index++) {
+            if (needsNotification(versions[index]) && (newest == null || versions[index].isAfter(newest))) {
+                newest = versions[index];
             }
         }
         return newest;
     }
 
-    /** Returns the cell that is said to be held; null when no owner has sent it. */
+    /** Returns the newest cell reported as stored, or null if no replica has sent it. */
     @Nullable
     Cell cell() {
         return cell;
     }
 
-    /** Returns about how many bytes of memory that takes. */
+    /** Returns the approximate memory size of the retained cell. */
     int cellBytes() {
         return cell == null ? 0 : cell.weightBytes();
     }
 
-    /** Returns the number of the first report that said so. */
-    long heldIn() {
-        return heldIn;
+    /** Returns the sequence number of the first report of the retained cell. */
+    long firstReportNumber() {
+        return firstReportNumber;
     }
 
-    /** Returns those of some nodes whose last word is that they hold the cell, by their places in the plan. */
+    /** Returns a bit mask, by index in the plan, of the given nodes whose latest report confirms the cell. */
     int holdersAmong(Set<NodeId> nodes) {
-        int places = 0;
+        int mask = 0;
         for (int left = holders; left != 0; left &= left - 1) {
-            NodeId holder = owners[Integer.numberOfTrailingZeros(left)];
-            int place = plan.placeOf(holder);
-            places |= place >= 0 && nodes.contains(holder) ? 1 << place : 0;
+            NodeId holder = replicas[Integer.numberOfTrailingZeros(left)];
+            int index = plan.indexOf(holder);
+            mask |= index >= 0 && nodes.contains(holder) ? 1 << index : 0;
         }
-        return places;
+        return mask;
     }
 }

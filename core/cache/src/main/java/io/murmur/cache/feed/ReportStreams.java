@@ -8,47 +8,50 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Streams of reports that a {@link ChangeTracker} hears, one of each shard of each owner: whether any report is missing, and how recent the last one is. */
+/**
+ * Detects missing reports and silent senders for a {@link ChangeTracker}. Each shard of each node sends one numbered
+ * stream of reports.
+ */
 final class ReportStreams {
 
-    /** Place of a report in its stream. */
-    enum Place {
-        /** Of a stream that was not heard before. */
+    /** How a report relates to the previous one in its stream. */
+    enum Order {
+        /** The first report received from a stream. */
         FIRST,
         NEXT,
-        BEHIND_A_GAP,
-        /** It has come before, or a later one has. */
-        PASSED
+        AFTER_GAP,
+        /** A duplicate, or a report overtaken by a later one. */
+        STALE
     }
 
     private final Map<NodeId, Map<Integer, Stream>> byNode = new HashMap<>();
 
-    /** @param number of its last report */
-    private record Stream(long id, int shards, long number, long question, long epoch, long heardNanos) {}
+    /** @param number sequence number of the stream's last report */
+    private record Stream(long id, int shards, long number, long pollNumber, long epoch, long receivedNanos) {}
 
-    /** Takes note of a report. */
-    Place take(NodeId from, TrackingMessage.Changes report, long nowNanos) {
-        Map<Integer, Stream> ofNode = byNode.computeIfAbsent(from, node -> new HashMap<>());
-        Stream former = ofNode.get(report.shard());
-        boolean isFirst = former == null || former.id != report.stream();
-        long ahead = former == null ? 0 : report.number() - former.number;
+    /** Records a report, and returns how it relates to the previous one. */
+    Order accept(NodeId from, TrackingMessage.Changes report, long nowNanos) {
+        Map<Integer, Stream> byShard = byNode.computeIfAbsent(from, node -> new HashMap<>());
+        Stream previous = byShard.get(report.shard());
+        boolean isFirst = previous == null || previous.id != report.stream();
+        long ahead = previous == null ? 0 : report.number() - previous.number;
         if (!isFirst && ahead <= 0) {
-            return Place.PASSED;
+            return Order.STALE;
         }
         TrackingMessage.AsOf asOf = report.asOf();
-        ofNode.put(
+        byShard.put(
                 report.shard(),
-                new Stream(report.stream(), report.shards(), report.number(), asOf.question(), asOf.epoch(), nowNanos));
+                new Stream(report.stream(), report.shards(), report.number(), asOf.sequence(), asOf.epoch(), nowNanos));
         if (isFirst) {
-            return Place.FIRST;
+            return Order.FIRST;
         }
-        return ahead == 1 ? Place.NEXT : Place.BEHIND_A_GAP;
+        return ahead == 1 ? Order.NEXT : Order.AFTER_GAP;
     }
 
-    /** Forgets the streams that were last heard before a moment of the monotonic clock, and returns whether there were any. */
-    boolean forgetSilent(long sinceNanos) {
+    /** Removes the streams with no report since the given monotonic time, and returns whether there were any. */
+    boolean removeSilent(long sinceNanos) {
         int before = size();
-        byNode.values().forEach(ofNode -> ofNode.values().removeIf(stream -> stream.heardNanos - sinceNanos < 0));
+        byNode.values().forEach(byShard -> byShard.values().removeIf(stream -> stream.receivedNanos - sinceNanos < 0));
         byNode.values().removeIf(Map::isEmpty);
         return size() < before;
     }
@@ -57,38 +60,39 @@ final class ReportStreams {
         byNode.clear();
     }
 
-    /** Returns how many are heard. */
+    /** Returns the number of active streams. */
     int size() {
         return byNode.values().stream().mapToInt(Map::size).sum();
     }
 
-    /** Returns whether some shard of a node is heard. */
-    boolean hearsAnyOf(NodeId node) {
+    /** Returns whether any shard of a node is reporting. */
+    boolean isAnyShardReporting(NodeId node) {
         return byNode.containsKey(node);
     }
 
-    /** Returns whether all shards of a node are heard. */
-    boolean hearsAllOf(NodeId node) {
-        return areAll(node, stream -> true);
+    /** Returns whether all shards of a node are reporting. */
+    boolean areAllShardsReporting(NodeId node) {
+        return allShardsMatch(node, stream -> true);
     }
 
-    /** Returns the nodes of which some shard has not reported since a question came to it. */
-    Set<NodeId> behind(long question) {
+    /** Returns the nodes with a shard that has not yet replied to the given poll. */
+    Set<NodeId> pendingNodes(long pollNumber) {
         Set<NodeId> nodes = new HashSet<>(byNode.keySet());
-        nodes.removeIf(node -> areAll(node, stream -> stream.question >= question));
+        nodes.removeIf(node -> allShardsMatch(node, stream -> stream.pollNumber >= pollNumber));
         return nodes;
     }
 
-    /** Returns the nodes whose shards have all reported since a question came to them, by the ring of an epoch. */
-    Set<NodeId> answered(long question, long epoch) {
+    /** Returns the nodes whose shards have all replied to the given poll using the given ring epoch. */
+    Set<NodeId> repliedNodes(long pollNumber, long epoch) {
         Set<NodeId> nodes = new HashSet<>(byNode.keySet());
-        nodes.removeIf(node -> !areAll(node, stream -> stream.question >= question && stream.epoch == epoch));
+        nodes.removeIf(
+                node -> !allShardsMatch(node, stream -> stream.pollNumber >= pollNumber && stream.epoch == epoch));
         return nodes;
     }
 
-    private boolean areAll(NodeId node, Predicate<Stream> test) {
-        Map<Integer, Stream> ofNode = byNode.get(node);
-        return ofNode != null
-                && ofNode.values().stream().allMatch(stream -> ofNode.size() >= stream.shards && test.test(stream));
+    private boolean allShardsMatch(NodeId node, Predicate<Stream> test) {
+        Map<Integer, Stream> byShard = byNode.get(node);
+        return byShard != null
+                && byShard.values().stream().allMatch(stream -> byShard.size() >= stream.shards && test.test(stream));
     }
 }

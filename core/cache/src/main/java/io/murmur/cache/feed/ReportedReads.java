@@ -22,43 +22,44 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads at QUORUM that are made of owners' reports, for the keys that have changed lately (decision 0045).
+ * Derives QUORUM reads of recently changed keys from the replicas' change reports (decision 0045).
  *
- * <p>A read at QUORUM is done when a majority of owners have said, since it began, that they hold the same cell. Owners report each change, and what they hold then. So one question to
- * all of them, and their next reports, say that of all keys at once: what an owner has last reported of a key it still holds, or it would have reported more. On the control thread.
+ * <p>A QUORUM read needs a majority of replicas to confirm the same cell after the read has started. Replicas report
+ * every change, so each still stores the cell that it last reported. Their replies to a single poll therefore confirm
+ * all keys together. Confined to the control thread.
  */
 final class ReportedReads {
 
-    /** Owners that have not answered by then do not count. */
-    private static final Duration PATIENCE = Duration.ofMillis(50);
+    /** Replicas that do not reply within this time do not count towards the quorum. */
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(50);
 
-    /** Those that were late are not waited for again so long: they may be far away, or gone. */
-    private static final Duration WITHOUT_THE_LATE = Duration.ofSeconds(1);
+    /** How long polls do not wait for a replica that timed out, since it may be distant or down. */
+    private static final Duration SKIP_LATE_NODES_FOR = Duration.ofSeconds(1);
 
     private final Clock clock;
     private final Timers timers;
     private final Supplier<@Nullable Ring> rings;
     private final ReportStreams streams;
     private final Map<Key, KeyReports> reports;
-    private final List<Question> questions = new ArrayList<>();
+    private final List<Poll> polls = new ArrayList<>();
 
-    private Set<NodeId> late = Set.of();
+    private Set<NodeId> lateNodes = Set.of();
     private long lateSinceNanos;
 
-    /** For each slot, the last report that has taken back what was said of it; null before the first. */
-    private long @Nullable [] doubtedIn;
+    /** For each slot, the number of the last report that invalidated its cells. Null until the first invalidation. */
+    private long @Nullable [] invalidatedByReport;
 
-    /** Reads that have all been made; to be used at once. */
+    /** The results of a completed poll. Valid only during the callback. */
     interface Values {
 
-        /** Of none. */
+        /** Has no result for any key. */
         Values NONE = key -> Optional.empty();
 
-        /** Returns what a key holds; empty where the reports do not say. */
+        /** Returns the read result for a key, or empty if the reports do not determine it. */
         Optional<ClientReply.Value> of(Key key);
     }
 
-    private record Question(long number, Timers.Timer patience, Consumer<Values> then) {}
+    private record Poll(long number, Timers.Timer timeout, Consumer<Values> callback) {}
 
     ReportedReads(
             Clock clock,
@@ -73,67 +74,67 @@ final class ReportedReads {
         this.reports = reports;
     }
 
-    /** Reads once the owners have answered a question that is put to them now. */
-    void await(long question, Consumer<Values> then) {
-        questions.add(new Question(question, timers.after(PATIENCE, () -> doWithoutTheLate(question)), then));
+    /** Calls back when the replicas have replied to the poll that is about to be sent, or have timed out. */
+    void await(long poll, Consumer<Values> callback) {
+        polls.add(new Poll(poll, timers.after(POLL_TIMEOUT, () -> onTimeout(poll)), callback));
     }
 
     /**
-     * Takes note of a report whose changes are in the {@link KeyReports}.
+     * Processes a report whose changes have already been added to the {@link KeyReports}.
      *
-     * @param number of it among all that have been taken, from 1
+     * @param number sequence number of the report among all received, starting at 1
      */
-    void took(TrackingMessage.AsOf asOf, long number) {
-        for (TrackingMessage.SlotRange slots : asOf.doubted()) {
-            if (doubtedIn == null) {
-                doubtedIn = new long[Slots.COUNT];
+    void onReport(TrackingMessage.AsOf asOf, long number) {
+        for (TrackingMessage.SlotRange slots : asOf.staleSlots()) {
+            if (invalidatedByReport == null) {
+                invalidatedByReport = new long[Slots.COUNT];
             }
-            Arrays.fill(doubtedIn, slots.first(), Math.max(slots.first(), slots.last()) + 1, number);
+            Arrays.fill(invalidatedByReport, slots.first(), Math.max(slots.first(), slots.last()) + 1, number);
         }
-        if (clock.monotonicNanos() - lateSinceNanos > WITHOUT_THE_LATE.toNanos()) {
-            late = Set.of();
+        if (clock.monotonicNanos() - lateSinceNanos > SKIP_LATE_NODES_FOR.toNanos()) {
+            lateNodes = Set.of();
         }
-        while (!questions.isEmpty() && late.containsAll(streams.behind(questions.getFirst().number))) {
-            endUpTo(questions.getFirst().number);
+        while (!polls.isEmpty() && lateNodes.containsAll(streams.pendingNodes(polls.getFirst().number))) {
+            completeUpTo(polls.getFirst().number);
         }
     }
 
-    private void doWithoutTheLate(long question) {
-        late = streams.behind(question);
+    private void onTimeout(long poll) {
+        lateNodes = streams.pendingNodes(poll);
         lateSinceNanos = clock.monotonicNanos();
-        endUpTo(question);
+        completeUpTo(poll);
     }
 
-    private void endUpTo(long last) {
-        while (!questions.isEmpty() && questions.getFirst().number <= last) {
-            Question question = questions.removeFirst();
-            question.patience.cancel();
-            question.then.accept(values(question.number));
+    private void completeUpTo(long last) {
+        while (!polls.isEmpty() && polls.getFirst().number <= last) {
+            Poll poll = polls.removeFirst();
+            poll.timeout.cancel();
+            poll.callback.accept(values(poll.number));
         }
     }
 
-    private Values values(long question) {
+    private Values values(long poll) {
         Ring ring = rings.get();
         if (ring == null) {
             return Values.NONE;
         }
-        Set<NodeId> answered = streams.answered(question, ring.epoch());
+        Set<NodeId> replied = streams.repliedNodes(poll, ring.epoch());
         long nowMillis = clock.wallMillis();
-        return key -> Optional.ofNullable(read(key, ring, answered, nowMillis));
+        return key -> Optional.ofNullable(read(key, ring, replied, nowMillis));
     }
 
-    private ClientReply.@Nullable Value read(Key key, Ring ring, Set<NodeId> answered, long nowMillis) {
-        KeyReports known = reports.get(key);
-        Cell cell = known == null ? null : known.cell();
-        if (known == null
+    private ClientReply.@Nullable Value read(Key key, Ring ring, Set<NodeId> replied, long nowMillis) {
+        KeyReports keyReports = reports.get(key);
+        Cell cell = keyReports == null ? null : keyReports.cell();
+        if (keyReports == null
                 || cell == null
-                || !known.isPlannedFor(ring)
-                || known.plan().isJoint()
-                || (doubtedIn != null && doubtedIn[key.slot()] >= known.heldIn())) {
+                || !keyReports.isPlannedFor(ring)
+                || keyReports.plan().isJoint()
+                || (invalidatedByReport != null && invalidatedByReport[key.slot()] >= keyReports.firstReportNumber())) {
             return null;
         }
-        int holders = known.holdersAmong(answered);
-        return known.plan().requirement(Level.QUORUM).isMetBy(holders, known.plan())
+        int holders = keyReports.holdersAmong(replied);
+        return keyReports.plan().rule(Level.QUORUM).isMetBy(holders, keyReports.plan())
                 ? new ClientReply.Value(Cell.visible(cell, nowMillis), cell.version(), Integer.bitCount(holders))
                 : null;
     }

@@ -7,7 +7,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Plans of one ring for who only counts owners: partitions with the same owners share one, which so stays in the processor's cache. Its partition is any of them. */
+/**
+ * Caches the replica plans of one ring for callers that only count replicas. Partitions with the same owners share one
+ * plan, which keeps it in the CPU cache. Callers must not rely on a plan's partition.
+ */
 final class SharedPlans {
 
     private final Ring ring;
@@ -15,7 +18,7 @@ final class SharedPlans {
     private final NodeId self;
     private final Map<List<List<NodeId>>, ReplicaPlan> byOwners = new HashMap<>();
 
-    /** By replicas and partition. */
+    /** Indexed by replication factor and partition. */
     private final ReplicaPlan[][] plans;
 
     SharedPlans(Ring ring, NodeId self) {
@@ -29,7 +32,7 @@ final class SharedPlans {
         return ring.epoch() == other.epoch();
     }
 
-    /** Returns the owners of a slot for a cache of so many replicas. */
+    /** Returns the plan for a slot and a replication factor. */
     ReplicaPlan of(int slot, int replicas) {
         int capped = Math.min(replicas, ring.replicas());
         int partition = ring.partitionOf(slot);

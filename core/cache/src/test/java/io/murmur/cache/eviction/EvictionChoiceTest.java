@@ -3,21 +3,21 @@ package io.murmur.cache.eviction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cache.eviction.ShardSample.Value;
-import io.murmur.model.CacheBudget.Eviction;
+import io.murmur.model.CacheSizeLimit.Eviction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A cache of 1,000 values, whose timestamps are 0 to 999. Those with an odd one expire, the youngest first. */
+/** Uses 1,000 values with timestamps 0 to 999. Values with odd timestamps expire, the newest first. */
 class EvictionChoiceTest {
 
     private static final List<Value> VALUES = IntStream.range(0, 1000)
             .mapToObj(i -> new Value(Key.of("cache", "key-" + i), i, 100, i % 2 == 0 ? Cell.NEVER : 90_000 - i))
             .toList();
 
-    /** 45 values are too many, and a part of another. */
+    /** At this usage the excess is slightly more than 45 values. */
     private static final double USED = 0.995;
 
     private static EvictionChoice choice(Eviction eviction, int ghosts, int firstOnProbation) {
@@ -29,12 +29,12 @@ class EvictionChoiceTest {
     }
 
     @Test
-    void newValuesThatNobodyHasReadGoBeforeOlderOnesThatWereRead() {
+    void evictsUnreadValuesBeforeOlderReadValues() {
         assertThat(choice(Eviction.LFU, 0, 700)).isEqualTo(new EvictionChoice(VALUES.subList(700, 746), 0));
     }
 
     @Test
-    void theSmallQueueKeepsItsTenthAndTheRestGoesByAge() {
+    void keepsSmallQueueAtTenPercentAndEvictsRestByAge() {
         EvictionChoice choice = choice(Eviction.LFU, 0, 890);
 
         assertThat(choice.singles()).isEqualTo(VALUES.subList(890, 900));
@@ -42,7 +42,7 @@ class EvictionChoiceTest {
     }
 
     @Test
-    void whereNothingIsReadOrGhostsPileUpValuesGoByAgeAlone() {
+    void evictsOnlyByAgeWithoutReadsOrWithManyGhosts() {
         EvictionChoice byAge = choice(Eviction.LRU, 0, 700);
 
         assertThat(byAge.singles()).isEmpty();
@@ -52,7 +52,7 @@ class EvictionChoiceTest {
     }
 
     @Test
-    void whatASampleCannotMendGoesByAgeInAllOfTheCache() {
+    void evictsByAgeWhenSampleIsInsufficient() {
         EvictionChoice.Sample part = new EvictionChoice.Sample(VALUES, 0, false, 0, Value::bytes);
 
         assertThat(EvictionChoice.of(Eviction.LFU, part, 1.1, value -> value.timestamp() >= 500)
@@ -61,7 +61,7 @@ class EvictionChoiceTest {
     }
 
     @Test
-    void ofValuesWithATimeToLiveThoseGoThatExpireFirstAndNoneByAge() {
+    void ttlPolicyEvictsEarliestExpiryFirst() {
         List<Value> soonest =
                 IntStream.range(0, 46).mapToObj(i -> VALUES.get(999 - 2 * i)).toList();
 
@@ -70,7 +70,7 @@ class EvictionChoiceTest {
     }
 
     @Test
-    void whatIsAboutToExpireIsChosenLast() {
+    void evictsNearlyExpiredValuesLast() {
         EvictionChoice.Sample later = new EvictionChoice.Sample(VALUES, 0, true, 79_100, Value::bytes);
 
         assertThat(EvictionChoice.of(Eviction.TTL, later, USED, value -> true).singles())

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.quorum.Bench;
+import io.murmur.quorum.ShardTestBench;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,23 +13,24 @@ import java.util.Objects;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** Estimates of how much a cache holds, also when hash tags crowd its keys into a slot. */
+/** Tests cache size estimates, including for keys that hash tags crowd into one slot. */
 class ShardSampleTest {
 
-    private static final int ENOUGH = 256;
-    private static final int CROWDED = Key.of("cache", "{tag}").slot();
+    private static final int SAMPLE_SIZE = 256;
+    private static final int CROWDED_SLOT = Key.of("cache", "{tag}").slot();
 
-    private final Bench bench = new Bench();
+    private final ShardTestBench bench = new ShardTestBench();
 
-    private void hold(String cache, String prefix, int count) {
+    private void storeValues(String cache, String prefix, int count) {
         for (int number = 0; number < count; number++) {
             bench.storage.held.put(
-                    Key.of(cache, prefix + number), new Cell.Live(new Version(1, Bench.SELF), Cell.NEVER, new byte[1]));
+                    Key.of(cache, prefix + number),
+                    new Cell.Live(new Version(1, ShardTestBench.SELF), Cell.NEVER, new byte[1]));
         }
     }
 
-    private ShardSample.Found sampleFrom(int slot) {
-        List<ShardSample.Found> found = new ArrayList<>();
+    private ShardSample.Result sampleFrom(int slot) {
+        List<ShardSample.Result> found = new ArrayList<>();
         Queue<Runnable> loop = new ArrayDeque<>();
         ShardSample.take(
                 bench.storage,
@@ -38,47 +39,47 @@ class ShardSampleTest {
                 bench.ring,
                 partition -> true,
                 cache -> true,
-                new ShardSample.Extent(slot, ENOUGH, Long.MAX_VALUE),
-                one -> found.add(Objects.requireNonNull(one)));
+                new ShardSample.Extent(slot, SAMPLE_SIZE, Long.MAX_VALUE),
+                result -> found.add(Objects.requireNonNull(result)));
         while (!loop.isEmpty()) {
             loop.remove().run();
         }
         return found.getFirst();
     }
 
-    private static double estimate(ShardSample.Found found, String cache) {
-        return found.of(cache).size() * found.times();
+    private static double estimate(ShardSample.Result found, String cache) {
+        return found.of(cache).size() * found.scale();
     }
 
     @Test
-    void someKeysThatAreSpreadTellForAll() {
-        hold("cache", "key-", 5_000);
+    void extrapolatesEvenlySpreadKeys() {
+        storeValues("cache", "key-", 5_000);
 
-        ShardSample.Found found = sampleFrom(CROWDED);
+        ShardSample.Result found = sampleFrom(CROWDED_SLOT);
 
-        assertThat(found.of("cache")).hasSizeBetween(ENOUGH, ENOUGH + 10);
+        assertThat(found.of("cache")).hasSizeBetween(SAMPLE_SIZE, SAMPLE_SIZE + 10);
         assertThat(estimate(found, "cache")).isBetween(4_000.0, 6_000.0);
         assertThat(found.crowdedSlot()).isEmpty();
     }
 
     @Test
-    void aCrowdedSlotIsCountedToItsEndAndOnceThoughFewOfItsValuesAreKept() {
-        hold("cache", "{tag}", 10_000);
-        hold("cache", "key-", 1_000);
+    void countsCrowdedSlotFullyButRetainsFewValues() {
+        storeValues("cache", "{tag}", 10_000);
+        storeValues("cache", "key-", 1_000);
 
-        ShardSample.Found found = sampleFrom(CROWDED);
+        ShardSample.Result found = sampleFrom(CROWDED_SLOT);
 
         assertThat(estimate(found, "cache")).isBetween(10_950.0, 11_050.0);
-        assertThat(found.of("cache")).hasSizeLessThanOrEqualTo(8 * ENOUGH);
-        assertThat(found.crowdedSlot()).hasValue(CROWDED);
+        assertThat(found.of("cache")).hasSizeLessThanOrEqualTo(8 * SAMPLE_SIZE);
+        assertThat(found.crowdedSlot()).hasValue(CROWDED_SLOT);
     }
 
     @Test
-    void aCrowdedSlotStandsForItselfAloneWhereTheOthersAreTooManyToBeLookedAt() {
-        hold("crowded", "{tag}", 1_000);
-        hold("cache", "key-", 16_000);
+    void doesNotExtrapolateOutlierSlot() {
+        storeValues("crowded", "{tag}", 1_000);
+        storeValues("cache", "key-", 16_000);
 
-        ShardSample.Found found = sampleFrom(CROWDED);
+        ShardSample.Result found = sampleFrom(CROWDED_SLOT);
 
         assertThat(found.of("cache")).hasSizeLessThan(4_000);
         assertThat(estimate(found, "crowded")).isBetween(950.0, 1_050.0);
@@ -86,13 +87,13 @@ class ShardSampleTest {
     }
 
     @Test
-    void manyCrowdedSlotsThatAreAlikeTellForAll() {
+    void extrapolatesSimilarCrowdedSlots() {
         for (int tag = 0; tag < 60; tag++) {
-            hold("crowded", "{tag-" + tag + "}", 20);
+            storeValues("crowded", "{tag-" + tag + "}", 20);
         }
-        hold("cache", "key-", 16_000);
+        storeValues("cache", "key-", 16_000);
 
-        ShardSample.Found found = sampleFrom(CROWDED);
+        ShardSample.Result found = sampleFrom(CROWDED_SLOT);
 
         assertThat(found.of("crowded")).hasSizeLessThan(500);
         assertThat(estimate(found, "crowded")).isBetween(800.0, 1_600.0);

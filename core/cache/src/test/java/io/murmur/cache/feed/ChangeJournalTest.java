@@ -1,6 +1,6 @@
 package io.murmur.cache.feed;
 
-import static io.murmur.quorum.Bench.SECOND;
+import static io.murmur.quorum.ShardTestBench.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cache.feed.ReportedReads.Values;
@@ -12,9 +12,9 @@ import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply.ChangedKeys;
 import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.ClientRequest.GetChanges;
-import io.murmur.protocol.feed.FollowerGroup;
-import io.murmur.quorum.Bench;
-import io.murmur.quorum.HandTime;
+import io.murmur.protocol.feed.ConsumerGroupState;
+import io.murmur.quorum.ManualShardTime;
+import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,53 +27,53 @@ class ChangeJournalTest {
     private static final Key A = Key.of("cache", "a");
     private static final Key B = Key.of("cache", "b");
 
-    private final HandTime time = new HandTime();
+    private final ManualShardTime time = new ManualShardTime();
     private final ChangeJournal journal = new ChangeJournal("cache", time.clock(0), new Random(1));
     private ChangedKeys last = new ChangedKeys(0, 0, 0, false, List.of());
 
     @BeforeEach
     void open() {
-        assertThat(ask().journal()).as("not yet open").isZero();
+        assertThat(poll().journal()).as("not yet open").isZero();
         journal.open();
-        assertThat(ask().isWhole()).isFalse();
-        assertThat(ask().keys()).isEmpty();
+        assertThat(poll().isContiguous()).isFalse();
+        assertThat(poll().keys()).isEmpty();
     }
 
-    /** As a follower goes on. */
-    private ChangedKeys ask() {
+    /** Polls from the last position, as a consumer does. */
+    private ChangedKeys poll() {
         last = since(last.journal(), last.number(), 10);
         return last;
     }
 
-    private static GetChanges question(long id, long number, int most) {
-        return new GetChanges(1, 1, 1, "cache", id, number, most, GetChanges.ALL_SHARES, false);
+    private static GetChanges request(long id, long number, int limit) {
+        return new GetChanges(1, 1, 1, "cache", id, number, limit, GetChanges.ALL_SHARES, false);
     }
 
-    private ChangedKeys since(long id, long number, int most) {
-        return journal.answer(question(id, number, most), Values.NONE);
+    private ChangedKeys since(long id, long number, int limit) {
+        return journal.poll(request(id, number, limit), Values.NONE);
     }
 
     private void change(Key... keys) {
         for (Key key : keys) {
-            journal.changed(List.of(new Change(key, Bench.version(1, SECOND))));
+            journal.changed(List.of(new Change(key, ShardTestBench.version(1, SECOND))));
         }
     }
 
     @Test
-    void aKeyIsToldOnceHoweverOftenItHasChangedAndAgainWhenItChangesLater() {
+    void coalescesChangesOfKeyUntilDelivered() {
         change(A, B, A, A);
-        assertThat(ask().keys()).containsExactly(A, B);
-        assertThat(ask().keys()).isEmpty();
+        assertThat(poll().keys()).containsExactly(A, B);
+        assertThat(poll().keys()).isEmpty();
 
         change(A);
-        assertThat(ask().keys()).containsExactly(A);
+        assertThat(poll().keys()).containsExactly(A);
     }
 
     @Test
-    void anotherFollowerIsToldOfWhatItDoesNotKnow() {
+    void consumersPollFromIndependentPositions() {
         ChangedKeys before = last;
         change(A);
-        ask();
+        poll();
         change(B);
 
         assertThat(since(before.journal(), before.number(), 10).keys()).containsExactly(A, B);
@@ -84,121 +84,121 @@ class ChangeJournalTest {
         journal.expired(List.of(A));
         journal.cleared("cache");
 
-        assertThat(ask().keys()).first().isEqualTo(A);
+        assertThat(poll().keys()).first().isEqualTo(A);
         assertThat(last.keys()).last().matches(ClearMark::isKey);
     }
 
     @Test
-    void whenChangesMayHaveBeenMissedItIsAnotherJournal() {
+    void changesJournalIdAfterLostReports() {
         change(A);
-        long former = last.journal();
+        long previous = last.journal();
 
         journal.lost();
 
-        assertThat(ask().isWhole()).isFalse();
-        assertThat(last.journal()).isNotEqualTo(former);
+        assertThat(poll().isContiguous()).isFalse();
+        assertThat(last.journal()).isNotEqualTo(previous);
         change(B);
-        assertThat(ask().isWhole()).isTrue();
+        assertThat(poll().isContiguous()).isTrue();
         assertThat(last.keys()).containsExactly(B);
     }
 
     @Test
-    void whoIsTooFarBehindIsToldSo() {
+    void reportsGapToLaggingConsumer() {
         ChangedKeys before = last;
-        for (int i = 0; i <= ChangeJournal.MOST_CHANGES; i++) {
+        for (int i = 0; i <= ChangeJournal.MAX_CHANGES; i++) {
             change(Key.of("cache", "key-" + i));
         }
 
-        assertThat(since(before.journal(), before.number(), 10).isWhole()).isFalse();
+        assertThat(since(before.journal(), before.number(), 10).isContiguous()).isFalse();
         assertThat(since(before.journal(), before.number() + 1, 10).keys())
                 .hasSize(10)
                 .first()
                 .isEqualTo(Key.of("cache", "key-1"));
     }
 
-    /** The journal turns over twice, and the second time it forgets what nobody was told. */
+    /** The journal fills twice, and the second time it discards undelivered entries. */
     @Test
-    void aKeyThatWasForgottenIsToldWhenItChangesAgain() {
-        for (int i = 0; i < ChangeJournal.MOST_CHANGES; i++) {
+    void deliversDiscardedKeyWhenItChangesAgain() {
+        for (int i = 0; i < ChangeJournal.MAX_CHANGES; i++) {
             change(Key.of("cache", "told-" + i));
-            assertThat(ask().keys()).containsExactly(Key.of("cache", "told-" + i));
+            assertThat(poll().keys()).containsExactly(Key.of("cache", "told-" + i));
         }
         change(A);
-        for (int i = 0; i < ChangeJournal.MOST_CHANGES; i++) {
+        for (int i = 0; i < ChangeJournal.MAX_CHANGES; i++) {
             change(Key.of("cache", "untold-" + i));
         }
-        long end = last.number() + 1 + ChangeJournal.MOST_CHANGES;
+        long end = last.number() + 1 + ChangeJournal.MAX_CHANGES;
 
         change(A);
 
         assertThat(since(last.journal(), end, 10).keys()).containsExactly(A);
     }
 
-    /** What is not told yet has not been missed only up to when it was heard of. */
+    /** Delivery is complete only up to the arrival time of the first undelivered change. */
     @Test
-    void nothingIsMissedThatWasWrittenWellBeforeTheFirstChangeThatIsNotTold() {
+    void watermarkStaysBeforeFirstUndeliveredChange() {
         change(A);
-        long heardMillis = time.clock(0).wallMillis();
+        long receivedMillis = time.clock(0).wallMillis();
         change(B);
-        time.pass(Duration.ofMinutes(30));
-        journal.hearsAll();
+        time.advance(Duration.ofMinutes(30));
+        journal.markAllReporting();
 
-        assertThat(since(last.journal(), last.number(), 1).toldUntilMillis())
-                .isEqualTo(heardMillis - ChangePosition.LONGEST_WAY.toMillis());
-        assertThat(ask().toldUntilMillis())
-                .isEqualTo(time.clock(0).wallMillis() - ChangePosition.LONGEST_WAY.toMillis());
+        assertThat(since(last.journal(), last.number(), 1).watermarkMillis())
+                .isEqualTo(receivedMillis - ChangePosition.MAX_WRITE_DELAY.toMillis());
+        assertThat(poll().watermarkMillis())
+                .isEqualTo(time.clock(0).wallMillis() - ChangePosition.MAX_WRITE_DELAY.toMillis());
 
-        long heardAllMillis = time.clock(0).wallMillis();
-        time.pass(Duration.ofMinutes(30));
-        assertThat(ask().toldUntilMillis())
-                .as("while an owner is not heard of")
-                .isEqualTo(heardAllMillis - ChangePosition.LONGEST_WAY.toMillis());
+        long allReportingMillis = time.clock(0).wallMillis();
+        time.advance(Duration.ofMinutes(30));
+        assertThat(poll().watermarkMillis())
+                .as("while a replica is not reporting")
+                .isEqualTo(allReportingMillis - ChangePosition.MAX_WRITE_DELAY.toMillis());
     }
 
-    /** It reads the cache from then on, and what is in the journal already it would not be told of again. */
+    /** A resuming consumer scans the cache and skips existing entries, so a repeated change needs a new entry. */
     @Test
-    void whoGoesOnHereIsToldOfAKeyThatHadJustChangedWhenItChangesOnceMore() {
+    void resumingConsumerSeesRepeatedChange() {
         journal.lost();
         change(A);
-        assertThat(ask().isWhole()).isFalse();
+        assertThat(poll().isContiguous()).isFalse();
 
         change(A);
 
-        assertThat(ask().keys()).containsExactly(A);
+        assertThat(poll().keys()).containsExactly(A);
     }
 
     @Test
-    void aMemberIsToldOfTheKeysOfItsSharesAndOfClears() {
-        assertThat(FollowerGroup.shareOf(A)).isNotEqualTo(FollowerGroup.shareOf(B));
+    void groupMemberReceivesItsKeysAndAllClears() {
+        assertThat(ConsumerGroupState.shareOf(A)).isNotEqualTo(ConsumerGroupState.shareOf(B));
         change(A, B);
         journal.cleared("cache");
-        GetChanges asked = new GetChanges(
-                1, 1, 1, "cache", last.journal(), last.number(), 10, 1 << FollowerGroup.shareOf(B), false);
-        ChangedKeys told = journal.answer(asked, Values.NONE);
-        assertThat(told.keys()).hasSize(2).startsWith(B).last().matches(ClearMark::isKey);
-        assertThat(told.number()).isEqualTo(last.number() + 3);
+        GetChanges request = new GetChanges(
+                1, 1, 1, "cache", last.journal(), last.number(), 10, 1 << ConsumerGroupState.shareOf(B), false);
+        ChangedKeys reply = journal.poll(request, Values.NONE);
+        assertThat(reply.keys()).hasSize(2).startsWith(B).last().matches(ClearMark::isKey);
+        assertThat(reply.number()).isEqualTo(last.number() + 3);
     }
 
     @Test
-    void anAnswerEndsWhenItsValuesFillIt() {
+    void limitsReplyByValueSize() {
         change(A, B);
-        Cell.Live large = new Cell.Live(Bench.version(1, SECOND), Cell.NEVER, new byte[1 << 20]);
+        Cell.Live large = new Cell.Live(ShardTestBench.version(1, SECOND), Cell.NEVER, new byte[1 << 20]);
         Optional<Value> value = Optional.of(new Value(large, large.version(), 2));
-        ChangedKeys told = journal.answer(question(last.journal(), last.number(), 10), key -> value);
-        assertThat(told.keys()).containsExactly(A);
-        assertThat(told.values()).containsExactly(value);
-        assertThat(since(told.journal(), told.number(), 10).keys()).containsExactly(B);
+        ChangedKeys reply = journal.poll(request(last.journal(), last.number(), 10), key -> value);
+        assertThat(reply.keys()).containsExactly(A);
+        assertThat(reply.values()).containsExactly(value);
+        assertThat(since(reply.journal(), reply.number(), 10).keys()).containsExactly(B);
     }
 
     @Test
-    void onlyTheKeysOfOneAnswerCountAsRecentAndOnlyForASecond() {
-        GetChanges ofOne = question(last.journal(), last.number(), 1);
-        GetChanges ofTen = question(last.journal(), last.number(), 10);
+    void countsKeysOfNextReplyAsRecentForOneSecond() {
+        GetChanges ofOne = request(last.journal(), last.number(), 1);
+        GetChanges ofTen = request(last.journal(), last.number(), 10);
         assertThat(journal.recentKeysFor(ofTen)).isZero();
         change(A);
         assertThat(journal.recentKeysFor(ofOne)).isOne();
 
-        time.pass(ChangeTracker.SETTLING);
+        time.advance(ChangeTracker.REPORT_RETENTION);
         change(B);
 
         assertThat(journal.recentKeysFor(ofOne)).isZero();

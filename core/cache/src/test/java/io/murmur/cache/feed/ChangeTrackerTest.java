@@ -1,9 +1,9 @@
 package io.murmur.cache.feed;
 
-import static io.murmur.quorum.Bench.KEY;
-import static io.murmur.quorum.Bench.SECOND;
-import static io.murmur.quorum.Bench.SELF;
-import static io.murmur.quorum.Bench.THIRD;
+import static io.murmur.quorum.ShardTestBench.KEY;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.SELF;
+import static io.murmur.quorum.ShardTestBench.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.TrackingMessage;
@@ -13,9 +13,9 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
-import io.murmur.quorum.Bench;
-import io.murmur.quorum.HandTime;
 import io.murmur.quorum.Layouts;
+import io.murmur.quorum.ManualShardTime;
+import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,60 +28,61 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Node 1 and what it tells of keys whose owners are nodes 1, 2 and 3, of one shard each. */
+/** Tests the change notifications of node 1 for keys replicated on nodes 1, 2 and 3, each with one shard. */
 class ChangeTrackerTest {
 
-    private static final Version FIRST = Bench.version(1, SECOND);
-    private static final Version NEXT = Bench.version(2, SECOND);
+    private static final Version FIRST = ShardTestBench.version(1, SECOND);
+    private static final Version NEXT = ShardTestBench.version(2, SECOND);
 
-    private final HandTime time = new HandTime();
-    private final List<String> told = new ArrayList<>();
+    private final ManualShardTime time = new ManualShardTime();
+    private final List<String> events = new ArrayList<>();
     private final Map<NodeId, Long> reports = new HashMap<>();
-    private final Set<NodeId> away = new HashSet<>();
-    private final Map<NodeId, TrackingMessage.Track> asked = new HashMap<>();
+    private final Set<NodeId> downNodes = new HashSet<>();
+    private final Map<NodeId, TrackingMessage.Track> polls = new HashMap<>();
     private final ChangeTracker tracker = new ChangeTracker(
             SELF,
             time.clock(0),
             time,
-            (to, message) -> asked.put(to, (TrackingMessage.Track) message),
+            (to, message) -> polls.put(to, (TrackingMessage.Track) message),
             new Random(1),
             () -> Layouts.ring(3),
-            away::contains,
-            Caches.of(Map.of("cache", Bench.CACHE)),
+            downNodes::contains,
+            Caches.of(Map.of("cache", ShardTestBench.CACHE)),
             false);
 
     @BeforeEach
     void track() {
-        tracker.listen(new ChangeTracker.Listener() {
+        tracker.setListener(new ChangeTracker.Listener() {
             @Override
             public void changed(List<Change> changes) {
-                changes.forEach(change -> told.add("changed " + change.version().wallMillis()));
+                changes.forEach(
+                        change -> events.add("changed " + change.version().wallMillis()));
             }
 
             @Override
             public void cleared(String cache) {
-                told.add("cleared " + cache);
+                events.add("cleared " + cache);
             }
 
             @Override
             public void lost() {
-                told.add("lost");
+                events.add("lost");
             }
         });
-        tracker.track("cache", () -> told.add("open"));
-        assertThat(told).isEmpty();
-        List.of(SELF, SECOND, THIRD).forEach(this::answer);
-        assertThat(told).containsExactly("open");
-        told.clear();
+        tracker.track("cache", () -> events.add("open"));
+        assertThat(events).isEmpty();
+        List.of(SELF, SECOND, THIRD).forEach(this::reply);
+        assertThat(events).containsExactly("open");
+        events.clear();
     }
 
-    private void answer(NodeId owner, Change... changes) {
-        long number = reports.merge(owner, 1L, Long::sum) - 1;
+    private void reply(NodeId replica, Change... changes) {
+        long number = reports.merge(replica, 1L, Long::sum) - 1;
         tracker.receive(
-                owner,
+                replica,
                 new TrackingMessage.Changes(
-                        Objects.requireNonNull(asked.get(owner)).id(),
-                        owner.low(),
+                        Objects.requireNonNull(polls.get(replica)).id(),
+                        replica.low(),
                         0,
                         1,
                         number,
@@ -90,167 +91,167 @@ class ChangeTrackerTest {
                         new TrackingMessage.AsOf(0, 0, List.of())));
     }
 
-    private void report(NodeId owner, Key key, Version version) {
-        answer(owner, new Change(key, version));
+    private void report(NodeId replica, Key key, Version version) {
+        reply(replica, new Change(key, version));
     }
 
-    /** All owners answer when they are asked, which is twice a second. */
-    private void pass(Duration duration, NodeId... answering) {
+    /** Advances time while the given replicas reply to polls twice per second. */
+    private void pass(Duration duration, NodeId... replying) {
         for (long left = duration.toMillis(); left > 0; left -= 500) {
-            time.pass(Duration.ofMillis(500));
-            List.of(answering).forEach(this::answer);
+            time.advance(Duration.ofMillis(500));
+            List.of(replying).forEach(this::reply);
         }
     }
 
     @Test
-    void aChangeIsToldOnceNoMajorityIsWithoutIt() {
+    void notifiesOnceNoQuorumCanMissChange() {
         report(SECOND, KEY, FIRST);
-        assertThat(told).isEmpty();
+        assertThat(events).isEmpty();
 
         report(THIRD, KEY, FIRST);
-        assertThat(told).containsExactly("changed 1");
+        assertThat(events).containsExactly("changed 1");
 
         report(SELF, KEY, FIRST);
         pass(Duration.ofSeconds(2), SELF, SECOND, THIRD);
-        assertThat(told).hasSize(1);
+        assertThat(events).hasSize(1);
     }
 
     @Test
-    void ofTwoChangesTheOneIsToldThatAMajorityHas() {
+    void notifiesNewestVersionReachedByMajority() {
         report(SECOND, KEY, FIRST);
         report(THIRD, KEY, NEXT);
-        assertThat(told).containsExactly("changed 1");
+        assertThat(events).containsExactly("changed 1");
 
         report(SELF, KEY, NEXT);
-        assertThat(told).containsExactly("changed 1", "changed 2");
+        assertThat(events).containsExactly("changed 1", "changed 2");
     }
 
-    /** As when the other owners are to get it as a hint. */
+    /** This happens when the other replicas receive the write as a hint. */
     @Test
-    void whatOneOwnerHasAloneIsToldAfterAWhileAndOnceMoreWhenAnotherGetsIt() {
+    void notifiesMinorityChangeAfterTimeoutAndAgainPerReplica() {
         report(SECOND, KEY, FIRST);
         pass(Duration.ofMillis(1500), SELF, SECOND, THIRD);
-        assertThat(told).containsExactly("changed 1");
+        assertThat(events).containsExactly("changed 1");
 
         report(THIRD, KEY, FIRST);
         pass(Duration.ofMillis(1500), SELF, SECOND, THIRD);
-        assertThat(told).containsExactly("changed 1", "changed 1");
+        assertThat(events).containsExactly("changed 1", "changed 1");
     }
 
     @Test
-    void aMissingReportMeansThatAnythingMayHaveChanged() {
+    void missingReportInvalidatesAllKeys() {
         reports.merge(SECOND, 1L, Long::sum);
         report(SECOND, KEY, FIRST);
 
-        assertThat(told).containsExactly("lost");
+        assertThat(events).containsExactly("lost");
     }
 
     @Test
-    void whoHearsNoMajorityIsCutOff() {
-        assertThat(tracker.hearsAll()).isTrue();
+    void isIsolatedWithoutReportsFromMajority() {
+        assertThat(tracker.areAllReporting()).isTrue();
         pass(Duration.ofSeconds(5), SELF, SECOND);
-        assertThat(tracker.hearsAll()).isFalse();
-        assertThat(tracker.isCutOff()).isFalse();
+        assertThat(tracker.areAllReporting()).isFalse();
+        assertThat(tracker.isIsolated()).isFalse();
 
         pass(Duration.ofSeconds(5), SELF);
-        assertThat(tracker.isCutOff()).isTrue();
+        assertThat(tracker.isIsolated()).isTrue();
     }
 
     @Test
-    void aReportThatComesTwiceCountsOnce() {
+    void ignoresDuplicateReport() {
         report(SECOND, KEY, FIRST);
         reports.merge(SECOND, -1L, Long::sum);
         report(SECOND, KEY, NEXT);
 
         pass(Duration.ofMillis(1500), SELF, THIRD);
-        assertThat(told).containsExactly("changed 1");
+        assertThat(events).containsExactly("changed 1");
     }
 
     @Test
-    void anOwnerThatSaysNothingAndOneThatIsBackMeanThatAnythingMayHaveChanged() {
-        pass(ChangeTracker.SILENCE, SELF, SECOND);
-        assertThat(told).isEmpty();
+    void silentOrReturningReplicaInvalidatesAllKeys() {
+        pass(ChangeTracker.SILENCE_TIMEOUT, SELF, SECOND);
+        assertThat(events).isEmpty();
         pass(Duration.ofSeconds(1), SELF, SECOND);
-        assertThat(told).containsExactly("lost");
+        assertThat(events).containsExactly("lost");
         pass(Duration.ofSeconds(5), SELF, SECOND);
-        assertThat(told).hasSize(1);
+        assertThat(events).hasSize(1);
 
-        answer(THIRD);
-        assertThat(told).containsExactly("lost", "lost");
+        reply(THIRD);
+        assertThat(events).containsExactly("lost", "lost");
     }
 
-    /** Reads ask the two others alone, and both must answer. */
+    /** A quorum read must then include both remaining replicas. */
     @Test
-    void withoutAThirdOwnerOneReportWillDo() {
-        pass(ChangeTracker.SILENCE.plusSeconds(1), SELF, SECOND);
-        told.clear();
+    void oneReportSufficesWhenThirdReplicaIsDown() {
+        pass(ChangeTracker.SILENCE_TIMEOUT.plusSeconds(1), SELF, SECOND);
+        events.clear();
 
         report(SECOND, KEY, FIRST);
 
-        assertThat(told).containsExactly("changed 1");
+        assertThat(events).containsExactly("changed 1");
     }
 
     @Test
-    void whatThisNodeHasWrittenIsToldAtOnceAndNotAgain() {
+    void notifiesLocalQuorumWriteImmediatelyAndOnce() {
         tracker.written(List.of(new ChangeTracker.Written(KEY, FIRST, 2)));
-        assertThat(told).containsExactly("changed 1");
+        assertThat(events).containsExactly("changed 1");
 
         report(SECOND, KEY, FIRST);
         report(THIRD, KEY, FIRST);
-        assertThat(told).hasSize(1);
+        assertThat(events).hasSize(1);
     }
 
     @Test
-    void whatThisNodeHasWrittenToOneOwnerAloneWaitsForTheOthers() {
+    void localWriteToOneReplicaWaitsForReports() {
         tracker.written(List.of(new ChangeTracker.Written(KEY, FIRST, 1)));
-        assertThat(told).isEmpty();
+        assertThat(events).isEmpty();
 
         report(SECOND, KEY, FIRST);
         report(THIRD, KEY, FIRST);
-        assertThat(told).containsExactly("changed 1");
+        assertThat(events).containsExactly("changed 1");
     }
 
     @Test
-    void aClearIsToldOnceForAllItsPartitions() {
+    void notifiesClearOnceForAllPartitions() {
         for (int slot : new int[] {0, 1}) {
             report(SECOND, ClearMark.key("cache", slot, slot), FIRST);
             report(THIRD, ClearMark.key("cache", slot, slot), FIRST);
         }
         pass(Duration.ofMillis(500), SELF, SECOND, THIRD);
 
-        assertThat(told).containsExactly("cleared cache");
+        assertThat(events).containsExactly("cleared cache");
     }
 
     @Test
-    void aClearOfThisNodeIsToldAtOnce() {
+    void notifiesLocalClearImmediately() {
         tracker.written(List.of(new ChangeTracker.Written(ClearMark.key("cache", 0, 1), FIRST, 2)));
 
-        assertThat(told).containsExactly("cleared cache");
+        assertThat(events).containsExactly("cleared cache");
     }
 
     @Test
-    void whoIsAwayIsNotWaitedForAndWhoWaitsGoesOnAtTheEnd() {
-        tracker.end();
-        tracker.track("cache", () -> told.add("open"));
-        tracker.end();
-        assertThat(told).containsExactly("open");
+    void subscribingSkipsDownNodesAndCompletesOnStop() {
+        tracker.stop();
+        tracker.track("cache", () -> events.add("open"));
+        tracker.stop();
+        assertThat(events).containsExactly("open");
 
-        away.add(THIRD);
+        downNodes.add(THIRD);
         reports.clear();
-        tracker.track("cache", () -> told.add("open"));
-        answer(SELF);
-        answer(SECOND);
-        assertThat(told).containsExactly("open", "open");
+        tracker.track("cache", () -> events.add("open"));
+        reply(SELF);
+        reply(SECOND);
+        assertThat(events).containsExactly("open", "open");
     }
 
     @Test
-    void nothingIsToldAndNobodyAskedAfterTheEnd() {
-        tracker.end();
-        asked.clear();
-        time.pass(Duration.ofSeconds(10));
+    void neitherPollsNorNotifiesAfterStop() {
+        tracker.stop();
+        polls.clear();
+        time.advance(Duration.ofSeconds(10));
 
-        assertThat(told).isEmpty();
-        assertThat(asked).isEmpty();
-        assertThat(time.timersWaiting()).isZero();
+        assertThat(events).isEmpty();
+        assertThat(polls).isEmpty();
+        assertThat(time.pendingTimers()).isZero();
     }
 }

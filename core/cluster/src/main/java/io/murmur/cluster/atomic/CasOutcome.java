@@ -5,20 +5,22 @@ import io.murmur.protocol.Failure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Outcome of an atomic operation: done, not done, or unknown, as {@link Failure#effect} says.
+ * The outcome of an atomic operation. After a failure, {@link Failure#effect} states whether it may still have been
+ * applied.
  *
- * @param <R> what the {@link ChangeFunction} answers
+ * @param <R> the result type of the {@link ChangeFunction}
  */
 public sealed interface CasOutcome<R> {
 
     /**
-     * It is done: the answer is that of the one application that counts.
+     * A successful operation.
      *
-     * @param version of the cell that it has left, or found; null when there was none and nothing was changed
-     * @param holders how many owners are known to hold just that
+     * @param result the result of the function invocation that was committed
+     * @param version the version of the cell written or read, or null if the key was and remains absent
+     * @param holders the number of replicas known to store exactly that cell
      */
-    record Done<R>(R answer, @Nullable Version version, int holders) implements CasOutcome<R> {}
+    record Done<R>(R result, @Nullable Version version, int holders) implements CasOutcome<R> {}
 
-    /** It failed, in a named way. */
+    /** A failed operation. */
     record Failed<R>(Failure failure) implements CasOutcome<R> {}
 }

@@ -4,17 +4,19 @@ import io.murmur.model.Cell;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Function that an atomic operation applies to a key's value: a pure function, since it may be applied more than once before one of its
- * results is accepted.
+ * Computes a key's new value in an atomic operation. Must be pure, because it may run several times before a result is
+ * committed.
  *
- * @param <R> what the caller is told
+ * @param <R> the type of the result returned to the caller
  */
 @FunctionalInterface
 public interface ChangeFunction<R> {
 
     /**
-     * @param current what the key holds, or null when there is nothing: never written, deleted, or expired
-     * @param wallMillis now, in milliseconds since the Unix epoch: what times to live count from
+     * Computes the change to apply.
+     *
+     * @param current the key's value, or null if it is absent, deleted or expired
+     * @param wallMillis the current time in milliseconds since the Unix epoch, from which TTLs are counted
      */
     Step<R> apply(Cell.@Nullable Live current, long wallMillis);
 
@@ -41,35 +43,39 @@ public interface ChangeFunction<R> {
         }
     }
 
-    /** What owners keep of an answer, to give it again when a client asks twice; null for nothing. */
-    default byte @Nullable [] kept(R answer) {
-        throw new IllegalStateException("no client asks for this twice");
+    /**
+     * Encodes a result so that replicas can store it and return it when the client retries. Returns null if there is
+     * nothing to store.
+     */
+    default byte @Nullable [] encodeResult(R answer) {
+        throw new IllegalStateException("this operation does not support client retries");
     }
 
-    /** The answer of which this was kept. */
-    default R recalled(byte @Nullable [] kept) {
-        throw new IllegalStateException("no client asks for this twice");
+    /** Decodes a result that {@link #encodeResult} encoded. */
+    default R decodeResult(byte @Nullable [] encoded) {
+        throw new IllegalStateException("this operation does not support client retries");
     }
 
-    /** What is to be done, and what the caller is told once it is. */
+    /** The change to apply to the key, and the result to return once it is committed. */
     sealed interface Step<R> {
 
         R answer();
 
-        /** Nothing is to change. */
+        /** Leaves the key unchanged. */
         record Keep<R>(R answer) implements Step<R> {}
 
         /**
-         * The key is to hold this value.
+         * Stores a value.
          *
-         * @param expiresAtMillis as of a {@link Cell.Live}; {@link Cell#NEVER} for no expiry
+         * @param expiresAtMillis the expiry time as in {@link Cell.Live}, or {@link Cell#NEVER}
          */
         record Put<R>(byte[] value, long expiresAtMillis, R answer) implements Step<R> {}
 
         /**
          * Deletes the key.
          *
-         * @param isAlwaysChange whether this changes even a key without a value, as when a script sets and then deletes it
+         * @param isAlwaysChange whether this changes even a key without a value, as when a script sets and then deletes
+         *     it
          */
         record Remove<R>(R answer, boolean isAlwaysChange) implements Step<R> {
 

@@ -20,14 +20,14 @@ public record KeySnapshot(Version lastChange, boolean hasValue, int checksum, lo
     }
 
     /**
-     * Returns whether a key that now has this {@linkplain Cell#valueOrTombstone value or tombstone} is unchanged. A clear
-     * changes absent keys too, because it hides whether they were written before it.
+     * Returns whether a key that now has this {@linkplain Cell#valueOrTombstone value or tombstone} is unchanged. A
+     * clear changes absent keys too, because it hides whether they were written before it.
      */
     public boolean matches(Cell cell) {
         Version change = cell.lastChange();
         boolean isPurged = change.equals(Version.ZERO);
-        // An eviction by age stands in for all absent keys, but hides only writes that are older than its version.
-        boolean isOlderEviction = change.isOfNobody() && change.wallMillis() < takenMillis;
+        // Eviction by age gives every absent key its version, but can only hide writes older than that version.
+        boolean isOlderEviction = change.isSynthetic() && change.wallMillis() < takenMillis;
         if (!hasValue && cell instanceof Cell.Tombstone && (isPurged || isOlderEviction)) {
             return true;
         }

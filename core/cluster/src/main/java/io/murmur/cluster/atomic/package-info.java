@@ -1,7 +1,8 @@
 /**
  * The API of atomic operations, shared by the modules that define such operations and the one that executes them. A
- * {@link io.murmur.cluster.atomic.ChangeFunction} changes one key, a {@link io.murmur.cluster.atomic.GroupFunction}
- * changes several keys of one slot, and {@link io.murmur.cluster.atomic.CasOutcome} is the result of either.
+ * {@link io.murmur.cluster.atomic.ChangeFunction} changes one key, a
+ * {@link io.murmur.cluster.atomic.TransactionFunction} changes several keys of one slot, and
+ * {@link io.murmur.cluster.atomic.CasOutcome} is the result of either.
  */
 @NullMarked
 package io.murmur.cluster.atomic;

@@ -3,19 +3,19 @@ package io.murmur.cluster.message;
 import io.murmur.model.NodeId;
 
 /**
- * The number of an attempt to decide (Paxos), greater than that of every attempt its maker knows of, and never used twice.
+ * A unique Paxos proposal number, higher than every ballot that its proposer has seen.
  *
- * @param round from 1; 0 is below every attempt
- * @param node who made it
+ * @param round starts at 1; 0 is lower than every proposal
+ * @param node the proposer
  */
 public record Ballot(long round, NodeId node) implements Comparable<Ballot> {
 
-    /** Below every ballot. */
+    /** The lowest ballot, which no proposal uses. */
     public static final Ballot ZERO = new Ballot(0, new NodeId(0, 0));
 
     public Ballot {
         if (round < 0) {
-            throw new IllegalArgumentException("a ballot's round is not negative: " + round);
+            throw new IllegalArgumentException("ballot round must not be negative: " + round);
         }
     }
 

@@ -6,24 +6,25 @@ import io.murmur.protocol.Message;
 import java.util.List;
 
 /**
- * Request that stands for many {@link PeerRequest.ReadDigest}s, each with the digest that is expected. Each shard of the owner that has some of the keys answers with a
- * {@link DigestsCompared}. Behind that come the usual replies to those reads that have found something else, or have had to wait.
+ * A batch of {@link PeerRequest.ReadDigest} requests, each with an expected digest. Each shard of the replica that owns
+ * some of the keys replies with a {@link DigestsCompared}. Reads that found a different digest or had to wait get
+ * individual replies afterwards.
  *
- * @param epoch of the sender's ring
- * @param reads at most {@link #MAX_READS}
+ * @param epoch the epoch of the sender's ring
+ * @param reads at most {@link #MAX_READS} reads
  */
 public record CompareDigests(long id, long epoch, long deadlineNanos, List<Read> reads)
         implements PeerMessage, Message.Request {
 
-    /** One for each bit of a reply. */
+    /** Maximum batch size, limited by the width of the reply's bit masks. */
     public static final int MAX_READS = Long.SIZE;
 
     /** One of the reads; see {@link PeerRequest.ReadDigest}. */
-    public record Read(long id, long epoch, Key key, boolean isUse, Digest expected) {}
+    public record Read(long id, long epoch, Key key, boolean countsAsAccess, Digest expected) {}
 
-    /** Returns the request that one of its reads stands for. */
+    /** Converts one read of this batch to a standalone request. */
     public PeerRequest.ReadDigest request(Read read) {
-        return new PeerRequest.ReadDigest(read.id(), read.epoch(), deadlineNanos, read.key(), read.isUse());
+        return new PeerRequest.ReadDigest(read.id(), read.epoch(), deadlineNanos, read.key(), read.countsAsAccess());
     }
 
     @Override

@@ -3,9 +3,11 @@ package io.murmur.cluster.message;
 import io.murmur.protocol.Message;
 
 /**
- * Reply of one shard of an owner to {@link CompareDigests}. Sets of reads are bits by their place in the request.
+ * The reply of one replica shard to {@link CompareDigests}. Bit {@code i} of each mask refers to read {@code i} of the
+ * request.
  *
- * @param same those that have found the expected digest, of a cell that is not {@linkplain PeerReply.Standing#UNSETTLED unsettled}
- * @param others those that get a reply of their own
+ * @param matching the reads that found the expected digest in a cell that is not
+ *     {@linkplain PeerReply.Standing#UNSETTLED unsettled}
+ * @param others the reads that get individual replies
  */
-public record DigestsCompared(long id, long epoch, long same, long others) implements PeerMessage, Message.Reply {}
+public record DigestsCompared(long id, long epoch, long matching, long others) implements PeerMessage, Message.Reply {}

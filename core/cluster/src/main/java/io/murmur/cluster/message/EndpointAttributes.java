@@ -4,15 +4,15 @@ import io.murmur.model.ring.Member;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Attributes of a node that seldom change, as it tells them of itself.
+ * The rarely changing attributes that a node gossips about itself.
  *
- * @param member who and where it is, and its weight
- * @param httpPort where operators reach it, 0 when nowhere, to 65535
- * @param respPort where Redis clients reach it, 0 when nowhere, to 65535
- * @param status what it is about to do
- * @param load how much it stores and does
- * @param release the version of its software, for people; at most {@link Member#MAX_TEXT_BYTES} bytes of UTF-8
- * @param protocol the newest wire protocol it speaks
+ * @param member the node's identity, location and weight
+ * @param httpPort the HTTP port, or 0 if disabled
+ * @param respPort the Redis port, or 0 if disabled
+ * @param status the node's lifecycle state
+ * @param load the node's load statistics
+ * @param release the software version for display, at most {@link Member#MAX_TEXT_BYTES} bytes of UTF-8
+ * @param protocol the newest wire protocol version that the node supports
  */
 public record EndpointAttributes(
         Member member,
@@ -34,7 +34,7 @@ public record EndpointAttributes(
             throw new IllegalArgumentException("negative protocol: " + protocol);
         }
         if (release.getBytes(StandardCharsets.UTF_8).length > Member.MAX_TEXT_BYTES) {
-            throw new IllegalArgumentException("a release has at most " + Member.MAX_TEXT_BYTES + " bytes: " + release);
+            throw new IllegalArgumentException("release name exceeds " + Member.MAX_TEXT_BYTES + " bytes: " + release);
         }
     }
 

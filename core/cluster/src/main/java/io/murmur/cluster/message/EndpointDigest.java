@@ -3,14 +3,15 @@ package io.murmur.cluster.message;
 import io.murmur.model.NodeId;
 
 /**
- * Digest of a node's state: how new it is, and all of it that moves each second; about 27 bytes on the wire. Two digests of one generation are
- * ordered by heartbeat, and a greater version says that the attributes have changed as well.
+ * The version counters of a node's gossip state; about 27 bytes on the wire. Digests of the same generation are ordered
+ * by heartbeat.
  *
- * @param node whom it is about
- * @param generation which life of the node: wall-clock milliseconds at its start, and always greater than that of the life before
- * @param heartbeat moves with each round of gossip and with each answer to a ping; starts at 0 with each generation
- * @param version counts the changes of the attributes in this generation
- * @param ringEpoch the epoch of the node's ring, 0 when it has none
+ * @param node the node described
+ * @param generation identifies one run of the node: its start time in milliseconds, always higher than that of the
+ *     previous run
+ * @param heartbeat incremented by each gossip round and each reply to a ping; starts at 0 in each generation
+ * @param version the number of attribute changes in this generation
+ * @param ringEpoch the epoch of the node's ring, or 0 if it has none
  */
 public record EndpointDigest(NodeId node, long generation, long heartbeat, long version, long ringEpoch) {
 

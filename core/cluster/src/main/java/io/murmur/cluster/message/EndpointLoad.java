@@ -1,13 +1,13 @@
 package io.murmur.cluster.message;
 
 /**
- * Load of a node: how much it stores and does, as it tells now and then: for people, nothing is decided by it.
+ * Load statistics that a node gossips periodically, for display only.
  *
- * @param storedBytes how much it stores
- * @param requestsPerSecond requests of clients that it has answered, each second lately
- * @param p99Micros what 99 of 100 of those took at most, in microseconds; 0 when there were none
- * @param hints held for others
- * @param partitionsCaughtUp of those that it has to catch up with in the change of the ring under way
+ * @param storedBytes the size of the stored data
+ * @param requestsPerSecond the recent rate of completed client requests
+ * @param p99Micros the 99th percentile latency of those requests, or 0 if there were none
+ * @param hints the number of hints stored for other nodes
+ * @param partitionsCaughtUp the number of partitions already streamed in the current ring change
  */
 public record EndpointLoad(
         long storedBytes, long requestsPerSecond, long p99Micros, long hints, int partitionsCaughtUp) {
@@ -16,8 +16,8 @@ public record EndpointLoad(
 
     public EndpointLoad {
         if (storedBytes < 0 || requestsPerSecond < 0 || p99Micros < 0 || hints < 0 || partitionsCaughtUp < 0) {
-            throw new IllegalArgumentException("a load has no negative numbers: " + storedBytes + ", "
-                    + requestsPerSecond + ", " + p99Micros + ", " + hints + ", " + partitionsCaughtUp);
+            throw new IllegalArgumentException("load must not be negative: " + storedBytes + ", " + requestsPerSecond
+                    + ", " + p99Micros + ", " + hints + ", " + partitionsCaughtUp);
         }
     }
 

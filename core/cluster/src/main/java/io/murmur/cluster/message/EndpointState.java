@@ -5,7 +5,7 @@ public record EndpointState(EndpointDigest digest, EndpointAttributes attributes
 
     public EndpointState {
         if (!digest.node().equals(attributes.member().id())) {
-            throw new IllegalArgumentException("the digest of " + digest.node() + " with the attributes of "
+            throw new IllegalArgumentException("digest is for " + digest.node() + " but attributes are for "
                     + attributes.member().id());
         }
     }

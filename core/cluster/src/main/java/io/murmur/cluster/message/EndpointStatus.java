@@ -1,20 +1,20 @@
 package io.murmur.cluster.message;
 
-/** Status of a node, as it tells it of itself. Its place in this list is its code on the wire: append, never reorder. */
+/** The lifecycle state that a node gossips about itself. The ordinal is the wire code, so only append constants. */
 public enum EndpointStatus {
-    /** It takes over its share and serves no reads yet. */
+    /** The node is streaming its partitions and serves no reads yet. */
     JOINING,
-    /** It serves. */
+    /** The node serves requests. */
     UP,
-    /** It hands its share to others and serves until that is done. */
+    /** The node is handing over its partitions, and serves requests until it has finished. */
     LEAVING,
-    /** It has handed everything over and will not come back under this identity. */
+    /** The node has handed over all partitions and will not rejoin with this identity. */
     LEFT,
-    /** Its process ends, on purpose, and will come back. */
+    /** The node is shutting down gracefully and is expected to restart. */
     STOPPING;
 
-    /** Whether requests may be sent to it. */
-    public boolean serves() {
+    /** Returns whether requests may be sent to a node in this state. */
+    public boolean acceptsRequests() {
         return switch (this) {
             case JOINING, UP, LEAVING -> true;
             case LEFT, STOPPING -> false;

@@ -4,44 +4,45 @@ import io.murmur.model.NodeId;
 import java.util.List;
 
 /**
- * Message by which nodes tell each other of everyone (Cassandra's SYN, ACK, ACK2) and ask whether someone is alive (SWIM section 4.1). An
- * answer carries the id of what it answers.
+ * A message that spreads node states (Cassandra's SYN, ACK and ACK2) or probes a node's liveness (SWIM, section 4.1). A
+ * reply carries the id of its request.
  *
- * <p>In every list of digests the sender's own comes first. A digest is news by itself: whoever knows of a smaller heartbeat takes it over
- * without asking, so attributes travel only when they have changed.
+ * <p>The sender's digest is first in every list of digests. A receiver adopts a higher heartbeat directly from the
+ * digest, so attributes are only sent when they have changed.
  */
 public sealed interface GossipMessage extends PeerMessage {
 
-    /** The most entries in any list of a message. */
+    /** Maximum number of entries in any list of a message. */
     int MAX_ENTRIES = 10_000;
 
-    /** What I know; as much of it as fits. */
+    /** Starts a gossip round with as many of the sender's digests as fit. */
     record Syn(long id, List<EndpointDigest> digests) implements GossipMessage {}
 
     /**
-     * Answers a {@link Syn}.
+     * The reply to a {@link Syn}.
      *
-     * @param digests where I know more, or may know more
-     * @param requests whose states I ask for
-     * @param states what has changed since your digests
+     * @param digests digests that are, or may be, newer than the receiver's
+     * @param requests the nodes whose states the sender needs
+     * @param states the states that changed since the digests in the {@link Syn}
      */
     record Ack(long id, List<EndpointDigest> digests, List<NodeId> requests, List<EndpointState> states)
             implements GossipMessage {}
 
     /**
-     * Answers an {@link Ack}, or the requests of an Ack2; what answers requests of an Ack2 has none itself, so it ends there.
+     * The reply to an {@link Ack}, or to an Ack2 that contains requests. A reply to an Ack2 contains no requests, which
+     * ends the exchange.
      *
-     * @param requests whose states I ask for in turn
-     * @param states what was asked for
+     * @param requests the nodes whose states the sender needs
+     * @param states the requested states
      */
     record Ack2(long id, List<NodeId> requests, List<EndpointState> states) implements GossipMessage {}
 
-    /** Are you there? */
+    /** Probes whether the receiver is alive. */
     record Ping(long id) implements GossipMessage {}
 
-    /** I get no answer from this one; ask it for me. */
+    /** Asks the receiver to ping an unresponsive node on the sender's behalf. */
     record PingRequest(long id, NodeId target) implements GossipMessage {}
 
-    /** Answers a {@link Ping} or a {@link PingRequest}: the digest of the one that was asked after, with a heartbeat of its own. */
+    /** The reply to a {@link Ping} or {@link PingRequest}. Carries the probed node's digest with a new heartbeat. */
     record Pong(long id, EndpointDigest digest) implements GossipMessage {}
 }

@@ -9,131 +9,141 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Table of a shard's requests to other nodes and of who waits for the answers: coordinators, hints, anti-entropy and operators alike. An
- * answer finds its way by the request's id, which has the shard in its low 8 bits. For the shard's thread alone.
+ * Assigns ids to a shard's requests to other nodes, and routes each reply to its handler. The low 8 bits of an id
+ * identify the shard. Confined to the shard's thread.
  */
 public final class PeerCalls {
 
-    /** Of one request; one for each bit of a reply. */
+    /** Maximum number of requests in a batch, limited by the width of the reply's bit mask. */
     public static final int MAX_PARTS = Long.SIZE;
 
     private static final int SHARD_BITS = 8;
     private static final long COUNT_MASK = 0x3FFF_FFFF_FFFFL;
 
-    /** Above the counter is the number of a part, from 1. */
+    /** Bit offset of the 1-based part number, which is stored above the counter. */
     private static final int PART_SHIFT = SHARD_BITS + Long.bitCount(COUNT_MASK);
 
     private static final int PART_MASK = MAX_PARTS - 1;
 
     private final int shard;
     private final RingSource ring;
-    /** By the id's counter; the shard, the same in all ids, would put them all into few buckets. */
-    private final Map<Long, Asker> waiting = new HashMap<>();
+    /** Keyed by id without the shard bits, which are constant and would cause hash collisions. */
+    private final Map<Long, ReplyHandler> handlers = new HashMap<>();
 
-    private final Map<NodeId, Count> answers = new HashMap<>();
+    private final Map<NodeId, Count> replyCounts = new HashMap<>();
     private long lastCount;
 
-    /** Whoever has sent a request. */
+    /** Handles the replies to a request. */
     @FunctionalInterface
-    public interface Asker {
+    public interface ReplyHandler {
 
-        /** Takes an answer. More may come, from other nodes or repeated, until {@link #close} is called. */
-        void answered(NodeId from, Message.Reply reply);
+        /** Handles one reply. Duplicates and replies from other nodes may follow until {@link #close} is called. */
+        void onReply(NodeId from, Message.Reply reply);
     }
 
     private static final class Count {
         private long value;
     }
 
-    /** @param shard its number, at most 255 */
+    /**
+     * Creates the request table of a shard.
+     *
+     * @param shard the shard index, 0 to 255
+     */
     public PeerCalls(int shard, RingSource ring, RandomGenerator random) {
         this.shard = shard;
         this.ring = ring;
-        // A reply to a request of this node's former life must not be taken for one of this life's.
+        // Start at a random id, so that replies to requests from before a restart match no new request.
         this.lastCount = random.nextLong() & COUNT_MASK;
     }
 
-    /** Returns an id that no request under way has. Nobody waits for its answers before {@link #await} is called. */
+    /** Returns an id that no in-flight request has. Its replies are dropped until {@link #register} is called. */
     public long nextId() {
         lastCount = (lastCount + 1) & COUNT_MASK;
         return (lastCount << SHARD_BITS) | shard;
     }
 
     /**
-     * Returns the id of one of the requests that another one carries. Its answers go to whoever waits for the whole, until somebody waits for this part.
+     * Returns the id of one request within a batch. Its replies go to the batch's handler, unless a handler is
+     * registered for the part.
      *
-     * @param part from 0, less than {@link #MAX_PARTS}
+     * @param part the index in the batch, from 0 to {@link #MAX_PARTS} (exclusive)
      */
     public static long partId(long id, int part) {
         return id | (part + 1L) << PART_SHIFT;
     }
 
-    /** Returns which part a {@link #partId} is of. */
+    /** Returns the batch index encoded in a {@link #partId}. */
     public static int partOf(long partId) {
         return (int) ((partId >>> PART_SHIFT) - 1) & PART_MASK;
     }
 
-    /** Has the answers to a request brought to somebody, in place of whoever waited for them before. */
-    public void await(long id, Asker asker) {
-        waiting.put(id >>> SHARD_BITS, asker);
+    /** Registers the reply handler of a request, replacing any previous handler. */
+    public void register(long id, ReplyHandler handler) {
+        handlers.put(id >>> SHARD_BITS, handler);
     }
 
-    /** Returns a new id whose answers are brought to somebody. */
-    public long open(Asker asker) {
+    /** Allocates a request id and registers its reply handler. */
+    public long open(ReplyHandler handler) {
         long id = nextId();
-        await(id, asker);
+        register(id, handler);
         return id;
     }
 
-    /** Ends the wait for the answers to a request. Without effect when nobody waits. */
+    /** Removes the reply handler of a request, if there is one. */
     public void close(long id) {
-        waiting.remove(id >>> SHARD_BITS);
+        handlers.remove(id >>> SHARD_BITS);
     }
 
-    /** Brings an answer to whoever waits for it. Late, repeated or foreign ones find nobody and are dropped. */
+    /** Passes a reply to its handler, or drops it if none is registered. */
     public void receive(NodeId from, Message.Reply reply) {
         if (reply.epoch() > ring.current().epoch()) {
-            ring.newerAt(from);
+            ring.fetchNewerFrom(from);
         }
-        answers.computeIfAbsent(from, ignored -> new Count()).value++;
-        bring(from, reply);
+        replyCounts.computeIfAbsent(from, ignored -> new Count()).value++;
+        dispatch(from, reply);
     }
 
-    private void bring(NodeId from, Message.Reply reply) {
+    private void dispatch(NodeId from, Message.Reply reply) {
         long count = reply.id() >>> SHARD_BITS;
-        Asker asker = waiting.get(count);
-        if (asker == null) {
-            asker = waiting.get(count & COUNT_MASK);
+        ReplyHandler handler = handlers.get(count);
+        if (handler == null) {
+            handler = handlers.get(count & COUNT_MASK);
         }
-        if (asker != null) {
-            asker.answered(from, reply);
-        } else if (reply instanceof WritesStored many) {
-            // Its writes may have gone on by themselves.
-            for (long left = many.stored(); left != 0; left &= left - 1) {
-                bring(from, many.replyTo(Long.numberOfTrailingZeros(left)));
+        if (handler != null) {
+            handler.onReply(from, reply);
+        } else if (reply instanceof WritesStored batch) {
+            // The batch is closed, but its writes may have continued as individual requests.
+            for (long left = batch.stored(); left != 0; left &= left - 1) {
+                dispatch(from, batch.replyTo(Long.numberOfTrailingZeros(left)));
             }
         }
     }
 
-    /** Returns how often a node has answered anything: when that stays the same, it has stopped. */
-    public long answersOf(NodeId node) {
-        Count count = answers.get(node);
+    /**
+     * Returns the number of replies received from a node. A count that stops growing indicates an unresponsive node.
+     */
+    public long replyCount(NodeId node) {
+        Count count = replyCounts.get(node);
         return count == null ? 0 : count.value;
     }
 
-    /** Returns how many requests have somebody waiting for their answers. */
+    /** Returns the number of requests that have a reply handler. */
     public int size() {
-        return waiting.size();
+        return handlers.size();
     }
 
-    /** Shows all who wait and are of a type, in the order in which they asked, parts last. Those whose wait ends meanwhile are left out. */
-    public <T extends Asker> void forEach(Class<T> type, Consumer<T> action) {
-        long[] asked =
-                waiting.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
-        for (long count : asked) {
-            Asker asker = waiting.get(count);
-            if (type.isInstance(asker)) {
-                action.accept(type.cast(asker));
+    /**
+     * Visits the handlers of the given type in request order, with batch parts last. Skips handlers that are removed
+     * during the iteration.
+     */
+    public <T extends ReplyHandler> void forEach(Class<T> type, Consumer<T> action) {
+        long[] ids =
+                handlers.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
+        for (long count : ids) {
+            ReplyHandler handler = handlers.get(count);
+            if (type.isInstance(handler)) {
+                action.accept(type.cast(handler));
             }
         }
     }

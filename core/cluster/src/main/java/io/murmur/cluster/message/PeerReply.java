@@ -8,75 +8,79 @@ import io.murmur.protocol.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reply of an owner or a fallback node to a coordinator. */
+/** A reply from a replica or fallback node to a coordinator. */
 public sealed interface PeerReply extends PeerMessage, Message.Reply {
 
     /**
-     * The cell is durable here.
+     * Acknowledges that a write is durable. No higher ballot had been promised when the cell arrived, so a later
+     * Prepare finds this cell or a newer one, which is all that read repair requires.
      *
-     * @param superseding null when the owner now holds the very cell that was written; otherwise the version of the greater cell it
-     *     holds. A coordinator that learns of one stamps its write anew above it: a write must not lose against one that was
-     *     acknowledged before it began, however far apart the clocks are (invariants 2 and 6). No greater ballot had been promised when
-     *     the cell came: whoever prepares one finds it or that greater cell, which is all that a read repair asks for.
+     * @param superseding the version of the newer cell that the replica stores, or null if it stores the written cell.
+     *     The coordinator restamps its write above this version, so that clock skew cannot make a write lose to one
+     *     that was acknowledged before it started (invariants 2 and 6).
      */
     record WriteReply(long id, long epoch, @Nullable Version superseding) implements PeerReply {}
 
     /**
-     * To Write, when a greater cell is held: the write has been here before, or may have been, in another shape. That is no acknowledgement.
+     * Reports that the replica stores a newer cell and has, or may have, already received this write with another
+     * version. This is not an acknowledgement.
      *
-     * @param version what the write had been stamped anew with when it came: whoever goes on with it has to go on with that; null when nobody
-     *     here knows any more whether the write came before the greater cell
+     * @param version the restamped version with which the write arrived earlier, and which the coordinator must
+     *     continue to use; null if the replica no longer knows whether the write preceded the newer cell
      */
-    record Recalled(long id, long epoch, @Nullable Version version) implements PeerReply {}
+    record DuplicateWrite(long id, long epoch, @Nullable Version version) implements PeerReply {}
 
-    /** The hint is durable here. */
+    /** Acknowledges that a hint is durable. */
     record HintStored(long id, long epoch) implements PeerReply {}
 
     /**
-     * The cell held, or null when there is none.
+     * Returns the replica's cell, or null if the key is absent.
      *
-     * @param standing whether an atomic operation may miss it
+     * @param settledState whether a concurrent atomic operation may have missed the cell
      */
-    record ReadReply(long id, long epoch, @Nullable Cell cell, Standing standing) implements PeerReply {
+    record ReadReply(long id, long epoch, @Nullable Cell cell, SettledState settledState) implements PeerReply {
 
-        /** One that is settled. */
+        /** Creates a reply for a settled cell. */
         public ReadReply(long id, long epoch, @Nullable Cell cell) {
-            this(id, epoch, cell, Standing.SETTLED);
+            this(id, epoch, cell, SettledState.SETTLED);
         }
     }
 
-    /** Whether a cell had been written before a greater ballot than its version was promised, so that whoever prepares one finds it. */
-    enum Standing {
-        /** It had, or there is no cell. */
+    /**
+     * States whether a cell was stored before any higher ballot was promised. If so, every Prepare with a higher ballot
+     * has seen it or will see it.
+     */
+    enum SettledState {
+        /** The cell was stored before any higher promise, or the key is absent. */
         SETTLED,
-        /** It had not. */
+        /** The cell was stored after a higher ballot was promised. */
         UNSETTLED,
-        /** Nobody knows any more. */
+        /** The replica no longer knows whether the cell or the promise came first. */
         FORGOTTEN
     }
 
     /**
-     * The digest of the cell held, or null when there is none.
+     * Returns the digest of the replica's cell, or null if the key is absent.
      *
-     * @param standing as of {@link ReadReply}
+     * @param settledState see {@link ReadReply}
      */
-    record DigestReply(long id, long epoch, @Nullable Digest digest, Standing standing) implements PeerReply {
+    record DigestReply(long id, long epoch, @Nullable Digest digest, SettledState settledState) implements PeerReply {
 
-        /** Of one that is settled. */
+        /** Creates a reply for a settled cell. */
         public DigestReply(long id, long epoch, @Nullable Digest digest) {
-            this(id, epoch, digest, Standing.SETTLED);
+            this(id, epoch, digest, SettledState.SETTLED);
         }
     }
 
     /**
-     * To Prepare: the promise is durable.
+     * Acknowledges a Prepare: the promise is durable.
      *
-     * @param cell the cell held then, or null when there was none
-     * @param settled whether it is {@link Standing#SETTLED}
-     * @param links what is known of which cell was made of which, the latest first; at most {@link #MAX_LINKS}
-     * @param done of the operations asked about, those that the cell, or one that it was made of, is the result of
-     * @param forgotten of the operations asked about, those of which nobody here knows that
-     * @param history evidence about the retried operations that reaches back beyond the last plain write
+     * @param cell the replica's cell at the time of the promise, or null if absent
+     * @param settled whether the cell is {@link SettledState#SETTLED}
+     * @param links the known lineage of cells, newest first; at most {@link #MAX_LINKS} entries
+     * @param applied the queried operations that were applied in the cell or one of its ancestors
+     * @param forgotten the queried operations whose outcome the replica no longer knows
+     * @param history evidence about the retried operations from before the last plain write
      */
     record Promised(
             long id,
@@ -84,12 +88,12 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
             @Nullable Cell cell,
             boolean settled,
             List<Link> links,
-            List<Done> done,
+            List<AppliedOperation> applied,
             List<Version> forgotten,
             History history)
             implements PeerReply {
 
-        /** When no operation was asked about that is known. */
+        /** Creates a reply without information about retried operations. */
         public Promised(long id, long epoch, @Nullable Cell cell, boolean settled, List<Link> links) {
             this(id, epoch, cell, settled, links, List.of(), List.of(), History.NONE);
         }
@@ -98,8 +102,10 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
     /**
      * A replica's evidence that retried operations were not applied before a plain write replaced the value.
      *
-     * @param lastPlainWrite the version of the plain write, clear or eviction at which the lineage of the replica's cell ends, or null if unknown
-     * @param notApplied at most {@link PeerRequest#MAX_OPERATIONS} entries; the replica has no evidence about other operations
+     * @param lastPlainWrite the version of the plain write, clear or eviction at which the lineage of the replica's
+     *     cell ends, or null if unknown
+     * @param notApplied at most {@link PeerRequest#MAX_OPERATIONS} entries; the replica has no evidence about other
+     *     operations
      */
     record History(@Nullable Version lastPlainWrite, List<NotApplied> notApplied) {
 
@@ -107,50 +113,54 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
         public static final History NONE = new History(null, List.of());
     }
 
-    /** States that a replica has received no cell with a version lower than {@code below} that may contain the operation {@code name}. */
+    /**
+     * States that a replica has received no cell with a version lower than {@code below} that may contain the operation
+     * {@code name}.
+     */
     record NotApplied(Version name, Version below) {}
 
-    /** To Accept: the cell is held durably, and so is the promise that came with it. */
+    /** Acknowledges an Accept: the cell and the piggybacked promise are durable. */
     record Accepted(long id, long epoch) implements PeerReply {}
 
     /**
-     * A greater ballot has been promised, or a greater cell is held. To Prepare and Accept: nothing was done, and will not be. To Write: the
-     * cell, or a greater one, is durable here, but whoever has prepared a ballot before may not have seen it, so it does not count.
+     * Reports that the replica has promised a higher ballot or stores a newer cell. A Prepare or Accept had no effect
+     * and never will. After a Write, the cell or a newer one is durable, but it does not count as acknowledged, because
+     * an earlier Prepare may have missed it.
      *
-     * @param version the ballot, or the cell's version
+     * @param version the higher ballot, or the newer cell's version
      */
     record BallotRejected(long id, long epoch, Version version) implements PeerReply {}
 
     /**
-     * An atomic operation.
+     * One step in a key's lineage: an atomic operation derived one cell from another.
      *
-     * @param version of the cell that it made
-     * @param basis of the cell that it made it of, null when there was none
-     * @param operations of clients that may send them again
+     * @param version the version of the resulting cell
+     * @param basis the version of the input cell, or null if the key was absent
+     * @param operations the client operations in this step that may be retried
      */
-    record Link(Version version, @Nullable Version basis, List<Done> operations) {
+    record Link(Version version, @Nullable Version basis, List<AppliedOperation> operations) {
 
-        /** Without operations that may be sent again. */
+        /** Creates a link without retryable operations. */
         public Link(Version version, @Nullable Version basis) {
             this(version, basis, List.of());
         }
     }
 
     /**
-     * A client's operation that has taken effect, if the cell has that it was a part of.
+     * A client operation that was applied in a cell, and takes effect if that cell is committed.
      *
-     * @param name the first version of its {@link Origin}
-     * @param isWhole whether the value is all that it has answered; of a large one only that it was done is known
-     * @param value that it has answered, or null for none
+     * @param name the operation's id, which is the version of its {@link Origin}
+     * @param hasFullResult whether {@code value} is the complete result; large results are not stored
+     * @param value the operation's result, or null if there is none
      */
-    record Done(Version name, boolean isWhole, byte @Nullable [] value) {}
+    record AppliedOperation(Version name, boolean hasFullResult, byte @Nullable [] value) {}
 
-    /** Larger values are not kept with a {@link Done}. */
-    int MAX_ANSWER_BYTES = 256;
+    /** Maximum size of a result stored in a {@link AppliedOperation}. */
+    int MAX_RESULT_BYTES = 256;
 
-    /** In one {@link Promised}. */
+    /** Maximum number of links in one message. */
     int MAX_LINKS = 256;
 
-    /** It was not done. */
+    /** Reports that the replica rejected the request. */
     record Refused(long id, long epoch, Failure failure) implements PeerReply {}
 }

@@ -9,10 +9,10 @@ import io.murmur.protocol.Origin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Request of a coordinator to an owner, and, in a sloppy quorum, to a fallback node. */
+/** A request from a coordinator to a replica or, in a sloppy quorum, to a fallback node. */
 public sealed interface PeerRequest extends PeerMessage, Message.Request {
 
-    /** The key, which says whose request it is. */
+    /** Returns the key, which determines the shard that handles the request. */
     Key key();
 
     @Override
@@ -21,9 +21,10 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
     }
 
     /**
-     * Write this cell to that key and answer when it is durable: a put, a delete or a read repair, all alike.
+     * Writes a cell and replies when it is durable. Used for puts, deletes and read repair.
      *
-     * @param origin of the put or delete, whatever version the cell has by now; null for what brings an owner a cell that others have
+     * @param origin identifies the client's put or delete even after restamping; null if the cell is copied from
+     *     another replica
      */
     record Write(
             long id,
@@ -33,44 +34,45 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
             Cell cell,
             @Nullable Origin origin) implements PeerRequest {
 
-        /** Of what others have. */
+        /** Creates a write that copies a cell from another replica. */
         public Write(long id, long epoch, long deadlineNanos, Key key, Cell cell) {
             this(id, epoch, deadlineNanos, key, cell, null);
         }
     }
 
     /**
-     * Keep this cell for an owner that is away, hand it over when it is back, and answer when that is durable (Dynamo, section 4.6). Asked
-     * of a member that is no owner of the key.
+     * Asks a fallback node to store a cell durably for an unreachable replica, and to deliver it when the replica
+     * recovers (Dynamo, section 4.6).
      *
-     * @param target the owner
+     * @param target the unreachable replica
      */
     record Hint(long id, long epoch, long deadlineNanos, NodeId target, Key key, Cell cell) implements PeerRequest {}
 
-    /** Answer with the cell. */
-    record Read(long id, long epoch, long deadlineNanos, Key key, boolean isUse) implements PeerRequest {
+    /** Reads a key's cell. */
+    record Read(long id, long epoch, long deadlineNanos, Key key, boolean countsAsAccess) implements PeerRequest {
 
-        /** One that {@linkplain ClientRequest.GetAll#isUse is a use}. */
+        /** Creates a read that {@linkplain ClientRequest.GetAll#countsAsAccess counts as an access}. */
         public Read(long id, long epoch, long deadlineNanos, Key key) {
             this(id, epoch, deadlineNanos, key, true);
         }
     }
 
-    /** Answer with the cell's digest (Cassandra's digest read): the cell itself is coming from another owner. */
-    record ReadDigest(long id, long epoch, long deadlineNanos, Key key, boolean isUse) implements PeerRequest {
+    /** Reads only a cell's digest, while another replica supplies the cell (Cassandra's digest read). */
+    record ReadDigest(long id, long epoch, long deadlineNanos, Key key, boolean countsAsAccess) implements PeerRequest {
 
-        /** One that {@linkplain ClientRequest.GetAll#isUse is a use}. */
+        /** Creates a read that {@linkplain ClientRequest.GetAll#countsAsAccess counts as an access}. */
         public ReadDigest(long id, long epoch, long deadlineNanos, Key key) {
             this(id, epoch, deadlineNanos, key, true);
         }
     }
 
     /**
-     * Promise, durably, to accept no cell of a lesser ballot, and answer with the cell held then (CASPaxos, first phase). A ballot is the
-     * version of the cell that is to be written.
+     * CASPaxos phase 1: asks the replica to promise durably to reject lower ballots, and to return its current cell.
+     * The ballot is the version of the cell to be written.
      *
-     * @param since which cells of versions above this were made of which is wanted as well; null for none
-     * @param operations of which is wanted whether the cell held is a result of them; at most {@link #MAX_OPERATIONS}
+     * @param since also requests the lineage of cells newer than this version; null for no lineage
+     * @param operations retried operations for which the replica reports whether they were applied; at most
+     *     {@link #MAX_OPERATIONS}
      */
     record Prepare(
             long id,
@@ -82,22 +84,21 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
             List<Origin> operations)
             implements PeerRequest {
 
-        /** Without a question for operations. */
+        /** Creates a Prepare that queries no retried operations. */
         public Prepare(long id, long epoch, long deadlineNanos, Key key, Version ballot, @Nullable Version since) {
             this(id, epoch, deadlineNanos, key, ballot, since, List.of());
         }
     }
 
-    /** In one {@link Prepare}, and in one cell. */
+    /** Maximum number of operations queried by one {@link Prepare} or applied in one cell. */
     int MAX_OPERATIONS = 1024;
 
     /**
-     * Write this cell to that key unless a greater ballot than its version has been promised, and answer when it is durable (CASPaxos, second
-     * phase).
+     * CASPaxos phase 2: writes a cell durably, unless a ballot higher than its version has been promised.
      *
-     * @param links which cell it was made of, and which that was made of, if not all may know; the latest first, one at least and at most {@link
-     *     PeerReply#MAX_LINKS}
-     * @param next a greater ballot that is to be promised with it, so that the next cell needs no first phase; null for none
+     * @param links the cell's lineage as far as some replicas may lack it, newest first; 1 to
+     *     {@link PeerReply#MAX_LINKS} entries
+     * @param next a higher ballot to promise at the same time, so that the next operation can skip phase 1; may be null
      */
     record Accept(
             long id,

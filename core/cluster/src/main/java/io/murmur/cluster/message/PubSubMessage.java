@@ -10,7 +10,7 @@ import java.util.List;
  */
 public sealed interface PubSubMessage extends PeerMessage {
 
-    /** Shared by all messages from the sender, so that a short one does not overtake a long one. */
+    /** Shared by all messages of the stream, so that a small message cannot overtake a large one. */
     List<Key> ORDERING_KEYS = List.of(Key.of("publications", ""));
 
     /**

@@ -4,13 +4,13 @@ import io.murmur.model.Limits;
 import java.util.Arrays;
 
 /**
- * A pub/sub message or keyspace notification. It travels between nodes in a {@link PubSubMessage.Data}.
+ * A pub/sub message or keyspace notification. It is sent between nodes in a {@link PubSubMessage.Data}.
  *
- * @param cache that its listeners are in, when it is about a key; empty when it is for all
- * @param source the cache of that key, which a subscriber must be allowed to read; empty if {@code cache} is
- * @param isSharded whether it was published by SPUBLISH, which has channels of its own
- * @param channel not to be changed
- * @param content not to be changed
+ * @param cache the cache of a keyspace notification, or empty for a message to subscribers of all caches
+ * @param source the cache that stores the key, which a subscriber must be allowed to read; empty if {@code cache} is
+ * @param isSharded whether it was published by SPUBLISH, which has a separate channel namespace
+ * @param channel the channel name; must not be modified
+ * @param content the payload; must not be modified
  */
 public record Publication(String cache, String source, boolean isSharded, byte[] channel, byte[] content) {
 
@@ -19,7 +19,7 @@ public record Publication(String cache, String source, boolean isSharded, byte[]
 
     private static final int OVERHEAD_BYTES = 128;
 
-    /** For all. */
+    /** Creates a message for subscribers of all caches. */
     public Publication(boolean isSharded, byte[] channel, byte[] content) {
         this("", "", isSharded, channel, content);
     }
@@ -29,7 +29,10 @@ public record Publication(String cache, String source, boolean isSharded, byte[]
         return channel.length > MAX_CHANNEL_BYTES || content.length > Limits.VALUE_CEILING_BYTES;
     }
 
-    /** Returns the approximate size in memory, in bytes. It defines the offsets of a stream, so all nodes must compute the same. */
+    /**
+     * Returns the approximate size in memory, in bytes. It defines the offsets of a stream, so all nodes must compute
+     * the same.
+     */
     public long size() {
         return (long) OVERHEAD_BYTES + channel.length + content.length;
     }

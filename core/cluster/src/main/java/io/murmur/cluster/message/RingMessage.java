@@ -5,19 +5,19 @@ import io.murmur.model.ring.RingChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Message by which nodes agree on rings and tell each other of them. The ring of each epoch is one decision of Paxos among the voters of the ring before
- * it; rings that are decided travel freely.
+ * A message with which nodes agree on rings and distribute them. Each epoch's ring is decided by one Paxos instance
+ * among the voters of the previous ring. Any node may forward a decided ring.
  */
 public sealed interface RingMessage extends PeerMessage {
 
-    /** Phase 1a: will you hear of no ballot below this for the ring of that epoch? */
+    /** Phase 1a: asks a voter to reject lower ballots for this epoch. */
     record Prepare(long id, long epoch, Ballot ballot) implements RingMessage {}
 
     /**
-     * Phase 1b: durably so.
+     * Phase 1b: confirms that the promise is durable.
      *
-     * @param acceptedIn the greatest ballot in which this voter has accepted a ring, null when none
-     * @param accepted that ring
+     * @param acceptedIn the highest ballot in which the voter has accepted a ring, or null
+     * @param accepted the ring accepted in that ballot, or null
      */
     record Promise(
             long id,
@@ -27,37 +27,43 @@ public sealed interface RingMessage extends PeerMessage {
             @Nullable Ring accepted) implements RingMessage {
         public Promise {
             if ((acceptedIn == null) != (accepted == null)) {
-                throw new IllegalArgumentException("an accepted ring has a ballot, and no other has");
+                throw new IllegalArgumentException("accepted ring and ballot must both be set or both be null");
             }
         }
     }
 
-    /** Phase 2a: accept this ring; its epoch says which decision this is. */
+    /** Phase 2a: proposes a ring. Its epoch identifies the Paxos instance. */
     record Accept(long id, Ballot ballot, Ring ring) implements RingMessage {}
 
-    /** Phase 2b: durably accepted. */
+    /** Phase 2b: confirms that the voter has durably accepted the ring. */
     record Accepted(long id, long epoch, Ballot ballot) implements RingMessage {}
 
-    /** To a Prepare or an Accept: a greater ballot has been promised. */
-    record Outbid(long id, long epoch, Ballot promised) implements RingMessage {}
+    /** Rejects a Prepare or Accept because the voter has promised a higher ballot. */
+    record Preempted(long id, long epoch, Ballot promised) implements RingMessage {}
 
-    /** To a Prepare or an Accept: this voter's ring is too old to know whether it may vote; tell it the ring before. */
+    /**
+     * Rejects a Prepare or Accept because the receiver's ring is too old to show whether it is a voter. The proposer
+     * must send it the previous ring.
+     */
     record Behind(long id, long epoch) implements RingMessage {}
 
-    /** Asks for the ring, when it is newer than this epoch. */
-    record AskRing(long id, long epoch) implements RingMessage {}
+    /** Requests the receiver's ring if it is newer than {@code epoch}. */
+    record FetchRing(long id, long epoch) implements RingMessage {}
 
-    /** A ring that has been decided; the answer to an AskRing, a Prepare or an Accept of an older epoch, or news. */
+    /**
+     * Carries a decided ring. Sent as an announcement, or in reply to an {@link FetchRing} or an outdated Prepare or
+     * Accept.
+     */
     record Decided(long id, Ring ring) implements RingMessage {}
 
-    /** Asks any member to have the ring changed. */
+    /** Asks a member to propose a ring change. */
     record Change(long id, RingChange change) implements RingMessage {}
 
     /**
-     * What became of a Change.
+     * The reply to a {@link Change}.
      *
-     * @param epoch the ring in which it has begun, or been done when it moved nothing; 0 when refused
-     * @param refusal why it was refused, or null
+     * @param epoch the epoch in which the change started (or completed, if it moved no data), or 0 if it was rejected
+     * @param rejection the reason for the rejection, or null
      */
-    record ChangeAnswered(long id, long epoch, @Nullable String refusal) implements RingMessage {}
+    record ChangeReply(long id, long epoch, @Nullable String rejection) implements RingMessage {}
 }

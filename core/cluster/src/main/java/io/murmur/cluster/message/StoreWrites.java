@@ -5,12 +5,13 @@ import io.murmur.protocol.Message;
 import java.util.List;
 
 /**
- * Request that carries many {@link PeerRequest.Write}s. Those that the owner holds as they were sent are answered together, by one {@link WritesStored} or by several. Any other
- * gets its usual reply.
+ * A batch of {@link PeerRequest.Write} requests. Writes that the replica stores without conflict are acknowledged in
+ * one or more {@link WritesStored} replies. The others get individual replies.
  *
- * @param epoch of the sender's ring
- * @param deadlineNanos the last of its writes' deadlines
- * @param writes at most {@link PeerCalls#MAX_PARTS}, whose ids are {@linkplain PeerCalls#partId parts} of this one
+ * @param epoch the epoch of the sender's ring
+ * @param deadlineNanos the latest deadline among the writes
+ * @param writes at most {@link PeerCalls#MAX_PARTS} writes, with {@linkplain PeerCalls#partId part ids} derived from
+ *     {@code id}
  */
 public record StoreWrites(long id, long epoch, long deadlineNanos, List<PeerRequest.Write> writes)
         implements PeerMessage, Message.Request {

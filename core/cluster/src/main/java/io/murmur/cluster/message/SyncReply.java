@@ -11,66 +11,75 @@ import io.murmur.protocol.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reply of an owner to a {@link SyncRequest}. */
+/** A replica's reply to a {@link SyncRequest}. */
 public sealed interface SyncReply extends PeerMessage, Message.Reply {
 
-    /** To Page and Cells, in key order. {@code more}: there may be further entries behind the last, of which there is one then. */
+    /**
+     * The reply to Page and Cells requests, in key order. If {@code more} is true, the list is not empty and further
+     * entries may follow.
+     */
     record Entries(long id, long epoch, List<Entry> entries, boolean more) implements SyncReply {}
 
     /**
-     * To SlotDigests: one for each slot of the partition, in order.
+     * The digest of each slot of the requested partition, in slot order.
      *
-     * @param purgeBoundaryMillis the least purge boundary of these slots
-     * @param timestamp no ballot promised here so far has a greater one ({@link io.murmur.cluster.Promises})
+     * @param purgeBoundaryMillis the lowest purge boundary of these slots
+     * @param timestamp an upper bound on the ballots that the replica has promised
+     *     ({@link io.murmur.cluster.PaxosPromises})
      */
-    record SlotDigestsAre(long id, long epoch, long purgeBoundaryMillis, long timestamp, List<SlotDigest> digests)
+    record SlotDigestsReply(long id, long epoch, long purgeBoundaryMillis, long timestamp, List<SlotDigest> digests)
             implements SyncReply {}
 
-    /** To LeafDigests: one for each leaf of the slot, in order. */
-    record LeafDigestsAre(long id, long epoch, List<SlotDigest> digests) implements SyncReply {}
+    /** The digest of each leaf of the requested slot, in leaf order. */
+    record LeafDigestsReply(long id, long epoch, List<SlotDigest> digests) implements SyncReply {}
 
     /**
-     * To Roots: the partitions that have the same root here, and those that have another. What is in neither is another shard's here, and to
-     * be asked again without the others.
+     * Lists the partitions whose Merkle roots match and those whose roots differ. Unlisted partitions belong to another
+     * shard of the replica and must be requested separately.
      */
-    record RootsAre(long id, long epoch, List<Integer> equal, List<Integer> different) implements SyncReply {}
+    record RootsReply(long id, long epoch, List<Integer> equal, List<Integer> different) implements SyncReply {}
 
-    /** To Push: all are held durably, or greater ones. */
-    record Taken(long id, long epoch) implements SyncReply {}
+    /** Acknowledges a Push: all cells, or newer ones, are durable. */
+    record PushAck(long id, long epoch) implements SyncReply {}
 
-    /** To Purge: of which partitions it was heard. What is missing is another shard's here, and to be told again without the others. */
+    /**
+     * Acknowledges a Purge for the listed partitions. Unlisted partitions belong to another shard of the replica and
+     * must be sent separately.
+     */
     record Purged(long id, long epoch, List<Integer> partitions) implements SyncReply {}
 
-    /** To SlotVersions, in key order; {@code more} as in {@link Entries}. */
-    record SlotVersionsAre(long id, long epoch, List<KeyDigest> keys, boolean more) implements SyncReply {}
+    /** The keys and digests of the requested leaves, in key order. See {@link Entries} for {@code more}. */
+    record SlotVersionsReply(long id, long epoch, List<KeyDigest> keys, boolean more) implements SyncReply {}
 
     /**
-     * To Heads, in key order; {@code more} as in {@link Entries}.
+     * The metadata of the requested keys, in key order. See {@link Entries} for {@code more}.
      *
-     * @param cleared up to which version the cache has been cleared there, which also hides what other owners hold; null when it never was
+     * @param cleared the version of the replica's clear mark, which also hides cells of other replicas; null if the
+     *     cache was never cleared
      */
-    record HeadsAre(long id, long epoch, @Nullable Version cleared, List<Head> heads, boolean more)
+    record HeadsReply(long id, long epoch, @Nullable Version cleared, List<Head> heads, boolean more)
             implements SyncReply {}
 
-    /** Not now, or not by this owner. */
+    /** Reports that the replica rejected the request. */
     record Refused(long id, long epoch, Failure failure) implements SyncReply {}
 
     /**
-     * What a slot or a leaf holds, in three sums over its entries, so that the digest of a union, or of what is there after a write, comes by
-     * adding and subtracting.
+     * Summarizes a slot or leaf as three sums over its entries, so that digests can be combined and updated
+     * incrementally.
      *
-     * @param sum of a 64-bit hash of each key and its cell's fingerprint; it wraps around
-     * @param entries how many there are, tombstones and expired ones included
-     * @param bytes about what it takes to send them all: for weighing, not for comparing
+     * @param sum the wrapping sum of a 64-bit hash of each key and its cell's digest
+     * @param entries the number of entries, including tombstones and expired values
+     * @param bytes the approximate transfer size; used for cost estimates, not for comparison
      */
     record SlotDigest(long sum, long entries, long bytes) {
         public static final SlotDigest EMPTY = new SlotDigest(0, 0, 0);
     }
 
     /**
-     * A key, and its cell without its value.
+     * A key and its cell's metadata, without the value.
      *
-     * @param liveUntilMillis when a value {@linkplain io.murmur.model.Cell.Live#expiresAtMillis expires}; 0 of a tombstone
+     * @param liveUntilMillis the value's {@linkplain io.murmur.model.Cell.Live#expiresAtMillis expiry time}, or 0 for a
+     *     tombstone
      * @param isLocked whether the cell is a transaction's lock, which does not show whether the key has a value
      */
     record Head(Key key, Version version, long liveUntilMillis, boolean isLocked) {
@@ -83,7 +92,10 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
             return new Head(entry.key(), entry.cell().version(), 0, false);
         }
 
-        /** Returns whether it was written, or has expired, at this moment or later, as of now. A {@linkplain Cell#ghostExpiry ghost} counts as the value that it stands for. */
+        /**
+         * Returns whether the key was written or has expired since {@code sinceMillis}, inclusive. A
+         * {@linkplain Cell#ghostExpiry ghost entry} uses the write time of the evicted value.
+         */
         public boolean isChangedSince(long sinceMillis, long nowMillis) {
             return (liveUntilMillis < 0 ? -liveUntilMillis : version.wallMillis()) >= sinceMillis
                     || (liveUntilMillis >= sinceMillis && liveUntilMillis <= nowMillis);

@@ -8,34 +8,39 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Request to an owner of a partition, made in order that both become equal. Served only by an owner that sees the partition as the asker
- * does ({@link #epoch}: since when it is as it is), and only once every write it had accepted before has been done.
+ * A request to a replica of a partition, used for repair, streaming and key listing. The replica serves it only if it
+ * agrees with the sender on the {@link #epoch} in which the partition's owners last changed, and only after its earlier
+ * writes have completed.
  *
- * <p>{@code leastReplicas} leaves out the keys of caches with fewer replicas than that: not every owner of a partition is one for these.
+ * <p>{@code leastReplicas} excludes caches with a lower replication factor, because not every owner of the partition
+ * stores them.
  */
 public sealed interface SyncRequest extends PeerMessage, Message.Request {
 
-    /** Partitions in one {@link Roots} or {@link Purge}. */
+    /** Maximum number of partitions in one {@link Roots} or {@link Purge} request. */
     int MAX_PARTITIONS = 256;
 
-    /** Entries in one {@link Push}. */
+    /** Maximum number of entries in one {@link Push}. */
     int MAX_PUSHED = 1 << 12;
 
-    /** Keys in the answer to one {@link Heads}. */
+    /** Maximum number of keys in the reply to one {@link Heads} request. */
     int MAX_HEADS = ClientRequest.MAX_LISTED_KEYS;
 
-    /** A slot has no more leaves than two to this. */
+    /** Base-2 logarithm of the maximum number of Merkle leaves per slot. */
     int MAX_LEAF_BITS = 12;
 
     int partition();
 
-    /** The next entries of the slots {@code firstSlot..lastSlot} in key order, tombstones and expired ones included. */
+    /**
+     * Requests the next entries of the slots {@code firstSlot..lastSlot} in key order, including tombstones and expired
+     * values.
+     */
     record Page(
             long id,
             long epoch,
             long deadlineNanos,
             int partition,
-            int leastReplicas,
+            int minReplicas,
             int firstSlot,
             int lastSlot,
             @Nullable Key after,
@@ -43,11 +48,13 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             implements SyncRequest {}
 
     /**
-     * Compares the roots of the hash trees of many partitions. By the ring's own {@link #epoch}, since they have none in common otherwise.
+     * Compares the Merkle roots of several partitions. {@link #epoch} is the ring's epoch, because the partitions'
+     * epochs may differ.
      *
-     * @param roots the asker's, at least one and at most {@link #MAX_PARTITIONS}; the first says whose request it is
+     * @param roots the sender's roots, 1 to {@link #MAX_PARTITIONS}; the first determines the shard that handles the
+     *     request
      */
-    record Roots(long id, long epoch, long deadlineNanos, int leastReplicas, List<Root> roots) implements SyncRequest {
+    record Roots(long id, long epoch, long deadlineNanos, int minReplicas, List<Root> roots) implements SyncRequest {
         public Roots {
             checkCount(roots.size(), MAX_PARTITIONS);
         }
@@ -58,35 +65,34 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
         }
     }
 
-    /** The root of a partition's hash tree: the sum of its slots' digests. */
+    /** The root of a partition's Merkle tree: the sum of its slot digests. */
     record Root(int partition, long sum, long entries) {}
 
-    /** A digest over all entries of each slot of the partition. */
-    record SlotDigests(long id, long epoch, long deadlineNanos, int partition, int leastReplicas)
+    /** Requests the digest of each slot of a partition. */
+    record SlotDigests(long id, long epoch, long deadlineNanos, int partition, int minReplicas)
             implements SyncRequest {}
 
-    /** A digest over the entries of each leaf of a slot, of which there are two to {@code leafBits}. */
-    record LeafDigests(
-            long id, long epoch, long deadlineNanos, int partition, int leastReplicas, int slot, int leafBits)
+    /** Requests the digests of a slot's {@code 2^leafBits} leaves. */
+    record LeafDigests(long id, long epoch, long deadlineNanos, int partition, int minReplicas, int slot, int leafBits)
             implements SyncRequest {}
 
-    /** The keys of some leaves of a slot behind one, with their cells' digests. */
+    /** Requests the keys and cell digests in the given leaves of a slot, starting after the key {@code after}. */
     record SlotVersions(
             long id,
             long epoch,
             long deadlineNanos,
             int partition,
-            int leastReplicas,
+            int minReplicas,
             int slot,
             int leafBits,
             List<Integer> leaves,
             @Nullable Key after)
             implements SyncRequest {}
 
-    /** The cells of these keys, which are in key order. At most {@link ClientRequest#MAX_BATCH}. */
+    /** Requests the cells of at most {@link ClientRequest#MAX_BATCH} keys, which must be sorted. */
     record Cells(long id, long epoch, long deadlineNanos, int partition, List<Key> keys) implements SyncRequest {}
 
-    /** Write these cells, and answer when they are durable. */
+    /** Writes cells to the replica, which replies when they are durable. */
     record Push(long id, long epoch, long deadlineNanos, int partition, List<Entry> entries) implements SyncRequest {
         public Push {
             checkCount(entries.size(), MAX_PUSHED);
@@ -94,11 +100,13 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
     }
 
     /**
-     * A round among all owners of these partitions has been completed: raise their purge boundaries ({@link io.murmur.cluster.PurgeBoundaries}), and
-     * answer when they are durable. By the ring's own {@link #epoch}.
+     * Durably raises the {@linkplain io.murmur.cluster.PurgeBoundaries purge boundaries} of partitions after a repair
+     * among all their owners. {@link #epoch} is the ring's epoch.
      *
-     * @param purgeBoundaryMillis the round had begun, and every hint for it been handed over or dropped, when this was past
-     * @param partitions at least one and at most {@link #MAX_PARTITIONS}; the first says whose request it is
+     * @param purgeBoundaryMillis a time before the repair started, such that all older hints had been delivered or
+     *     dropped
+     * @param partitions 1 to {@link #MAX_PARTITIONS} partitions; the first determines the shard that handles the
+     *     request
      */
     record Purge(long id, long epoch, long deadlineNanos, long purgeBoundaryMillis, List<Integer> partitions)
             implements SyncRequest {
@@ -113,11 +121,12 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
     }
 
     /**
-     * The next keys of a cache in the slots {@code firstSlot..lastSlot}, in key order, with what their cells are without their values;
-     * tombstones and expired ones included. Asked by a coordinator that lists a cache's keys.
+     * Lists the next keys of a cache in the slots {@code firstSlot..lastSlot} in key order, with metadata but without
+     * values. Includes tombstones and expired values.
      *
-     * @param most keys, at least one
-     * @param changedSinceMillis only those that were written or have expired since then, in milliseconds since the Unix epoch; 0 for all
+     * @param limit the maximum number of keys, at least 1
+     * @param changedSinceMillis selects keys written or expired since this time, in milliseconds since the Unix epoch;
+     *     0 selects all keys
      */
     record Heads(
             long id,
@@ -128,17 +137,17 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             int firstSlot,
             int lastSlot,
             @Nullable Key after,
-            int most,
+            int limit,
             long changedSinceMillis)
             implements SyncRequest {
         public Heads {
-            checkCount(most, MAX_HEADS);
+            checkCount(limit, MAX_HEADS);
         }
     }
 
-    private static void checkCount(int count, int most) {
-        if (count < 1 || count > most) {
-            throw new IllegalArgumentException("must be 1 to " + most + ": " + count);
+    private static void checkCount(int count, int limit) {
+        if (count < 1 || count > limit) {
+            throw new IllegalArgumentException("count must be 1 to " + limit + ": " + count);
         }
     }
 }

@@ -6,32 +6,34 @@ import io.murmur.model.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Message by which a node whose clients keep values, or follow a cache, learns from the owners that those have changed. */
+/**
+ * A message with which replicas report changed keys to a node that serves client-side caches or change-feed consumers.
+ */
 public sealed interface TrackingMessage extends PeerMessage {
 
     /**
-     * Asks an owner to report each change to a key of these caches, for some seconds from now on.
+     * Subscribes to a replica's changes to the given caches for the next few seconds.
      *
-     * @param id of what the sender tracks: another one when that has changed
-     * @param caches their names, at most {@link #MAX_CACHES}
-     * @param isForFollowers whether it is to report as well what it holds of each key, and which values have expired
-     * @param question number of this message among its sender's, from 1
+     * @param id identifies the subscription; changes whenever the subscription does
+     * @param caches at most {@link #MAX_CACHES} cache names
+     * @param isForChangeFeed whether reports must also include stored cells and expired keys, for change-feed consumers
+     * @param sequence the sender's sequence number for this message, starting at 1
      */
-    record Track(long id, List<String> caches, boolean isForFollowers, long question) implements TrackingMessage {}
+    record Track(long id, List<String> caches, boolean isForChangeFeed, long sequence) implements TrackingMessage {}
 
-    /** In one {@link Track}. */
+    /** Maximum number of caches in one {@link Track}. */
     int MAX_CACHES = 1 << 12;
 
     /**
-     * Reports what has changed in one shard of an owner. It answers a {@link Track} as well, also when there is nothing to report.
+     * Reports the changes in one shard of a replica. Also acknowledges a {@link Track}, even if nothing has changed.
      *
-     * @param id of the {@link Track} by which it goes
-     * @param stream of reports to which it belongs: what was changed between two of them nobody has reported
-     * @param shard which of them it is, from 0
-     * @param shards how many the owner has
-     * @param number of this report in its stream, from 0: when one is missing, it was lost
-     * @param changes at most {@link #MAX_CHANGES}
-     * @param expired keys whose values have expired, at most as many; of each key one owner reports it
+     * @param id the id of the subscription
+     * @param stream identifies the stream of reports; changes between two streams are not reported
+     * @param shard the index of the reporting shard
+     * @param shards the replica's number of shards
+     * @param number the sequence number within the stream, starting at 0; a gap indicates a lost report
+     * @param changes at most {@link #MAX_CHANGES} changes
+     * @param expired at most {@link #MAX_CHANGES} expired keys; only one replica reports each key
      */
     record Changes(
             long id,
@@ -53,39 +55,42 @@ public sealed interface TrackingMessage extends PeerMessage {
         }
     }
 
-    /** In one {@link Changes}. */
+    /** Maximum number of changes in one report. */
     int MAX_CHANGES = 1 << 10;
 
     /**
-     * Moment at which a report was made: the owner held then what it had last reported to hold of each key.
+     * The point at which a report was created. At that point, the replica still stored the last cell that it had
+     * reported for each key.
      *
-     * @param question the greatest number of a {@link Track} that had come
-     * @param epoch of the owner's ring
-     * @param doubted slots in which that may not be so of what was reported until now, as after a clear; at most {@link #MAX_CHANGES}
+     * @param sequence the highest {@link Track} sequence number received
+     * @param epoch the epoch of the replica's ring
+     * @param staleSlots slots whose earlier reports may be stale, for example after a clear; at most
+     *     {@link #MAX_CHANGES} ranges
      */
-    record AsOf(long question, long epoch, List<SlotRange> doubted) {}
+    record AsOf(long sequence, long epoch, List<SlotRange> staleSlots) {}
 
-    /** Slots {@code first..last}. */
+    /** An inclusive range of slots. */
     record SlotRange(int first, int last) {}
 
     /**
-     * Key, and the version of a cell that an owner has taken.
+     * A key and the version of the cell that a replica has stored for it.
      *
-     * @param held null unless a follower is told, and a read would be answered with just this cell
+     * @param stored the stored cell; null unless the report is for a change feed and a read would return exactly this
+     *     cell
      */
-    record Change(Key key, Version version, @Nullable Held held) {
+    record Change(Key key, Version version, @Nullable StoredCell stored) {
 
-        /** One that does not say what is held. */
+        /** Creates a change without the stored cell. */
         public Change(Key key, Version version) {
             this(key, version, null);
         }
     }
 
     /**
-     * Cell that an owner holds.
+     * Describes the cell that a replica stores.
      *
-     * @param checksum as its {@link io.murmur.model.Digest} has it
-     * @param cell itself from one of the owners; null from the others
+     * @param checksum the checksum of its {@link io.murmur.model.Digest}
+     * @param cell the cell, which only one replica sends; null from the others
      */
-    record Held(int checksum, @Nullable Cell cell) {}
+    record StoredCell(int checksum, @Nullable Cell cell) {}
 }

@@ -3,13 +3,14 @@ package io.murmur.cluster.message;
 import io.murmur.protocol.Message;
 
 /**
- * Reply to {@link StoreWrites} that stands for many {@link PeerReply.WriteReply}s, none of which names a greater version.
+ * Acknowledges several writes of a {@link StoreWrites} batch. Equivalent to one {@link PeerReply.WriteReply} without a
+ * superseding version for each.
  *
- * @param stored a bit for each of those writes, by the {@linkplain PeerCalls#partOf part} that its id is
+ * @param stored a bit mask of the acknowledged writes, indexed by {@linkplain PeerCalls#partOf part}
  */
 public record WritesStored(long id, long epoch, long stored) implements PeerMessage, Message.Reply {
 
-    /** Returns the reply that the bit of a part stands for. */
+    /** Returns the equivalent individual reply for one write of the batch. */
     public PeerReply.WriteReply replyTo(int part) {
         return new PeerReply.WriteReply(PeerCalls.partId(id, part), epoch, null);
     }

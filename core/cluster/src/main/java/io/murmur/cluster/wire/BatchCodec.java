@@ -13,7 +13,7 @@ import io.murmur.protocol.wire.HeaderCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 
-/** Codec of many reads or many writes in one message, and of the replies. */
+/** Encodes and decodes batched reads and writes, and their replies. */
 final class BatchCodec {
 
     private static final int COMPARE = 36;
@@ -34,14 +34,14 @@ final class BatchCodec {
             out.writeLong(read.id());
             out.writeVarint(read.epoch());
             CellCodec.writeKey(out, read.key());
-            FieldCodec.writeBoolean(out, read.isUse());
+            FieldCodec.writeBoolean(out, read.countsAsAccess());
             CellCodec.writeDigest(out, read.expected());
         }
     }
 
     static void write(WireWriter out, DigestsCompared reply) {
         HeaderCodec.writeReply(out, COMPARED, reply);
-        out.writeLong(reply.same());
+        out.writeLong(reply.matching());
         out.writeLong(reply.others());
     }
 

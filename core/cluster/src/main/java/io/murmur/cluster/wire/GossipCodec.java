@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
-/** Gossip in bytes; and how many they will be, for those who fill messages up to a bound. */
+/** Encodes and decodes gossip messages, and computes their sizes so that senders can stay within a size limit. */
 public final class GossipCodec {
 
     static final int SYN = 60;
@@ -46,24 +46,24 @@ public final class GossipCodec {
 
     static void write(WireWriter out, GossipMessage message) {
         if (message instanceof GossipMessage.Syn m) {
-            writeHead(out, SYN, m);
+            writeHeader(out, SYN, m);
             writeDigests(out, m.digests());
         } else if (message instanceof GossipMessage.Ack m) {
-            writeHead(out, ACK, m);
+            writeHeader(out, ACK, m);
             writeDigests(out, m.digests());
             writeNodes(out, m.requests());
             writeStates(out, m.states());
         } else if (message instanceof GossipMessage.Ack2 m) {
-            writeHead(out, ACK2, m);
+            writeHeader(out, ACK2, m);
             writeNodes(out, m.requests());
             writeStates(out, m.states());
         } else if (message instanceof GossipMessage.Ping m) {
-            writeHead(out, PING, m);
+            writeHeader(out, PING, m);
         } else if (message instanceof GossipMessage.PingRequest m) {
-            writeHead(out, PING_REQUEST, m);
+            writeHeader(out, PING_REQUEST, m);
             CellCodec.writeNode(out, m.target());
         } else if (message instanceof GossipMessage.Pong m) {
-            writeHead(out, PONG, m);
+            writeHeader(out, PONG, m);
             writeDigest(out, m.digest());
         } else {
             throw new IllegalStateException("unexpected: " + message);
@@ -80,14 +80,14 @@ public final class GossipCodec {
                 case PING -> new GossipMessage.Ping(id);
                 case PING_REQUEST -> new GossipMessage.PingRequest(id, CellCodec.readNode(in));
                 case PONG -> new GossipMessage.Pong(id, readDigest(in));
-                default -> throw new MalformedException("not gossip: " + type);
+                default -> throw new MalformedException("unknown gossip message type: " + type);
             };
         } catch (IllegalArgumentException e) {
-            throw new MalformedException("not gossip: " + e.getMessage());
+            throw new MalformedException("invalid gossip message: " + e.getMessage());
         }
     }
 
-    /** How many bytes the message's whole frame has. */
+    /** Returns the size of a message's frame in bytes, including the header. */
     public static int frameBytes(GossipMessage message) {
         return MessageCodec.HEADER_BYTES + 1 + Long.BYTES + bodyBytes(message);
     }
@@ -110,7 +110,7 @@ public final class GossipCodec {
         return message instanceof GossipMessage.PingRequest ? NODE_BYTES : 0;
     }
 
-    /** How many bytes a digest takes within a message. */
+    /** Returns the encoded size of a digest in bytes. */
     public static int digestBytes(EndpointDigest digest) {
         return NODE_BYTES
                 + varintBytes(digest.generation())
@@ -119,12 +119,12 @@ public final class GossipCodec {
                 + varintBytes(digest.ringEpoch());
     }
 
-    /** How many bytes a request for a node's state takes within a message. */
+    /** Returns the encoded size of a request for one node's state, in bytes. */
     public static int requestBytes() {
         return NODE_BYTES;
     }
 
-    /** How many bytes a state takes within a message. */
+    /** Returns the encoded size of a node's state in bytes. */
     public static int stateBytes(EndpointState state) {
         EndpointAttributes attributes = state.attributes();
         Member member = attributes.member();
@@ -143,7 +143,7 @@ public final class GossipCodec {
                 + varintBytes(attributes.protocol());
     }
 
-    private static void writeHead(WireWriter out, int type, GossipMessage message) {
+    private static void writeHeader(WireWriter out, int type, GossipMessage message) {
         out.writeByte(type);
         out.writeLong(message.id());
     }
@@ -255,19 +255,19 @@ public final class GossipCodec {
                 + varintBytes(load.partitionsCaughtUp());
     }
 
-    private static <T> List<T> readList(WireReader in, int leastBytes, Function<WireReader, T> one) {
-        int count = in.readCount(Math.min(GossipMessage.MAX_ENTRIES, in.remaining() / leastBytes));
+    private static <T> List<T> readList(WireReader in, int minElementBytes, Function<WireReader, T> elementReader) {
+        int count = in.readCount(Math.min(GossipMessage.MAX_ENTRIES, in.remaining() / minElementBytes));
         List<T> list = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            list.add(one.apply(in));
+            list.add(elementReader.apply(in));
         }
         return list;
     }
 
     private static <T> int listBytes(List<T> list, ToIntFunction<T> bytes) {
         int sum = varintBytes(list.size());
-        for (T one : list) {
-            sum += bytes.applyAsInt(one);
+        for (T element : list) {
+            sum += bytes.applyAsInt(element);
         }
         return sum;
     }

@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * List of changes in the bytes that a report has them in. Each is packed while it is still in the processor's cache; its objects would be spread all over the heap by the time the report leaves. Changes
- * can only be added at the end. For one thread at a time.
+ * An append-only list of changes stored in wire format. Each change is encoded while it is still in the CPU cache,
+ * which avoids cache misses when the report is sent. Not thread-safe.
  */
 public final class PackedChanges extends AbstractList<Change> {
 
@@ -38,7 +38,7 @@ public final class PackedChanges extends AbstractList<Change> {
         return size;
     }
 
-    /** Returns how many bytes they take in a message. */
+    /** Returns the encoded size of all changes in bytes. */
     public int bytes() {
         return packed.size();
     }

@@ -15,7 +15,7 @@ import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.List;
 
-/** Codec of coordinators' requests to owners and their replies. */
+/** Encodes and decodes the requests and replies between coordinators and replicas. */
 final class PeerCodec {
 
     private static final int WRITE = 30;
@@ -25,18 +25,18 @@ final class PeerCodec {
     private static final int PREPARE = 34;
     private static final int ACCEPT = 35;
     private static final int WRITTEN = 40;
-    private static final int CELL_IS = 41;
-    private static final int DIGEST_IS = 42;
+    private static final int READ_REPLY = 41;
+    private static final int DIGEST_REPLY = 42;
     private static final int REFUSED = 43;
-    private static final int KEPT = 44;
+    private static final int HINT_STORED = 44;
     private static final int PROMISED = 45;
     private static final int ACCEPTED = 46;
-    private static final int OUTBID = 47;
-    private static final int RECALLED = 48;
+    private static final int BALLOT_REJECTED = 47;
+    private static final int DUPLICATE_WRITE = 48;
 
-    /** A standing's code is its place here: append, never reorder. */
-    private static final List<PeerReply.Standing> STANDINGS =
-            List.of(PeerReply.Standing.SETTLED, PeerReply.Standing.UNSETTLED, PeerReply.Standing.FORGOTTEN);
+    /** The list index is the wire code, so only append entries. */
+    private static final List<PeerReply.SettledState> SETTLED_STATES =
+            List.of(PeerReply.SettledState.SETTLED, PeerReply.SettledState.UNSETTLED, PeerReply.SettledState.FORGOTTEN);
 
     private PeerCodec() {}
 
@@ -45,7 +45,7 @@ final class PeerCodec {
     }
 
     static boolean isReply(int type) {
-        return type >= WRITTEN && type <= RECALLED;
+        return type >= WRITTEN && type <= DUPLICATE_WRITE;
     }
 
     static void write(WireWriter out, PeerRequest request, HeaderCodec header) {
@@ -62,11 +62,11 @@ final class PeerCodec {
         } else if (request instanceof PeerRequest.Read m) {
             header.writeRequest(out, READ, m);
             CellCodec.writeKey(out, m.key());
-            FieldCodec.writeBoolean(out, m.isUse());
+            FieldCodec.writeBoolean(out, m.countsAsAccess());
         } else if (request instanceof PeerRequest.ReadDigest m) {
             header.writeRequest(out, READ_DIGEST, m);
             CellCodec.writeKey(out, m.key());
-            FieldCodec.writeBoolean(out, m.isUse());
+            FieldCodec.writeBoolean(out, m.countsAsAccess());
         } else if (request instanceof PeerRequest.Prepare m) {
             header.writeRequest(out, PREPARE, m);
             CellCodec.writeKey(out, m.key());
@@ -91,28 +91,28 @@ final class PeerCodec {
         if (reply instanceof PeerReply.WriteReply m) {
             HeaderCodec.writeReply(out, WRITTEN, m);
             FieldCodec.writeOptionalVersion(out, m.superseding());
-        } else if (reply instanceof PeerReply.Recalled m) {
-            HeaderCodec.writeReply(out, RECALLED, m);
+        } else if (reply instanceof PeerReply.DuplicateWrite m) {
+            HeaderCodec.writeReply(out, DUPLICATE_WRITE, m);
             FieldCodec.writeOptionalVersion(out, m.version());
         } else if (reply instanceof PeerReply.HintStored m) {
-            HeaderCodec.writeReply(out, KEPT, m);
+            HeaderCodec.writeReply(out, HINT_STORED, m);
         } else if (reply instanceof PeerReply.ReadReply m) {
-            HeaderCodec.writeReply(out, CELL_IS, m);
+            HeaderCodec.writeReply(out, READ_REPLY, m);
             CellCodec.writeCell(out, m.cell());
-            writeStanding(out, m.standing());
+            writeSettledState(out, m.settledState());
         } else if (reply instanceof PeerReply.DigestReply m) {
-            HeaderCodec.writeReply(out, DIGEST_IS, m);
+            HeaderCodec.writeReply(out, DIGEST_REPLY, m);
             out.writeByte(m.digest() == null ? 0 : 1);
             if (m.digest() != null) {
                 CellCodec.writeDigest(out, m.digest());
             }
-            writeStanding(out, m.standing());
+            writeSettledState(out, m.settledState());
         } else if (reply instanceof PeerReply.Promised m) {
             HeaderCodec.writeReply(out, PROMISED, m);
             CellCodec.writeCell(out, m.cell());
             FieldCodec.writeBoolean(out, m.settled());
             writeLinks(out, m.links());
-            writeOperations(out, m.done());
+            writeOperations(out, m.applied());
             out.writeCount(m.forgotten().size(), PeerRequest.MAX_OPERATIONS);
             for (Version operation : m.forgotten()) {
                 CellCodec.writeVersion(out, operation);
@@ -121,7 +121,7 @@ final class PeerCodec {
         } else if (reply instanceof PeerReply.Accepted m) {
             HeaderCodec.writeReply(out, ACCEPTED, m);
         } else if (reply instanceof PeerReply.BallotRejected m) {
-            HeaderCodec.writeReply(out, OUTBID, m);
+            HeaderCodec.writeReply(out, BALLOT_REJECTED, m);
             CellCodec.writeVersion(out, m.version());
         } else if (reply instanceof PeerReply.Refused m) {
             HeaderCodec.writeReply(out, REFUSED, m);
@@ -158,15 +158,15 @@ final class PeerCodec {
                         CellCodec.readCell(in),
                         readLinks(in),
                         FieldCodec.readOptionalVersion(in));
-            default -> throw new MalformedException("not a request: " + type);
+            default -> throw new MalformedException("unknown request type: " + type);
         };
     }
 
-    /** Reads what must be a write, from its type on. */
+    /** Reads a write request, including its type byte. Any other type is malformed. */
     static PeerRequest.Write readWrite(WireReader in, HeaderCodec header) {
         int type = in.readByte();
         if (type != WRITE) {
-            throw new MalformedException("not a write: " + type);
+            throw new MalformedException("expected a write, but found message type " + type);
         }
         return readWrite(in.readLong(), in.readVarint(), header.readDeadline(in), in, header);
     }
@@ -180,10 +180,10 @@ final class PeerCodec {
     static PeerReply readReply(int type, long id, long epoch, WireReader in) {
         return switch (type) {
             case WRITTEN -> new PeerReply.WriteReply(id, epoch, FieldCodec.readOptionalVersion(in));
-            case CELL_IS -> new PeerReply.ReadReply(id, epoch, CellCodec.readOptionalCell(in), readStanding(in));
-            case DIGEST_IS ->
+            case READ_REPLY -> new PeerReply.ReadReply(id, epoch, CellCodec.readOptionalCell(in), readSettledState(in));
+            case DIGEST_REPLY ->
                 new PeerReply.DigestReply(
-                        id, epoch, in.readBoolean() ? CellCodec.readDigest(in) : null, readStanding(in));
+                        id, epoch, in.readBoolean() ? CellCodec.readDigest(in) : null, readSettledState(in));
             case PROMISED ->
                 new PeerReply.Promised(
                         id,
@@ -191,28 +191,28 @@ final class PeerCodec {
                         CellCodec.readOptionalCell(in),
                         in.readBoolean(),
                         readLinks(in),
-                        FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, PeerCodec::readDone),
+                        FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, PeerCodec::readAppliedOperation),
                         FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, CellCodec::readVersion),
                         readHistory(in));
             case ACCEPTED -> new PeerReply.Accepted(id, epoch);
-            case OUTBID -> new PeerReply.BallotRejected(id, epoch, CellCodec.readVersion(in));
-            case KEPT -> new PeerReply.HintStored(id, epoch);
-            case RECALLED -> new PeerReply.Recalled(id, epoch, FieldCodec.readOptionalVersion(in));
+            case BALLOT_REJECTED -> new PeerReply.BallotRejected(id, epoch, CellCodec.readVersion(in));
+            case HINT_STORED -> new PeerReply.HintStored(id, epoch);
+            case DUPLICATE_WRITE -> new PeerReply.DuplicateWrite(id, epoch, FieldCodec.readOptionalVersion(in));
             case REFUSED -> new PeerReply.Refused(id, epoch, FailureCodec.read(in));
-            default -> throw new MalformedException("not a reply: " + type);
+            default -> throw new MalformedException("unknown reply type: " + type);
         };
     }
 
-    private static void writeStanding(WireWriter out, PeerReply.Standing standing) {
-        out.writeByte(STANDINGS.indexOf(standing));
+    private static void writeSettledState(WireWriter out, PeerReply.SettledState state) {
+        out.writeByte(SETTLED_STATES.indexOf(state));
     }
 
-    private static PeerReply.Standing readStanding(WireReader in) {
+    private static PeerReply.SettledState readSettledState(WireReader in) {
         int code = in.readByte();
-        if (code < 0 || code >= STANDINGS.size()) {
-            throw new MalformedException("unknown standing: " + code);
+        if (code < 0 || code >= SETTLED_STATES.size()) {
+            throw new MalformedException("unknown settled state: " + code);
         }
-        return STANDINGS.get(code);
+        return SETTLED_STATES.get(code);
     }
 
     private static void writeHistory(WireWriter out, PeerReply.History history) {
@@ -242,23 +242,23 @@ final class PeerCodec {
         }
     }
 
-    private static void writeOperations(WireWriter out, List<PeerReply.Done> operations) {
+    private static void writeOperations(WireWriter out, List<PeerReply.AppliedOperation> operations) {
         out.writeCount(operations.size(), PeerRequest.MAX_OPERATIONS);
-        for (PeerReply.Done done : operations) {
+        for (PeerReply.AppliedOperation done : operations) {
             CellCodec.writeVersion(out, done.name());
-            FieldCodec.writeBoolean(out, done.isWhole());
+            FieldCodec.writeBoolean(out, done.hasFullResult());
             FieldCodec.writeBoolean(out, done.value() != null);
             if (done.value() != null) {
-                out.writeBytes(done.value(), PeerReply.MAX_ANSWER_BYTES);
+                out.writeBytes(done.value(), PeerReply.MAX_RESULT_BYTES);
             }
         }
     }
 
-    private static PeerReply.Done readDone(WireReader in) {
-        return new PeerReply.Done(
+    private static PeerReply.AppliedOperation readAppliedOperation(WireReader in) {
+        return new PeerReply.AppliedOperation(
                 CellCodec.readVersion(in),
                 in.readBoolean(),
-                in.readBoolean() ? in.readBytes(PeerReply.MAX_ANSWER_BYTES) : null);
+                in.readBoolean() ? in.readBytes(PeerReply.MAX_RESULT_BYTES) : null);
     }
 
     private static List<PeerReply.Link> readLinks(WireReader in) {
@@ -268,6 +268,6 @@ final class PeerCodec {
                 from -> new PeerReply.Link(
                         CellCodec.readVersion(from),
                         FieldCodec.readOptionalVersion(from),
-                        FieldCodec.readList(from, PeerRequest.MAX_OPERATIONS, PeerCodec::readDone)));
+                        FieldCodec.readList(from, PeerRequest.MAX_OPERATIONS, PeerCodec::readAppliedOperation)));
     }
 }

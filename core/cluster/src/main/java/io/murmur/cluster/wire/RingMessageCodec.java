@@ -10,33 +10,33 @@ import io.murmur.protocol.wire.RingCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 
-/** {@link RingMessage}s in bytes: the type, the id, and the message's own fields. */
+/** Encodes and decodes {@link RingMessage}s as a type, an id and the message's fields. */
 public final class RingMessageCodec {
 
     private static final int PREPARE = 50;
     private static final int PROMISE = 51;
     private static final int ACCEPT = 52;
     private static final int ACCEPTED = 53;
-    private static final int OUTBID = 54;
+    private static final int PREEMPTED = 54;
     private static final int BEHIND = 55;
-    private static final int ASK_RING = 56;
+    private static final int FETCH_RING = 56;
     private static final int DECIDED = 57;
     private static final int CHANGE = 58;
-    private static final int CHANGE_ANSWERED = 59;
+    private static final int CHANGE_REPLY = 59;
 
     private RingMessageCodec() {}
 
     static boolean isType(int type) {
-        return type >= PREPARE && type <= CHANGE_ANSWERED;
+        return type >= PREPARE && type <= CHANGE_REPLY;
     }
 
     static void write(WireWriter out, RingMessage message) {
         if (message instanceof RingMessage.Prepare m) {
-            begin(out, PREPARE, m);
+            writeHeader(out, PREPARE, m);
             out.writeVarint(m.epoch());
             writeBallot(out, m.ballot());
         } else if (message instanceof RingMessage.Promise m) {
-            begin(out, PROMISE, m);
+            writeHeader(out, PROMISE, m);
             out.writeVarint(m.epoch());
             writeBallot(out, m.ballot());
             out.writeByte(m.accepted() == null ? 0 : 1);
@@ -45,42 +45,42 @@ public final class RingMessageCodec {
                 RingCodec.writeRing(out, m.accepted());
             }
         } else if (message instanceof RingMessage.Accept m) {
-            begin(out, ACCEPT, m);
+            writeHeader(out, ACCEPT, m);
             writeBallot(out, m.ballot());
             RingCodec.writeRing(out, m.ring());
         } else if (message instanceof RingMessage.Accepted m) {
-            begin(out, ACCEPTED, m);
+            writeHeader(out, ACCEPTED, m);
             out.writeVarint(m.epoch());
             writeBallot(out, m.ballot());
-        } else if (message instanceof RingMessage.Outbid m) {
-            begin(out, OUTBID, m);
+        } else if (message instanceof RingMessage.Preempted m) {
+            writeHeader(out, PREEMPTED, m);
             out.writeVarint(m.epoch());
             writeBallot(out, m.promised());
         } else if (message instanceof RingMessage.Behind m) {
-            begin(out, BEHIND, m);
+            writeHeader(out, BEHIND, m);
             out.writeVarint(m.epoch());
-        } else if (message instanceof RingMessage.AskRing m) {
-            begin(out, ASK_RING, m);
+        } else if (message instanceof RingMessage.FetchRing m) {
+            writeHeader(out, FETCH_RING, m);
             out.writeVarint(m.epoch());
         } else if (message instanceof RingMessage.Decided m) {
-            begin(out, DECIDED, m);
+            writeHeader(out, DECIDED, m);
             RingCodec.writeRing(out, m.ring());
         } else if (message instanceof RingMessage.Change m) {
-            begin(out, CHANGE, m);
+            writeHeader(out, CHANGE, m);
             RingCodec.writeChange(out, m.change());
-        } else if (message instanceof RingMessage.ChangeAnswered m) {
-            begin(out, CHANGE_ANSWERED, m);
+        } else if (message instanceof RingMessage.ChangeReply m) {
+            writeHeader(out, CHANGE_REPLY, m);
             out.writeVarint(m.epoch());
-            out.writeByte(m.refusal() == null ? 0 : 1);
-            if (m.refusal() != null) {
-                out.writeProse(m.refusal(), FieldCodec.MAX_PROSE_BYTES);
+            out.writeByte(m.rejection() == null ? 0 : 1);
+            if (m.rejection() != null) {
+                out.writeTruncatedText(m.rejection(), FieldCodec.MAX_DETAIL_BYTES);
             }
         } else {
             throw new IllegalStateException("unexpected: " + message);
         }
     }
 
-    private static void begin(WireWriter out, int type, RingMessage message) {
+    private static void writeHeader(WireWriter out, int type, RingMessage message) {
         out.writeByte(type);
         out.writeLong(message.id());
     }
@@ -99,15 +99,15 @@ public final class RingMessageCodec {
             }
             case ACCEPT -> new RingMessage.Accept(id, readBallot(in), RingCodec.readRing(in));
             case ACCEPTED -> new RingMessage.Accepted(id, in.readVarint(), readBallot(in));
-            case OUTBID -> new RingMessage.Outbid(id, in.readVarint(), readBallot(in));
+            case PREEMPTED -> new RingMessage.Preempted(id, in.readVarint(), readBallot(in));
             case BEHIND -> new RingMessage.Behind(id, in.readVarint());
-            case ASK_RING -> new RingMessage.AskRing(id, in.readVarint());
+            case FETCH_RING -> new RingMessage.FetchRing(id, in.readVarint());
             case DECIDED -> new RingMessage.Decided(id, RingCodec.readRing(in));
             case CHANGE -> new RingMessage.Change(id, RingCodec.readChange(in));
-            case CHANGE_ANSWERED ->
-                new RingMessage.ChangeAnswered(
-                        id, in.readVarint(), in.readBoolean() ? in.readText(FieldCodec.MAX_PROSE_BYTES) : null);
-            default -> throw new MalformedException("not about rings: " + type);
+            case CHANGE_REPLY ->
+                new RingMessage.ChangeReply(
+                        id, in.readVarint(), in.readBoolean() ? in.readText(FieldCodec.MAX_DETAIL_BYTES) : null);
+            default -> throw new MalformedException("unknown ring message type: " + type);
         };
     }
 
@@ -119,7 +119,7 @@ public final class RingMessageCodec {
     public static Ballot readBallot(WireReader in) {
         long round = in.readVarint();
         if (round < 0) {
-            throw new MalformedException("a ballot of a negative round");
+            throw new MalformedException("ballot round is negative");
         }
         return new Ballot(round, CellCodec.readNode(in));
     }

@@ -21,7 +21,9 @@ import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@link SyncRequest}s and {@link SyncReply}s in bytes, behind what every request and reply begins with. */
+/**
+ * Encodes and decodes the fields of {@link SyncRequest} and {@link SyncReply} messages that follow the common header.
+ */
 final class SyncCodec {
 
     private static final int PAGE = 70;
@@ -34,16 +36,16 @@ final class SyncCodec {
     private static final int LEAF_DIGESTS = 77;
     private static final int HEADS = 78;
     private static final int ENTRIES = 80;
-    private static final int SLOT_DIGESTS_ARE = 81;
-    private static final int SLOT_VERSIONS_ARE = 82;
+    private static final int SLOT_DIGESTS_REPLY = 81;
+    private static final int SLOT_VERSIONS_REPLY = 82;
     private static final int REFUSED = 83;
-    private static final int TAKEN = 84;
+    private static final int PUSH_ACK = 84;
     private static final int PURGED = 85;
-    private static final int ROOTS_ARE = 86;
-    private static final int LEAF_DIGESTS_ARE = 87;
-    private static final int HEADS_ARE = 88;
+    private static final int ROOTS_REPLY = 86;
+    private static final int LEAF_DIGESTS_REPLY = 87;
+    private static final int HEADS_REPLY = 88;
 
-    /** Entries in one reply; the bytes of its frame bound them much earlier. */
+    /** Maximum number of entries in one reply. In practice, the frame size limit is reached first. */
     private static final int MAX_ENTRIES = 1 << 20;
 
     private SyncCodec() {}
@@ -53,7 +55,7 @@ final class SyncCodec {
     }
 
     static boolean isReply(int type) {
-        return type >= ENTRIES && type <= HEADS_ARE;
+        return type >= ENTRIES && type <= HEADS_REPLY;
     }
 
     static int typeOf(SyncRequest request) {
@@ -91,42 +93,42 @@ final class SyncCodec {
         if (reply instanceof SyncReply.Entries) {
             return ENTRIES;
         }
-        if (reply instanceof SyncReply.SlotDigestsAre) {
-            return SLOT_DIGESTS_ARE;
+        if (reply instanceof SyncReply.SlotDigestsReply) {
+            return SLOT_DIGESTS_REPLY;
         }
-        if (reply instanceof SyncReply.SlotVersionsAre) {
-            return SLOT_VERSIONS_ARE;
+        if (reply instanceof SyncReply.SlotVersionsReply) {
+            return SLOT_VERSIONS_REPLY;
         }
         if (reply instanceof SyncReply.Refused) {
             return REFUSED;
         }
-        if (reply instanceof SyncReply.Taken) {
-            return TAKEN;
+        if (reply instanceof SyncReply.PushAck) {
+            return PUSH_ACK;
         }
         if (reply instanceof SyncReply.Purged) {
             return PURGED;
         }
-        if (reply instanceof SyncReply.RootsAre) {
-            return ROOTS_ARE;
+        if (reply instanceof SyncReply.RootsReply) {
+            return ROOTS_REPLY;
         }
-        if (reply instanceof SyncReply.LeafDigestsAre) {
-            return LEAF_DIGESTS_ARE;
+        if (reply instanceof SyncReply.LeafDigestsReply) {
+            return LEAF_DIGESTS_REPLY;
         }
-        if (reply instanceof SyncReply.HeadsAre) {
-            return HEADS_ARE;
+        if (reply instanceof SyncReply.HeadsReply) {
+            return HEADS_REPLY;
         }
         throw new IllegalStateException("unexpected: " + reply);
     }
 
     static void write(WireWriter out, SyncRequest request) {
         if (request instanceof SyncRequest.Page m) {
-            writePart(out, m.partition(), m.leastReplicas());
+            writeScope(out, m.partition(), m.minReplicas());
             out.writeCount(m.firstSlot(), Slots.COUNT - 1);
             out.writeCount(m.lastSlot(), Slots.COUNT - 1);
             CellCodec.writeOptionalKey(out, m.after());
             out.writeCount(m.maxBytes(), MessageCodec.MAX_BODY_BYTES);
         } else if (request instanceof SyncRequest.Roots m) {
-            out.writeCount(m.leastReplicas(), Ring.MAX_REPLICAS);
+            out.writeCount(m.minReplicas(), Ring.MAX_REPLICAS);
             out.writeCount(m.roots().size(), SyncRequest.MAX_PARTITIONS);
             for (SyncRequest.Root root : m.roots()) {
                 out.writeCount(root.partition(), Slots.COUNT - 1);
@@ -134,13 +136,13 @@ final class SyncCodec {
                 out.writeVarint(root.entries());
             }
         } else if (request instanceof SyncRequest.SlotDigests m) {
-            writePart(out, m.partition(), m.leastReplicas());
+            writeScope(out, m.partition(), m.minReplicas());
         } else if (request instanceof SyncRequest.LeafDigests m) {
-            writePart(out, m.partition(), m.leastReplicas());
+            writeScope(out, m.partition(), m.minReplicas());
             out.writeCount(m.slot(), Slots.COUNT - 1);
             out.writeCount(m.leafBits(), SyncRequest.MAX_LEAF_BITS);
         } else if (request instanceof SyncRequest.SlotVersions m) {
-            writePart(out, m.partition(), m.leastReplicas());
+            writeScope(out, m.partition(), m.minReplicas());
             out.writeCount(m.slot(), Slots.COUNT - 1);
             out.writeCount(m.leafBits(), SyncRequest.MAX_LEAF_BITS);
             writeNumbers(out, m.leaves(), 1 << SyncRequest.MAX_LEAF_BITS);
@@ -161,7 +163,7 @@ final class SyncCodec {
             out.writeCount(m.firstSlot(), Slots.COUNT - 1);
             out.writeCount(m.lastSlot(), Slots.COUNT - 1);
             CellCodec.writeOptionalKey(out, m.after());
-            out.writeCount(m.most(), SyncRequest.MAX_HEADS);
+            out.writeCount(m.limit(), SyncRequest.MAX_HEADS);
             out.writeVarint(m.changedSinceMillis());
         } else {
             throw new IllegalStateException("unexpected: " + request);
@@ -182,13 +184,13 @@ final class SyncCodec {
                         CellCodec.readOptionalKey(in),
                         in.readCount(MessageCodec.MAX_BODY_BYTES));
             case ROOTS -> {
-                int leastReplicas = in.readCount(Ring.MAX_REPLICAS);
+                int minReplicas = in.readCount(Ring.MAX_REPLICAS);
                 int count = atLeastOne(in.readCount(SyncRequest.MAX_PARTITIONS));
                 List<SyncRequest.Root> roots = new ArrayList<>();
                 for (int i = 0; i < count; i++) {
                     roots.add(new SyncRequest.Root(in.readCount(Slots.COUNT - 1), in.readLong(), in.readVarint()));
                 }
-                yield new SyncRequest.Roots(id, epoch, deadlineNanos, leastReplicas, List.copyOf(roots));
+                yield new SyncRequest.Roots(id, epoch, deadlineNanos, minReplicas, List.copyOf(roots));
             }
             case SLOT_DIGESTS ->
                 new SyncRequest.SlotDigests(
@@ -246,7 +248,7 @@ final class SyncCodec {
                         CellCodec.readOptionalKey(in),
                         atLeastOne(in.readCount(SyncRequest.MAX_HEADS)),
                         in.readVarint());
-            default -> throw new MalformedException("not a request of a sync: " + type);
+            default -> throw new MalformedException("unknown sync request type: " + type);
         };
     }
 
@@ -254,25 +256,25 @@ final class SyncCodec {
         if (reply instanceof SyncReply.Entries m) {
             writeEntries(out, m.entries(), MAX_ENTRIES);
             out.writeByte(m.more() ? 1 : 0);
-        } else if (reply instanceof SyncReply.SlotDigestsAre m) {
+        } else if (reply instanceof SyncReply.SlotDigestsReply m) {
             out.writeLong(m.purgeBoundaryMillis());
             out.writeLong(m.timestamp());
             writeDigests(out, m.digests());
-        } else if (reply instanceof SyncReply.LeafDigestsAre m) {
+        } else if (reply instanceof SyncReply.LeafDigestsReply m) {
             writeDigests(out, m.digests());
-        } else if (reply instanceof SyncReply.SlotVersionsAre m) {
+        } else if (reply instanceof SyncReply.SlotVersionsReply m) {
             out.writeCount(m.keys().size(), MAX_ENTRIES);
             for (KeyDigest entry : m.keys()) {
                 CellCodec.writeKey(out, entry.key());
                 CellCodec.writeDigest(out, entry.digest());
             }
             out.writeByte(m.more() ? 1 : 0);
-        } else if (reply instanceof SyncReply.RootsAre m) {
+        } else if (reply instanceof SyncReply.RootsReply m) {
             writeNumbers(out, m.equal(), SyncRequest.MAX_PARTITIONS);
             writeNumbers(out, m.different(), SyncRequest.MAX_PARTITIONS);
         } else if (reply instanceof SyncReply.Purged m) {
             writeNumbers(out, m.partitions(), SyncRequest.MAX_PARTITIONS);
-        } else if (reply instanceof SyncReply.HeadsAre m) {
+        } else if (reply instanceof SyncReply.HeadsReply m) {
             FieldCodec.writeOptionalVersion(out, m.cleared());
             out.writeCount(m.heads().size(), SyncRequest.MAX_HEADS);
             for (Head head : m.heads()) {
@@ -284,7 +286,7 @@ final class SyncCodec {
             out.writeByte(m.more() ? 1 : 0);
         } else if (reply instanceof SyncReply.Refused m) {
             FailureCodec.write(out, m.failure());
-        } else if (!(reply instanceof SyncReply.Taken)) {
+        } else if (!(reply instanceof SyncReply.PushAck)) {
             throw new IllegalStateException("unexpected: " + reply);
         }
     }
@@ -292,27 +294,27 @@ final class SyncCodec {
     static SyncReply readReply(int type, long id, long epoch, WireReader in) {
         return switch (type) {
             case ENTRIES -> new SyncReply.Entries(id, epoch, readEntries(in, MAX_ENTRIES), in.readBoolean());
-            case SLOT_DIGESTS_ARE ->
-                new SyncReply.SlotDigestsAre(id, epoch, in.readLong(), in.readLong(), readDigests(in));
-            case LEAF_DIGESTS_ARE -> new SyncReply.LeafDigestsAre(id, epoch, readDigests(in));
-            case SLOT_VERSIONS_ARE -> {
+            case SLOT_DIGESTS_REPLY ->
+                new SyncReply.SlotDigestsReply(id, epoch, in.readLong(), in.readLong(), readDigests(in));
+            case LEAF_DIGESTS_REPLY -> new SyncReply.LeafDigestsReply(id, epoch, readDigests(in));
+            case SLOT_VERSIONS_REPLY -> {
                 int count = in.readCount(Math.min(MAX_ENTRIES, in.remaining()));
                 List<KeyDigest> keys = new ArrayList<>();
                 for (int i = 0; i < count; i++) {
                     keys.add(new KeyDigest(CellCodec.readKey(in), CellCodec.readDigest(in)));
                 }
-                yield new SyncReply.SlotVersionsAre(id, epoch, List.copyOf(keys), in.readBoolean());
+                yield new SyncReply.SlotVersionsReply(id, epoch, List.copyOf(keys), in.readBoolean());
             }
-            case ROOTS_ARE ->
-                new SyncReply.RootsAre(
+            case ROOTS_REPLY ->
+                new SyncReply.RootsReply(
                         id,
                         epoch,
                         readNumbers(in, SyncRequest.MAX_PARTITIONS, Slots.COUNT - 1),
                         readNumbers(in, SyncRequest.MAX_PARTITIONS, Slots.COUNT - 1));
-            case TAKEN -> new SyncReply.Taken(id, epoch);
+            case PUSH_ACK -> new SyncReply.PushAck(id, epoch);
             case PURGED ->
                 new SyncReply.Purged(id, epoch, readNumbers(in, SyncRequest.MAX_PARTITIONS, Slots.COUNT - 1));
-            case HEADS_ARE -> {
+            case HEADS_REPLY -> {
                 Version cleared = FieldCodec.readOptionalVersion(in);
                 int count = in.readCount(Math.min(SyncRequest.MAX_HEADS, in.remaining()));
                 List<Head> heads = new ArrayList<>();
@@ -320,49 +322,49 @@ final class SyncCodec {
                     heads.add(new Head(
                             CellCodec.readKey(in), CellCodec.readVersion(in), in.readLong(), in.readBoolean()));
                 }
-                yield new SyncReply.HeadsAre(id, epoch, cleared, List.copyOf(heads), in.readBoolean());
+                yield new SyncReply.HeadsReply(id, epoch, cleared, List.copyOf(heads), in.readBoolean());
             }
             case REFUSED -> new SyncReply.Refused(id, epoch, FailureCodec.read(in));
-            default -> throw new MalformedException("not a reply of a sync: " + type);
+            default -> throw new MalformedException("unknown sync reply type: " + type);
         };
     }
 
-    private static void writePart(WireWriter out, int partition, int leastReplicas) {
+    private static void writeScope(WireWriter out, int partition, int minReplicas) {
         out.writeCount(partition, Slots.COUNT - 1);
-        out.writeCount(leastReplicas, Ring.MAX_REPLICAS);
+        out.writeCount(minReplicas, Ring.MAX_REPLICAS);
     }
 
     private static int atLeastOne(int count) {
         if (count < 1) {
-            throw new MalformedException("a request for nothing");
+            throw new MalformedException("sync request is empty");
         }
         return count;
     }
 
-    private static void writeNumbers(WireWriter out, List<Integer> numbers, int most) {
-        out.writeCount(numbers.size(), most);
+    private static void writeNumbers(WireWriter out, List<Integer> numbers, int maxCount) {
+        out.writeCount(numbers.size(), maxCount);
         numbers.forEach(number -> out.writeCount(number, Slots.COUNT - 1));
     }
 
-    private static List<Integer> readNumbers(WireReader in, int most, int greatest) {
-        int count = in.readCount(Math.min(most, in.remaining()));
+    private static List<Integer> readNumbers(WireReader in, int maxCount, int maxValue) {
+        int count = in.readCount(Math.min(maxCount, in.remaining()));
         List<Integer> numbers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            numbers.add(in.readCount(greatest));
+            numbers.add(in.readCount(maxValue));
         }
         return List.copyOf(numbers);
     }
 
-    private static void writeEntries(WireWriter out, List<Entry> entries, int most) {
-        out.writeCount(entries.size(), most);
+    private static void writeEntries(WireWriter out, List<Entry> entries, int maxCount) {
+        out.writeCount(entries.size(), maxCount);
         for (Entry entry : entries) {
             CellCodec.writeKey(out, entry.key());
             CellCodec.writeCell(out, entry.cell());
         }
     }
 
-    private static List<Entry> readEntries(WireReader in, int most) {
-        int count = in.readCount(Math.min(most, in.remaining()));
+    private static List<Entry> readEntries(WireReader in, int maxCount) {
+        int count = in.readCount(Math.min(maxCount, in.remaining()));
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             entries.add(new Entry(CellCodec.readKey(in), CellCodec.readCell(in)));

@@ -4,8 +4,8 @@ import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.AsOf;
 import io.murmur.cluster.message.TrackingMessage.Change;
 import io.murmur.cluster.message.TrackingMessage.Changes;
-import io.murmur.cluster.message.TrackingMessage.Held;
 import io.murmur.cluster.message.TrackingMessage.SlotRange;
+import io.murmur.cluster.message.TrackingMessage.StoredCell;
 import io.murmur.cluster.message.TrackingMessage.Track;
 import io.murmur.model.Slots;
 import io.murmur.protocol.wire.CellCodec;
@@ -15,13 +15,13 @@ import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reports of changed keys in bytes. */
+/** Encodes and decodes {@link TrackingMessage}s. */
 final class TrackingCodec {
 
     private static final int TRACK = 91;
     private static final int CHANGES = 92;
 
-    /** The low byte of a message's id is the shard that it is for. */
+    /** A shard index must fit in the low byte of a message id. */
     private static final int MAX_SHARDS = 256;
 
     private TrackingCodec() {}
@@ -31,13 +31,13 @@ final class TrackingCodec {
     }
 
     static void write(WireWriter out, TrackingMessage message) {
-        if (message instanceof Track track) {
+        if (message instanceof Track subscription) {
             out.writeByte(TRACK);
-            out.writeLong(track.id());
-            out.writeCount(track.caches().size(), TrackingMessage.MAX_CACHES);
-            track.caches().forEach(cache -> CellCodec.writeCache(out, cache));
-            FieldCodec.writeBoolean(out, track.isForFollowers());
-            out.writeVarint(track.question());
+            out.writeLong(subscription.id());
+            out.writeCount(subscription.caches().size(), TrackingMessage.MAX_CACHES);
+            subscription.caches().forEach(cache -> CellCodec.writeCache(out, cache));
+            FieldCodec.writeBoolean(out, subscription.isForChangeFeed());
+            out.writeVarint(subscription.sequence());
         } else if (message instanceof Changes changes) {
             out.writeByte(CHANGES);
             out.writeLong(changes.id());
@@ -60,19 +60,19 @@ final class TrackingCodec {
     static void write(WireWriter out, Change change) {
         CellCodec.writeKey(out, change.key());
         CellCodec.writeVersion(out, change.version());
-        Held held = change.held();
-        FieldCodec.writeBoolean(out, held != null);
-        if (held != null) {
-            out.writeInt(held.checksum());
-            CellCodec.writeCell(out, held.cell());
+        StoredCell stored = change.stored();
+        FieldCodec.writeBoolean(out, stored != null);
+        if (stored != null) {
+            out.writeInt(stored.checksum());
+            CellCodec.writeCell(out, stored.cell());
         }
     }
 
     private static void write(WireWriter out, AsOf asOf) {
-        out.writeVarint(asOf.question());
+        out.writeVarint(asOf.sequence());
         out.writeVarint(asOf.epoch());
-        out.writeCount(asOf.doubted().size(), TrackingMessage.MAX_CHANGES);
-        for (SlotRange slots : asOf.doubted()) {
+        out.writeCount(asOf.staleSlots().size(), TrackingMessage.MAX_CHANGES);
+        for (SlotRange slots : asOf.staleSlots()) {
             out.writeCount(slots.first(), Slots.COUNT - 1);
             out.writeCount(slots.last(), Slots.COUNT - 1);
         }
@@ -106,7 +106,7 @@ final class TrackingCodec {
         return new Change(
                 CellCodec.readKey(in),
                 CellCodec.readVersion(in),
-                in.readBoolean() ? new Held(in.readInt(), CellCodec.readOptionalCell(in)) : null);
+                in.readBoolean() ? new StoredCell(in.readInt(), CellCodec.readOptionalCell(in)) : null);
     }
 
     private static SlotRange readSlots(WireReader in) {

@@ -9,7 +9,14 @@ import org.junit.jupiter.api.Test;
 class FailureTest {
 
     @Test
-    void namesAreThoseOfAllFailures() {
+    void unavailableDoesNotAdviseRetryBecauseLevelMayBeUnsatisfiable() {
+        assertThat(new Failure.Unavailable(3, 4).message())
+                .contains("needs 4 replicas", "use a lower level", "too few replicas for this level")
+                .doesNotContain("retry");
+    }
+
+    @Test
+    void namesListCoversEveryFailureType() {
         List<String> names = Messages.failuresByKind().values().stream()
                 .map(failures -> failures.sample().name())
                 .toList();

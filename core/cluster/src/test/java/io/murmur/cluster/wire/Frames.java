@@ -3,7 +3,7 @@ package io.murmur.cluster.wire;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.zip.CRC32C;
 
-/** Frames made by hand, with a right length and a right checksum around any body. */
+/** Wraps arbitrary bytes in a frame with a valid length and checksum. */
 final class Frames {
 
     private Frames() {}

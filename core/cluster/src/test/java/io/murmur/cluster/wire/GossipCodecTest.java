@@ -27,7 +27,7 @@ class GossipCodecTest {
     }
 
     @Property(seed = "1", tries = 1000)
-    void theFrameHasAsManyBytesAsWasSaid(@ForAll("gossip") Message message) {
+    void computedFrameSizeMatchesEncodedSize(@ForAll("gossip") Message message) {
         WireWriter out = new WireWriter();
         codec.write(message, out);
 
@@ -36,7 +36,7 @@ class GossipCodecTest {
 
     @ParameterizedTest
     @ValueSource(ints = {GossipCodec.SYN, GossipCodec.ACK})
-    void moreEntriesThanBytesAreMalformed(int type) {
+    void rejectsEntryCountLargerThanBody(int type) {
         WireWriter body = new WireWriter();
         body.writeByte(type);
         body.writeLong(1);
@@ -46,7 +46,7 @@ class GossipCodecTest {
     }
 
     @Test
-    void aNegativeHeartbeatIsMalformed() {
+    void rejectsNegativeHeartbeat() {
         WireWriter body = new WireWriter();
         body.writeByte(GossipCodec.PONG);
         body.writeLong(1);

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Invariant 9: bad input is refused by one exception and costs little. Fuzzed bodies have right checksums: a checksum is no guard. */
+/**
+ * Verifies that malformed input throws only MalformedException and allocates little memory (invariant 9). Fuzzed frames
+ * have valid checksums, as an attacker's would.
+ */
 class MalformedFramesTest {
 
     private static final int CASES_PER_SEED = 50_000;
@@ -31,7 +34,7 @@ class MalformedFramesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void randomBytesAreAMessageOrMalformedAndCostLittle(long seed) {
+    void handlesRandomBytesWithBoundedAllocation(long seed) {
         Random random = new Random(seed);
         for (int i = 0; i < CASES_PER_SEED; i++) {
             byte[] body = new byte[random.nextInt(200)];
@@ -39,18 +42,18 @@ class MalformedFramesTest {
             if (body.length > 0 && random.nextInt(10) > 0) {
                 body[0] = (byte) random.nextInt(80);
             }
-            readOrRefuse(Frames.framed(body));
+            assertBoundedAllocation(Frames.framed(body));
         }
     }
 
     @Property(seed = "5", tries = 400)
-    void damagedMessagesAreAMessageOrMalformedAndCostLittle(@ForAll("messages") Message message, @ForAll long seed) {
+    void handlesCorruptMessagesWithBoundedAllocation(@ForAll("messages") Message message, @ForAll long seed) {
         out.clear();
         codec.write(message, out);
         byte[] body = Arrays.copyOfRange(out.toByteArray(), MessageCodec.HEADER_BYTES, out.size());
         Random random = new Random(seed);
         for (int i = 0; i < 500; i++) {
-            readOrRefuse(Frames.framed(damaged(body, random)));
+            assertBoundedAllocation(Frames.framed(damaged(body, random)));
         }
     }
 
@@ -60,7 +63,7 @@ class MalformedFramesTest {
     }
 
     @Test
-    void aLengthThatIsNotThereAllocatesNothing() {
+    void doesNotAllocateForForgedLength() {
         for (long claimed : List.of(1L << 20, 8L << 20, Integer.MAX_VALUE + 0L, 1L << 32, Long.MAX_VALUE, -1L)) {
             WireWriter body = new WireWriter();
             body.writeByte(11); // PUT
@@ -75,9 +78,9 @@ class MalformedFramesTest {
     }
 
     @Test
-    void aRingOfManyPartitionsAndReplicasCostsInProportionToItsBytes() {
+    void largeRingAllocatesInProportionToFrameSize() {
         WireWriter body = new WireWriter();
-        body.writeByte(22); // RING_IS
+        body.writeByte(22); // ring reply
         body.writeLong(1);
         body.writeVarint(1);
         body.writeLong(1); // the cluster
@@ -91,20 +94,20 @@ class MalformedFramesTest {
         }
         body.writeVarint(0); // no voters
         for (int partition = 0; partition < Slots.COUNT; partition++) {
-            body.writeVarint(0); // since the same epoch
+            body.writeVarint(0); // epoch delta
         }
-        body.writeByte(0); // at rest
+        body.writeByte(0); // no transition
         body.writeVarint(0); // no caches
         body.writeVarint(0); // no fixed settings
         body.writeVarint(0); // the time
-        body.writeVarint(0); // its lead
+        body.writeVarint(0); // lead over real time
         byte[] frame = Frames.framed(body.toByteArray());
 
-        readOrRefuse(frame);
+        assertBoundedAllocation(frame);
         assertThat(codec.read(frame)).isNotNull();
     }
 
-    /** One to three bytes changed, put in, taken out or repeated. */
+    /** Returns a copy of the body with one to three bytes changed, inserted or removed. */
     private static byte[] damaged(byte[] body, Random random) {
         List<Byte> bytes = new ArrayList<>();
         for (byte next : body) {
@@ -127,16 +130,19 @@ class MalformedFramesTest {
         return damaged;
     }
 
-    /** What can be read can be written again; what cannot, throws MalformedException. Neither allocates much more than the frame. */
-    private void readOrRefuse(byte[] frame) {
-        long mostBytes = (16 << 10) + 200L * frame.length;
+    /**
+     * Asserts that a frame either decodes to a re-encodable message or is rejected as malformed, with allocation
+     * proportional to its size.
+     */
+    private void assertBoundedAllocation(byte[] frame) {
+        long maxBytes = (16 << 10) + 200L * frame.length;
         long allocated = allocatedBytes(frame);
-        if (allocated > mostBytes) {
-            allocated = allocatedBytes(frame); // The first message of its kind has loaded classes too.
+        if (allocated > maxBytes) {
+            allocated = allocatedBytes(frame); // The first measurement may include class loading.
         }
         assertThat(allocated)
                 .as("bytes allocated for a frame of %d", frame.length)
-                .isLessThanOrEqualTo(mostBytes);
+                .isLessThanOrEqualTo(maxBytes);
     }
 
     private long allocatedBytes(byte[] frame) {

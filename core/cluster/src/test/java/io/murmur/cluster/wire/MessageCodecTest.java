@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class MessageCodecTest {
 
-    /** Two machines: their clocks have nothing to do with each other. */
+    /** Sender and receiver have unrelated monotonic clocks, like two machines. */
     private final MessageCodec sender = new PeerMessageCodec(new SettableClock(Messages.NOW_NANOS, 0));
 
     private static final long RECEIVED_NANOS = -77_000_000_000_000L;
@@ -66,7 +66,7 @@ class MessageCodecTest {
     }
 
     @Property(seed = "1", tries = 1000)
-    void whatIsWrittenIsRead(@ForAll("messages") Message message) {
+    void roundTripsMessage(@ForAll("messages") Message message) {
         Message read = receiver.read(frame(message));
 
         assertThat(read)
@@ -77,7 +77,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void whereAWriteBeganTravelsAsItsAge() {
+    void encodesOriginTimeAsAge() {
         Origin origin = new Origin(new Version(7, new NodeId(1, 2)), Messages.NOW_NANOS - 5_000, true);
         ClientRequest.Delete sent =
                 new ClientRequest.Delete(1, 1, Messages.NOW_NANOS, Key.of("cache", "key"), null, false, false, origin);
@@ -88,7 +88,7 @@ class MessageCodecTest {
     }
 
     @Property(seed = "2", tries = 1000)
-    void whatIsReadIsWrittenAsTheSameBytes(@ForAll("messages") Message message) {
+    void reencodesToSameBytes(@ForAll("messages") Message message) {
         byte[] frame = frame(message);
 
         assertThat(frame(sender.read(frame))).isEqualTo(frame);
@@ -97,12 +97,12 @@ class MessageCodecTest {
     @Property(seed = "1", tries = 4000)
     @Tag("soak")
     void roundTripsManyMessages(@ForAll("messages") Message message) {
-        whatIsWrittenIsRead(message);
-        whatIsReadIsWrittenAsTheSameBytes(message);
+        roundTripsMessage(message);
+        reencodesToSameBytes(message);
     }
 
     @Property(seed = "3", tries = 2000)
-    void aDeadlineTravelsAsWhatIsLeftOfIt(@ForAll("messages") Message message) {
+    void encodesDeadlineAsRemainingTime(@ForAll("messages") Message message) {
         if (message instanceof Message.Request sent) {
             Message.Request received = (Message.Request) receiver.read(frame(message));
 
@@ -113,7 +113,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @ValueSource(longs = {36L * 60, 3 * 3600, 100L * 365 * 86400})
-    void aDeadlineThatIsVeryFarIsCutAndNotRefused(long seconds) {
+    void clampsDistantDeadline(long seconds) {
         Message request = get(Messages.NOW_NANOS + Duration.ofSeconds(seconds).toNanos());
 
         Message.Request received = (Message.Request) receiver.read(frame(request));
@@ -122,7 +122,7 @@ class MessageCodecTest {
     }
 
     @Property(seed = "4", tries = 500)
-    void aFrameCutShortIsMalformed(@ForAll("messages") Message message) {
+    void rejectsTruncatedFrame(@ForAll("messages") Message message) {
         byte[] frame = frame(message);
         for (int length = 0; length < frame.length; length++) {
             assertMalformed(Arrays.copyOf(frame, length));
@@ -130,9 +130,9 @@ class MessageCodecTest {
     }
 
     @Property(seed = "5", tries = 500)
-    void aBodyCutShortIsMalformedEvenWhenLengthAndChecksumAreRight(@ForAll("messages") Message message) {
+    void rejectsTruncatedBodyWithValidHeader(@ForAll("messages") Message message) {
         byte[] frame = frame(message);
-        int whole = frame(asInTheFirstVersion(message)).length;
+        int whole = frame(withoutOptionalFields(message)).length;
         for (int length = MessageCodec.HEADER_BYTES; length < frame.length; length++) {
             if (length != whole) {
                 assertMalformed(Frames.framed(frame, MessageCodec.HEADER_BYTES, length));
@@ -140,8 +140,8 @@ class MessageCodecTest {
         }
     }
 
-    /** Greetings are whole without what has come to them since. */
-    private static Message asInTheFirstVersion(Message message) {
+    /** Strips the optional trailing handshake fields that were added after protocol version 1. */
+    private static Message withoutOptionalFields(Message message) {
         return switch (message) {
             case Handshake.Hello m -> new Handshake.Hello(m.protocol(), m.cluster(), m.node(), m.name());
             case Handshake.Welcome m ->
@@ -152,8 +152,8 @@ class MessageCodecTest {
     }
 
     @Property(seed = "6", tries = 500)
-    void aFrameWithBytesBehindItIsMalformed(@ForAll("messages") Message message, @ForAll byte extra) {
-        // The cause of a rejection is a byte behind it, which those of other causes go without.
+    void rejectsTrailingBytes(@ForAll("messages") Message message, @ForAll byte extra) {
+        // An extra byte after a rejection could be decoded as its optional cause.
         Assume.that(!(message instanceof Handshake.Rejected));
         byte[] frame = frame(message);
         byte[] longer = Arrays.copyOf(frame, frame.length + 1);
@@ -164,7 +164,7 @@ class MessageCodecTest {
     }
 
     @Property(seed = "7", tries = 200)
-    void aFrameWithAnyBitFlippedIsMalformed(@ForAll("messages") Message message) {
+    void rejectsAnyFlippedBit(@ForAll("messages") Message message) {
         byte[] frame = frame(message);
         for (int bit = 0; bit < frame.length * 8; bit++) {
             frame[bit / 8] ^= (byte) (1 << bit % 8);
@@ -174,7 +174,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void framesFollowEachOtherInOneBuffer() {
+    void appendsFramesToOneBuffer() {
         WireWriter out = new WireWriter();
         sender.write(new Handshake.Rejected("first"), out);
         int first = out.size();
@@ -188,9 +188,9 @@ class MessageCodecTest {
     }
 
     @Test
-    void longValuesThatAreNotCopiedMakeTheSameFrames() {
+    void zeroCopyWriterProducesSameFrames() {
         Key key = new Key("default", new byte[] {1});
-        byte[] value = new byte[WireWriter.LONG_VALUE_BYTES];
+        byte[] value = new byte[WireWriter.LARGE_VALUE_BYTES];
         Arrays.fill(value, (byte) 7);
         Message put = new ClientRequest.PutAll(
                 1,
@@ -202,10 +202,10 @@ class MessageCodecTest {
         ClientRequest.Entry longest = new ClientRequest.Entry(key, new byte[Limits.VALUE_CEILING_BYTES]);
         Message tooLong = new ClientRequest.PutAll(1, 2, 0, List.of(longest, longest), 0, Level.ONE);
         WireWriter copying = new WireWriter();
-        WireWriter sharing = WireWriter.sharing();
+        WireWriter sharing = WireWriter.zeroCopy();
         for (WireWriter out : List.of(copying, sharing)) {
             sender.write(put, out);
-            // What was given up leaves nothing behind.
+            // A failed write must leave no bytes in the buffer.
             assertThatThrownBy(() -> sender.write(tooLong, out)).isInstanceOf(IllegalArgumentException.class);
             sender.write(put, out);
         }
@@ -218,7 +218,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void textForPeopleThatIsTooLongIsCut() {
+    void truncatesOversizedErrorText() {
         String detail = "ä".repeat(5000);
 
         PeerReply.Refused read = (PeerReply.Refused) receiver.read(
@@ -229,20 +229,20 @@ class MessageCodecTest {
         assertThat(rejected.reason()).isEqualTo("x" + "ä".repeat(2047));
     }
 
-    /** Written out, since it must stay as it is: versions that differ in all else tell each other apart by it. */
+    /** These bytes must never change, because nodes of different versions rely on them to detect the mismatch. */
     @Test
-    void theGreetingsBeginAsTheyDidInTheFirstVersion() {
+    void handshakePrefixMatchesFirstProtocolVersion() {
         byte[] hello = frame(new Handshake.Hello(2, "c", null, "x"));
         byte[] rejected = frame(new Handshake.Rejected("no"));
 
         assertThat(Arrays.copyOfRange(hello, 8, hello.length)).containsExactly(1, 2, 1, 'c', 0, 1, 'x');
         assertThat(Arrays.copyOfRange(rejected, 8, rejected.length)).containsExactly(3, 2, 'n', 'o');
-        byte[] shown = frame(new Handshake.Hello(2, "c", null, "x", new Credentials.Token("t")));
-        assertThat(Arrays.copyOfRange(shown, 8, shown.length)).startsWith(1, 2, 1, 'c', 0, 1, 'x');
+        byte[] withToken = frame(new Handshake.Hello(2, "c", null, "x", new Credentials.Token("t")));
+        assertThat(Arrays.copyOfRange(withToken, 8, withToken.length)).startsWith(1, 2, 1, 'c', 0, 1, 'x');
     }
 
     @Test
-    void noSecretShowsInTheTextOfAMessage() {
+    void hidesSecretsInToStringAndErrors() {
         Handshake.Hello password = new Handshake.Hello(3, "c", null, "x", new Credentials.Password("alice", "hunter2"));
         Handshake.Hello token = new Handshake.Hello(3, "c", null, "x", new Credentials.Token("hunter2"));
 
@@ -255,35 +255,36 @@ class MessageCodecTest {
     }
 
     @Test
-    void aNameThatIsTooLongIsCutWhereItIsForPeopleOnly() {
+    void truncatesLongNodeNameButRejectsLongClusterName() {
         NodeId node = new NodeId(1, 2);
         Handshake.Welcome read = (Handshake.Welcome)
                 receiver.read(frame(new Handshake.Welcome(1, "c".repeat(255), node, "n".repeat(300), 1, null)));
 
         assertThat(read.name()).isEqualTo("n".repeat(255));
-        assertCannotBeSaid(new Handshake.Welcome(1, "c".repeat(256), node, "n", 1, null));
+        assertEncodingFails(new Handshake.Welcome(1, "c".repeat(256), node, "n", 1, null));
     }
 
     @Test
-    void whatCouldNotBeReadIsNotWritten() {
+    void rejectsOutOfRangeFieldsWhenEncoding() {
         Version version = new Version(1, new NodeId(1, 1));
         byte[] large = new byte[Limits.VALUE_CEILING_BYTES + 1];
         List<Key> keys = Collections.nCopies(ClientRequest.MAX_BATCH + 1, Key.of("c", "k"));
 
-        assertCannotBeSaid(new ClientRequest.GetAll(1, 1, 0, keys, null));
-        assertCannotBeSaid(new ClientRequest.Put(1, 1, 0, Key.of("c", "k"), large, 0, null));
-        assertCannotBeSaid(new PeerRequest.Write(1, 1, 0, Key.of("c", "k"), new Cell.Live(version, Cell.NEVER, large)));
-        assertCannotBeSaid(new PeerReply.Refused(1, 1, new Failure.Unavailable(-1, 2)));
-        assertCannotBeSaid(new ClientReply.One(1, 1, new ClientReply.Written(version, 1, -2, 0)));
+        assertEncodingFails(new ClientRequest.GetAll(1, 1, 0, keys, null));
+        assertEncodingFails(new ClientRequest.Put(1, 1, 0, Key.of("c", "k"), large, 0, null));
+        assertEncodingFails(
+                new PeerRequest.Write(1, 1, 0, Key.of("c", "k"), new Cell.Live(version, Cell.NEVER, large)));
+        assertEncodingFails(new PeerReply.Refused(1, 1, new Failure.Unavailable(-1, 2)));
+        assertEncodingFails(new ClientReply.One(1, 1, new ClientReply.Written(version, 1, -2, 0)));
     }
 
     @Test
-    void aBodyBeyondItsBoundIsNotWritten() {
+    void rejectsOversizedBodyWhenEncoding() {
         Version version = new Version(1, new NodeId(1, 1));
         Cell.Live large = new Cell.Live(version, Cell.NEVER, new byte[Limits.VALUE_CEILING_BYTES]);
         ClientReply.Result value = new ClientReply.Value(large, version, 1);
 
-        assertCannotBeSaid(new ClientReply.Many(1, 1, List.of(value, value, value)));
+        assertEncodingFails(new ClientReply.Many(1, 1, List.of(value, value, value)));
     }
 
     @Test
@@ -299,14 +300,21 @@ class MessageCodecTest {
     }
 
     @Test
-    void aTraceHasABoundedNumberOfSteps() {
+    void limitsTraceSteps() {
         NodeId node = new NodeId(1, 2);
         Trace.Step step = new Trace.Step(
-                node, Trace.Ask.CELL, null, Trace.Reason.LEVEL, 1, 0, Trace.Step.NEVER, Trace.Answer.Plain.NONE);
-        Message most = traced(Collections.nCopies(Trace.MAX_STEPS, step));
+                node,
+                Trace.Action.CELL,
+                null,
+                Trace.Reason.LEVEL,
+                1,
+                0,
+                Trace.Step.NEVER,
+                Trace.StepResponse.Plain.NONE);
+        Message largest = traced(Collections.nCopies(Trace.MAX_STEPS, step));
 
-        assertThat(receiver.read(frame(most))).isEqualTo(most);
-        assertCannotBeSaid(traced(Collections.nCopies(Trace.MAX_STEPS + 1, step)));
+        assertThat(receiver.read(frame(largest))).isEqualTo(largest);
+        assertEncodingFails(traced(Collections.nCopies(Trace.MAX_STEPS + 1, step)));
     }
 
     private static ClientReply.One traced(List<Trace.Step> steps) {
@@ -322,17 +330,27 @@ class MessageCodecTest {
                         Level.QUORUM,
                         5,
                         6,
-                        new Trace.Outcome.Underway(),
+                        new Trace.Outcome.InFlight(),
                         steps,
                         0));
     }
 
-    /** The last bytes of such a frame: ask, target, reason, attempt, asked, answered, answer, omitted. */
+    /**
+     * The frame ends with one byte each for action, target, reason, attempt, send time, reply time, response and
+     * omitted steps.
+     */
     @ParameterizedTest
     @ValueSource(ints = {8, 7, 6, 2})
-    void aTraceWithAnUnknownConstantIsMalformed(int beforeTheEnd) {
+    void rejectsTraceWithUnknownCode(int beforeTheEnd) {
         Trace.Step step = new Trace.Step(
-                new NodeId(1, 2), Trace.Ask.HINT, null, Trace.Reason.SAMPLE, 1, 0, 0, Trace.Answer.Plain.NOT_KEPT);
+                new NodeId(1, 2),
+                Trace.Action.HINT,
+                null,
+                Trace.Reason.SAMPLE,
+                1,
+                0,
+                0,
+                Trace.StepResponse.Plain.NOT_KEPT);
         byte[] frame = frame(traced(List.of(step)));
 
         frame[frame.length - beforeTheEnd] = 0x7E;
@@ -340,7 +358,7 @@ class MessageCodecTest {
         assertMalformed(Frames.framed(frame, MessageCodec.HEADER_BYTES, frame.length));
     }
 
-    private void assertCannotBeSaid(Message message) {
+    private void assertEncodingFails(Message message) {
         WireWriter out = new WireWriter();
         sender.write(new Handshake.Rejected("before"), out);
         byte[] before = out.toByteArray();
@@ -363,7 +381,7 @@ class MessageCodecTest {
         return new ClientRequest.Get(1, 1, deadlineNanos, Key.of("c", "k"), null);
     }
 
-    /** The records of a sealed family. */
+    /** Returns the concrete classes of a sealed hierarchy. */
     private static Stream<Class<?>> leaves(Class<?> family) {
         return family.isSealed()
                 ? Stream.of(family.getPermittedSubclasses()).flatMap(MessageCodecTest::leaves)

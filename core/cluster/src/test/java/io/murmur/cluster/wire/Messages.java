@@ -21,8 +21,8 @@ import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.WritesStored;
-import io.murmur.model.CacheBudget;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Durability;
@@ -63,15 +63,17 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.arbitraries.StringArbitrary;
 import org.jspecify.annotations.Nullable;
 
-/** Any message of any kind, within what may be written. Deadlines lie up to ten seconds behind or ahead of {@link #NOW_NANOS}. */
+/**
+ * Generates valid messages of every type for property tests. Deadlines are within ten seconds of {@link #NOW_NANOS}.
+ */
 final class Messages {
 
-    /** When the messages were made, on the sender's clock. */
+    /** The sender's monotonic time when the messages are created. */
     static final long NOW_NANOS = 5_000_000_000L;
 
     private Messages() {}
 
-    /** By kind, one for each; a test compares the kinds with the sealed family. */
+    /** Returns one generator per message type. A test checks that no type is missing. */
     static Map<Class<? extends Message>, Arbitrary<? extends Message>> byKind() {
         Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds =
                 new TreeMap<>(Comparator.comparing(Class::getName));
@@ -110,7 +112,7 @@ final class Messages {
                                                 keys(),
                                                 versions(),
                                                 Combinators.combine(Arbitraries.integers(), cells().injectNull(0.5))
-                                                        .as(TrackingMessage.Held::new)
+                                                        .as(TrackingMessage.StoredCell::new)
                                                         .injectNull(0.3))
                                         .as(TrackingMessage.Change::new)
                                         .list()
@@ -154,7 +156,7 @@ final class Messages {
                 Handshake.Rejected.class,
                 Combinators.combine(texts(200), Arbitraries.of(Handshake.Cause.class))
                         .as(Handshake.Rejected::new));
-        kinds.put(Handshake.Farewell.class, Arbitraries.just(new Handshake.Farewell()));
+        kinds.put(Handshake.GoAway.class, Arbitraries.just(new Handshake.GoAway()));
         kinds.put(
                 ClientRequest.Get.class,
                 Combinators.combine(longs(), longs(), deadlines(), keys(), levels(), booleans())
@@ -222,8 +224,16 @@ final class Messages {
                                 Combinators.combine(Arbitraries.integers().between(1, SyncRequest.MAX_HEADS), millis())
                                         .as(Map::entry),
                                 levels())
-                        .as((id, epoch, deadline, key, slot, after, most, level) -> new ClientRequest.GetKeys(
-                                id, epoch, deadline, key.cache(), slot, after, most.getKey(), level, most.getValue())));
+                        .as((id, epoch, deadline, key, slot, after, limit, level) -> new ClientRequest.GetKeys(
+                                id,
+                                epoch,
+                                deadline,
+                                key.cache(),
+                                slot,
+                                after,
+                                limit.getKey(),
+                                level,
+                                limit.getValue())));
         kinds.put(
                 ClientRequest.GetChanges.class,
                 Combinators.combine(
@@ -235,9 +245,9 @@ final class Messages {
                                 Arbitraries.integers().between(1, ClientRequest.MAX_BATCH),
                                 Arbitraries.integers(),
                                 Arbitraries.of(false, true))
-                        .as((id, deadline, cache, journal, number, most, shares, refusesEviction) ->
+                        .as((id, deadline, cache, journal, number, limit, shares, refusesEviction) ->
                                 new ClientRequest.GetChanges(
-                                        id, ~id, deadline, cache, journal, number, most, shares, refusesEviction)));
+                                        id, ~id, deadline, cache, journal, number, limit, shares, refusesEviction)));
         kinds.put(
                 ClientRequest.Change.class,
                 Combinators.combine(longs(), longs(), deadlines(), keys(), operations(), booleans(), origins())
@@ -266,10 +276,10 @@ final class Messages {
                                 deadline,
                                 key,
                                 cell,
-                                // Mostly the cell has the version that the write had first.
+                                // Usually the write has not been restamped.
                                 origin == null || id % 3 == 0
                                         ? origin
-                                        : new Origin(cell.version(), origin.sinceNanos(), origin.again()))));
+                                        : new Origin(cell.version(), origin.sinceNanos(), origin.isRetry()))));
         kinds.put(
                 PeerRequest.Hint.class,
                 Combinators.combine(longs(), longs(), deadlines(), nodes(), keys(), cells())
@@ -316,7 +326,7 @@ final class Messages {
                                 cells().injectNull(0.3),
                                 booleans(),
                                 links(),
-                                operationsDone(),
+                                appliedOperations(),
                                 versions().list().ofMaxSize(3),
                                 histories())
                         .as(PeerReply.Promised::new));
@@ -326,19 +336,19 @@ final class Messages {
                 PeerReply.BallotRejected.class,
                 Combinators.combine(longs(), longs(), versions()).as(PeerReply.BallotRejected::new));
         kinds.put(
-                PeerReply.Recalled.class,
+                PeerReply.DuplicateWrite.class,
                 Combinators.combine(longs(), longs(), versions().injectNull(0.5))
-                        .as(PeerReply.Recalled::new));
+                        .as(PeerReply.DuplicateWrite::new));
         kinds.put(
                 PeerReply.HintStored.class,
                 Combinators.combine(longs(), longs()).as(PeerReply.HintStored::new));
         kinds.put(
                 PeerReply.ReadReply.class,
-                Combinators.combine(longs(), longs(), cells().injectNull(0.3), standings())
+                Combinators.combine(longs(), longs(), cells().injectNull(0.3), settledStates())
                         .as(PeerReply.ReadReply::new));
         kinds.put(
                 PeerReply.DigestReply.class,
-                Combinators.combine(longs(), longs(), cells().map(Digest::of).injectNull(0.3), standings())
+                Combinators.combine(longs(), longs(), cells().map(Digest::of).injectNull(0.3), settledStates())
                         .as(PeerReply.DigestReply::new));
         kinds.put(
                 PeerReply.Refused.class,
@@ -370,7 +380,7 @@ final class Messages {
         return kinds;
     }
 
-    /** Begun up to half an hour ago. */
+    /** Generates origins that are up to 30 minutes old. */
     private static Arbitrary<Origin> namedOrigins() {
         return Combinators.combine(versions(), Arbitraries.integers().between(0, 1_800_000_000), booleans())
                 .as((version, ageMicros, again) -> new Origin(version, NOW_NANOS - 1000L * ageMicros, again));
@@ -380,10 +390,10 @@ final class Messages {
         return namedOrigins().injectNull(0.3);
     }
 
-    private static Arbitrary<List<PeerReply.Done>> operationsDone() {
-        Arbitrary<byte[]> values = Arbitraries.bytes().array(byte[].class).ofMaxSize(PeerReply.MAX_ANSWER_BYTES);
+    private static Arbitrary<List<PeerReply.AppliedOperation>> appliedOperations() {
+        Arbitrary<byte[]> values = Arbitraries.bytes().array(byte[].class).ofMaxSize(PeerReply.MAX_RESULT_BYTES);
         return Combinators.combine(versions(), booleans(), values.injectNull(0.5))
-                .as(PeerReply.Done::new)
+                .as(PeerReply.AppliedOperation::new)
                 .list()
                 .ofMaxSize(3);
     }
@@ -392,7 +402,7 @@ final class Messages {
         return anyOf(operationsByKind().values());
     }
 
-    /** By kind; a test compares the kinds with the sealed family. */
+    /** Returns one generator per atomic operation type. A test checks that no type is missing. */
     static Map<Class<? extends AtomicOperation>, Arbitrary<? extends AtomicOperation>> operationsByKind() {
         Map<Class<? extends AtomicOperation>, Arbitrary<? extends AtomicOperation>> kinds =
                 new TreeMap<>(Comparator.comparing(Class::getName));
@@ -432,20 +442,21 @@ final class Messages {
                 RingMessage.Accepted.class,
                 Combinators.combine(longs(), longs(), ballots()).as(RingMessage.Accepted::new));
         kinds.put(
-                RingMessage.Outbid.class,
-                Combinators.combine(longs(), longs(), ballots()).as(RingMessage.Outbid::new));
+                RingMessage.Preempted.class,
+                Combinators.combine(longs(), longs(), ballots()).as(RingMessage.Preempted::new));
         kinds.put(
                 RingMessage.Behind.class, Combinators.combine(longs(), longs()).as(RingMessage.Behind::new));
         kinds.put(
-                RingMessage.AskRing.class, Combinators.combine(longs(), longs()).as(RingMessage.AskRing::new));
+                RingMessage.FetchRing.class,
+                Combinators.combine(longs(), longs()).as(RingMessage.FetchRing::new));
         kinds.put(
                 RingMessage.Decided.class, Combinators.combine(longs(), rings()).as(RingMessage.Decided::new));
         kinds.put(
                 RingMessage.Change.class,
                 Combinators.combine(longs(), changes()).as(RingMessage.Change::new));
         kinds.put(
-                RingMessage.ChangeAnswered.class,
-                Combinators.combine(longs(), longs(), texts(60).injectNull(0.5)).as(RingMessage.ChangeAnswered::new));
+                RingMessage.ChangeReply.class,
+                Combinators.combine(longs(), longs(), texts(60).injectNull(0.5)).as(RingMessage.ChangeReply::new));
     }
 
     private static void syncMessages(Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds) {
@@ -467,8 +478,8 @@ final class Messages {
                 SyncRequest.Page.class,
                 Combinators.combine(
                                 longs(), longs(), deadlines(), replicas, slots, slots, keys().injectNull(0.3), sizes)
-                        .as((id, epoch, deadline, least, first, last, after, bytes) ->
-                                new SyncRequest.Page(id, epoch, deadline, last, least, first, last, after, bytes)));
+                        .as((id, epoch, deadline, minReplicas, first, last, after, bytes) -> new SyncRequest.Page(
+                                id, epoch, deadline, last, minReplicas, first, last, after, bytes)));
         kinds.put(
                 SyncRequest.Roots.class,
                 Combinators.combine(
@@ -501,8 +512,8 @@ final class Messages {
                                 leafBits,
                                 leaves,
                                 keys().injectNull(0.3))
-                        .as((id, epoch, deadline, least, slot, bits, some, after) -> new SyncRequest.SlotVersions(
-                                id, epoch, deadline, slot, least, slot, bits, some, after)));
+                        .as((id, epoch, deadline, minReplicas, slot, bits, some, after) -> new SyncRequest.SlotVersions(
+                                id, epoch, deadline, slot, minReplicas, slot, bits, some, after)));
         kinds.put(
                 SyncRequest.Push.class,
                 Combinators.combine(longs(), longs(), deadlines(), slots, entries)
@@ -531,11 +542,11 @@ final class Messages {
                                 keys().injectNull(0.3),
                                 Arbitraries.integers().between(1, SyncRequest.MAX_HEADS),
                                 millis())
-                        .as((id, epoch, deadline, first, last, after, most, since) -> new SyncRequest.Heads(
-                                id, epoch, deadline, first, "sessions", first, last, after, most, since)));
+                        .as((id, epoch, deadline, first, last, after, limit, since) -> new SyncRequest.Heads(
+                                id, epoch, deadline, first, "sessions", first, last, after, limit, since)));
         Arbitrary<Boolean> more = Arbitraries.of(true, false);
         kinds.put(
-                SyncReply.HeadsAre.class,
+                SyncReply.HeadsReply.class,
                 Combinators.combine(
                                 longs(),
                                 longs(),
@@ -545,7 +556,7 @@ final class Messages {
                                         .list()
                                         .ofMaxSize(4),
                                 more)
-                        .as(SyncReply.HeadsAre::new));
+                        .as(SyncReply.HeadsReply::new));
         kinds.put(
                 SyncReply.Entries.class,
                 Combinators.combine(
@@ -558,7 +569,7 @@ final class Messages {
                                 more)
                         .as(SyncReply.Entries::new));
         kinds.put(
-                SyncReply.LeafDigestsAre.class,
+                SyncReply.LeafDigestsReply.class,
                 Combinators.combine(
                                 longs(),
                                 longs(),
@@ -566,16 +577,16 @@ final class Messages {
                                         .as(SyncReply.SlotDigest::new)
                                         .list()
                                         .ofMaxSize(20))
-                        .as(SyncReply.LeafDigestsAre::new));
+                        .as(SyncReply.LeafDigestsReply::new));
         kinds.put(
-                SyncReply.RootsAre.class,
-                Combinators.combine(longs(), longs(), partitions, partitions).as(SyncReply.RootsAre::new));
-        kinds.put(SyncReply.Taken.class, Combinators.combine(longs(), longs()).as(SyncReply.Taken::new));
+                SyncReply.RootsReply.class,
+                Combinators.combine(longs(), longs(), partitions, partitions).as(SyncReply.RootsReply::new));
+        kinds.put(SyncReply.PushAck.class, Combinators.combine(longs(), longs()).as(SyncReply.PushAck::new));
         kinds.put(
                 SyncReply.Purged.class,
                 Combinators.combine(longs(), longs(), partitions).as(SyncReply.Purged::new));
         kinds.put(
-                SyncReply.SlotDigestsAre.class,
+                SyncReply.SlotDigestsReply.class,
                 Combinators.combine(
                                 longs(),
                                 longs(),
@@ -585,9 +596,9 @@ final class Messages {
                                         .as(SyncReply.SlotDigest::new)
                                         .list()
                                         .ofMaxSize(20))
-                        .as(SyncReply.SlotDigestsAre::new));
+                        .as(SyncReply.SlotDigestsReply::new));
         kinds.put(
-                SyncReply.SlotVersionsAre.class,
+                SyncReply.SlotVersionsReply.class,
                 Combinators.combine(
                                 longs(),
                                 longs(),
@@ -596,18 +607,18 @@ final class Messages {
                                         .list()
                                         .ofMaxSize(4),
                                 more)
-                        .as(SyncReply.SlotVersionsAre::new));
+                        .as(SyncReply.SlotVersionsReply::new));
         kinds.put(
                 SyncReply.Refused.class,
                 Combinators.combine(longs(), longs(), failures()).as(SyncReply.Refused::new));
     }
 
-    private static Arbitrary<PeerReply.Standing> standings() {
-        return Arbitraries.of(PeerReply.Standing.class);
+    private static Arbitrary<PeerReply.SettledState> settledStates() {
+        return Arbitraries.of(PeerReply.SettledState.class);
     }
 
     private static Arbitrary<List<PeerReply.Link>> links() {
-        return Combinators.combine(versions(), versions().injectNull(0.3), operationsDone())
+        return Combinators.combine(versions(), versions().injectNull(0.3), appliedOperations())
                 .as(PeerReply.Link::new)
                 .list()
                 .ofMaxSize(4);
@@ -618,7 +629,7 @@ final class Messages {
                 .as(Ballot::new);
     }
 
-    /** By kind; a test compares the kinds with the sealed family. */
+    /** Returns one generator per ring change type. */
     static Map<Class<? extends RingChange>, Arbitrary<? extends RingChange>> changesByKind() {
         Map<Class<? extends RingChange>, Arbitrary<? extends RingChange>> kinds =
                 new TreeMap<>(Comparator.comparing(Class::getName));
@@ -705,7 +716,7 @@ final class Messages {
                 .flatMap(kind -> kinds.get(kind).map(some -> some));
     }
 
-    /** By kind; a test compares the kinds with the sealed family. */
+    /** Returns one generator per failure type. A test checks that no type is missing. */
     static Map<Class<? extends Failure>, Arbitrary<? extends Failure>> failuresByKind() {
         Map<Class<? extends Failure>, Arbitrary<? extends Failure>> kinds =
                 new TreeMap<>(Comparator.comparing(Class::getName));
@@ -760,7 +771,7 @@ final class Messages {
         return Combinators.combine(stable, changes(), cacheLists)
                 .as((ring, change, caches) -> inTransition(ring, change)
                         .withFixedSettings(Map.of("hint-window", caches.size() + "h"))
-                        .with(
+                        .withCaches(
                                 caches,
                                 caches.stream()
                                         .limit(1)
@@ -769,11 +780,11 @@ final class Messages {
     }
 
     private static Arbitrary<CacheSettings> caches() {
-        Arbitrary<CacheBudget> budgets = Combinators.combine(
+        Arbitrary<CacheSizeLimit> budgets = Combinators.combine(
                         Arbitraries.longs().greaterOrEqual(1),
                         Arbitraries.longs().greaterOrEqual(1),
-                        Arbitraries.of(CacheBudget.Eviction.class))
-                .as(CacheBudget::new);
+                        Arbitraries.of(CacheSizeLimit.Eviction.class))
+                .as(CacheSizeLimit::new);
         return Combinators.combine(
                         keys(),
                         Arbitraries.integers().between(1, Ring.MAX_REPLICAS),
@@ -796,15 +807,16 @@ final class Messages {
                         events));
     }
 
-    /** The ring with a change under way where it can begin, and some of it done; else the ring itself. */
+    /** Returns the ring with a partly completed change, or the original ring if the change is rejected. */
     private static Ring inTransition(Ring ring, RingChange change) {
         try {
             RingChange possible = ring.members().isEmpty() || change instanceof RingChange.Join
                     ? change
                     : new RingChange.Leave(ring.members().get(0).id());
-            Ring next = RingSteps.begin(ring, possible);
-            return RingSteps.behind(next).size() > 1
-                    ? RingSteps.synced(next, RingSteps.behind(next).iterator().next())
+            Ring next = RingSteps.start(ring, possible);
+            return RingSteps.pendingNodes(next).size() > 1
+                    ? RingSteps.synced(
+                            next, RingSteps.pendingNodes(next).iterator().next())
                     : next;
         } catch (RingSteps.Refused e) {
             return ring;
@@ -858,15 +870,15 @@ final class Messages {
     private static Arbitrary<Trace> traces() {
         Arbitrary<Integer> times = Arbitraries.integers().greaterOrEqual(0);
         Arbitrary<Trace.Outcome> outcomes = Arbitraries.oneOf(
-                Arbitraries.just(new Trace.Outcome.Underway()),
+                Arbitraries.just(new Trace.Outcome.InFlight()),
                 counts().map(Trace.Outcome.Done::new),
                 failures().map(Trace.Outcome.Failed::new));
-        Arbitrary<Trace.Answer> answers = Arbitraries.oneOf(
-                Arbitraries.of(Trace.Answer.Plain.class).map(plain -> plain),
-                failures().map(Trace.Answer.Refused::new));
+        Arbitrary<Trace.StepResponse> answers = Arbitraries.oneOf(
+                Arbitraries.of(Trace.StepResponse.Plain.class).map(plain -> plain),
+                failures().map(Trace.StepResponse.Refused::new));
         Arbitrary<Trace.Step> steps = Combinators.combine(
                         nodes(),
-                        Arbitraries.of(Trace.Ask.class),
+                        Arbitraries.of(Trace.Action.class),
                         nodes().injectNull(0.7),
                         Arbitraries.of(Trace.Reason.class),
                         times,
@@ -929,7 +941,7 @@ final class Messages {
 
     private static Arbitrary<Long> timesToLive() {
         return Arbitraries.oneOf(
-                Arbitraries.of(ClientRequest.TTL_NONE, ClientRequest.TTL_OF_CACHE),
+                Arbitraries.of(ClientRequest.TTL_NONE, ClientRequest.TTL_CACHE_DEFAULT),
                 Arbitraries.longs().greaterOrEqual(1));
     }
 
@@ -953,15 +965,17 @@ final class Messages {
         return bytes(80);
     }
 
-    private static Arbitrary<byte[]> bytes(int most) {
-        return Arbitraries.bytes().array(byte[].class).ofMaxSize(most);
+    private static Arbitrary<byte[]> bytes(int limit) {
+        return Arbitraries.bytes().array(byte[].class).ofMaxSize(limit);
     }
 
     private static StringArbitrary names() {
         return texts(40);
     }
 
-    /** Of any characters, since whole ones survive; halves of surrogate pairs are none. */
+    /**
+     * Generates credentials from any characters except surrogates, which do not survive UTF-8 encoding when unpaired.
+     */
     private static Arbitrary<Credentials> credentials() {
         return Arbitraries.oneOf(
                 Combinators.combine(texts(20), texts(160)).as(Credentials.Password::new),
@@ -982,11 +996,11 @@ final class Messages {
         return Combinators.combine(longs(), longs()).as(ClusterId::new);
     }
 
-    private static StringArbitrary texts(int mostCharacters) {
+    private static StringArbitrary texts(int maxLength) {
         return Arbitraries.strings()
                 .withCharRange(' ', '\uD7FF')
                 .withCharRange('\uE000', '\uFFFF')
-                .ofMaxLength(mostCharacters);
+                .ofMaxLength(maxLength);
     }
 
     private static Arbitrary<PeerReply.History> histories() {

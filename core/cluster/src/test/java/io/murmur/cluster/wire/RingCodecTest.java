@@ -27,7 +27,7 @@ class RingCodecTest {
     }
 
     @Property(seed = "1")
-    void aRingThatIsWrittenIsRead(@ForAll("rings") Ring ring) {
+    void roundTripsRing(@ForAll("rings") Ring ring) {
         WireReader in = new WireReader(bytes(ring));
 
         assertThat(RingCodec.readRing(in)).isEqualTo(ring);
@@ -50,10 +50,10 @@ class RingCodecTest {
     }
 
     @Test
-    void whatIsNoRingIsMalformed() {
+    void rejectsInvalidPartitionCount() {
         Ring ring = RingPlanner.first(8, 1, List.of(new Member(new NodeId(1, 1), "n", "h", 7000, "r", "z", 1)));
         byte[] bytes = bytes(ring);
-        bytes[17] = 7; // partitions, behind the cluster and the epoch
+        bytes[17] = 7; // the partition count, after the cluster id and the epoch
 
         assertThatThrownBy(() -> RingCodec.readRing(new WireReader(bytes)))
                 .isInstanceOf(MalformedException.class)

@@ -2,7 +2,7 @@ package io.murmur.cluster.wire;
 
 import io.murmur.model.Clock;
 
-/** A clock that stands still until it is set. */
+/** A test clock that changes only when it is set. */
 final class SettableClock implements Clock {
 
     private long monotonicNanos;

@@ -49,7 +49,7 @@ public final class ClockMonitor {
     /** How long requests wait for the first comparison. */
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Slower answers are too imprecise to use. */
+    /** Replies with a longer round trip are too imprecise to use. */
     private static final long MAX_ROUND_TRIP_MILLIS = 2_000;
 
     /**
@@ -234,18 +234,18 @@ public final class ClockMonitor {
             boolean agrees = Math.abs(sample.aheadMillis(now)) <= toleranceMillis + sample.errorMillis();
             (agrees ? agreeing : disagreeing).add(sample);
         }
-        List<Sample> allies = synchronizedOf(agreeing);
-        List<Sample> rivals = synchronizedOf(disagreeing);
+        List<Sample> agreeingPeers = synchronizedOf(agreeing);
+        List<Sample> disagreeingPeers = synchronizedOf(disagreeing);
         int ownVote = members - peers.size();
-        int support = allies.size() + (isSynchronized(now) ? 1 : 0);
+        int support = agreeingPeers.size() + (isSynchronized(now) ? 1 : 0);
 
         if (agreeing.size() + ownVote > members / 2) {
-            synchronize(now, allies);
-        } else if (isOutvoted(now, support, rivals)) {
-            follow(now, rivals.getFirst());
+            synchronize(now, agreeingPeers);
+        } else if (isOutvoted(now, support, disagreeingPeers)) {
+            follow(now, disagreeingPeers.getFirst());
         } else if (support > 0 || (!isSet && !isStarting && !agreeing.isEmpty() && disagreeing.isEmpty())) {
             // No majority is reachable, and the nodes that are reachable give no reason for doubt.
-            synchronize(now, allies);
+            synchronize(now, agreeingPeers);
         } else {
             remainUndecided(now, disagreeing);
         }
@@ -272,17 +272,18 @@ public final class ClockMonitor {
     }
 
     /** In a tie the clock that is ahead loses, because late expiry does less harm than early expiry. */
-    private static boolean isOutvoted(Snapshot now, int support, List<Sample> rivals) {
-        return rivals.size() > support
-                || (rivals.size() == support && rivals.stream().anyMatch(rival -> rival.aheadMillis(now) > 0));
+    private static boolean isOutvoted(Snapshot now, int support, List<Sample> disagreeingPeers) {
+        return disagreeingPeers.size() > support
+                || (disagreeingPeers.size() == support
+                        && disagreeingPeers.stream().anyMatch(peer -> peer.aheadMillis(now) > 0));
     }
 
     /** Accepts the system clock as right, and adopts the greatest lead of the nodes that have done the same. */
-    private void synchronize(Snapshot now, List<Sample> allies) {
+    private void synchronize(Snapshot now, List<Sample> agreeingPeers) {
         boolean wasSynchronized = isSynchronized(now);
-        long lead = wasSynchronized || (isSet && allies.isEmpty()) ? now.offsetMillis() : 0;
-        for (Sample ally : allies) {
-            lead = Math.max(lead, ally.reading().offsetMillis());
+        long lead = wasSynchronized || (isSet && agreeingPeers.isEmpty()) ? now.offsetMillis() : 0;
+        for (Sample peer : agreeingPeers) {
+            lead = Math.max(lead, peer.reading().offsetMillis());
         }
         lead = coverHighWater(now, lead > toleranceMillis ? lead : 0);
         if (!clock.adjust(now, lead, lead)) {
@@ -336,15 +337,15 @@ public final class ClockMonitor {
     }
 
     private void report(ClockStatus next) {
-        ClockStatus former = status;
-        if (next.equals(former)) {
+        ClockStatus previous = status;
+        if (next.equals(previous)) {
             return;
         }
         environment.onStatus().accept(next);
         status = next;
-        if (next.isWrong() && next.state() != former.state()) {
+        if (next.isWrong() && next.state() != previous.state()) {
             LOG.error("not ready: {}", next.problem());
-        } else if (former.isWrong() && !next.isWrong()) {
+        } else if (previous.isWrong() && !next.isWrong()) {
             LOG.info("the system clock no longer disagrees with other nodes");
         }
     }

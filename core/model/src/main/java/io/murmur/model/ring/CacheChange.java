@@ -3,12 +3,12 @@ package io.murmur.model.ring;
 import io.murmur.model.CacheSettings;
 
 /**
- * Change of the caches that a cluster has. The nodes agree on it as on a {@link RingChange}; it moves nothing, and any number may follow one
- * another while nodes join or leave.
+ * A change to the cluster's cache definitions. Nodes agree on it as on a {@link RingChange}. It moves no data, so it is
+ * allowed while nodes join or leave.
  */
 public sealed interface CacheChange {
 
-    /** Returns the name of the cache that it is about. */
+    /** Returns the name of the affected cache. */
     String cache();
 
     /** Creates a cache. */
@@ -20,20 +20,20 @@ public sealed interface CacheChange {
     }
 
     /**
-     * A cache has other settings from now on.
+     * Changes a cache's settings.
      *
-     * @param former what it had: two who change it at the same time do not undo each other's change unseen
+     * @param expected the expected current settings, which prevents lost updates between concurrent changes
      */
-    record Alter(CacheSettings former, CacheSettings settings) implements CacheChange {
+    record Alter(CacheSettings expected, CacheSettings settings) implements CacheChange {
         @Override
         public String cache() {
             return settings.name();
         }
     }
 
-    /** A cache takes no calls any more, and is cleared next. */
+    /** Makes a cache reject requests, so that it can be cleared and dropped. */
     record Close(String cache) implements CacheChange {}
 
-    /** A closed cache is gone, and its name is free: nothing is left of it. */
+    /** Removes a closed, empty cache and frees its name. */
     record Drop(String cache) implements CacheChange {}
 }

@@ -8,10 +8,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Steps from ring to ring that change the caches and nothing else, as {@link RingSteps} change the owners. Pure.
+ * Pure functions that apply a {@link CacheChange} to a ring. {@link RingSteps} does the same for membership changes.
  *
- * <p>A cache goes in two steps. Once it is closed no owner takes a value for it, so that a clear leaves nothing behind; and only after that its
- * name is free. So whoever makes a cache of the same name later finds it empty.
+ * <p>Dropping a cache takes two steps. It is first closed, so that replicas reject writes and a clear removes
+ * everything. Only then is its name released, so a new cache with the same name starts empty.
  */
 public final class CacheSteps {
 
@@ -21,42 +21,42 @@ public final class CacheSteps {
     private CacheSteps() {}
 
     /**
-     * Returns the ring in which a change is done.
+     * Returns the next ring, with the change applied.
      *
-     * @throws RingSteps.Refused when it makes no sense
+     * @throws RingSteps.Refused if the change is invalid for this ring
      */
     public static Ring change(Ring ring, CacheChange change) throws RingSteps.Refused {
         String name = change.cache();
         SortedMap<String, CacheSettings> caches = new TreeMap<>(ring.caches());
         SortedSet<String> closed = new TreeSet<>(ring.closed());
-        CacheSettings former = caches.get(name);
+        CacheSettings previous = caches.get(name);
         if (closed.contains(name) && !(change instanceof CacheChange.Drop)) {
             throw new RingSteps.Refused(
-                    "cache '" + name + "' is being dropped; when that was broken off, drop it again");
+                    "cache '" + name + "' is being dropped; if the drop was interrupted, run it again");
         }
         if (change instanceof CacheChange.Create create) {
-            if (former != null || name.equals(Caches.FUNCTIONS)) {
-                throw new RingSteps.Refused("there is a cache '" + name + "' already");
+            if (previous != null || name.equals(Caches.FUNCTIONS)) {
+                throw new RingSteps.Refused("cache '" + name + "' already exists");
             }
             if (caches.size() >= MAX_CACHES) {
-                throw new RingSteps.Refused("there are " + MAX_CACHES + " caches already, which is the most");
+                throw new RingSteps.Refused("the limit of " + MAX_CACHES + " caches is reached; drop one first");
             }
-            caches.put(name, checked(ring, create.settings()));
+            caches.put(name, checkReplicas(ring, create.settings()));
         } else if (change instanceof CacheChange.Alter alter) {
-            CacheSettings there = known(former, name);
-            if (!there.equals(alter.former())) {
-                throw new RingSteps.Refused("somebody else has changed cache '" + name + "' just now", true);
+            CacheSettings existing = requireExisting(previous, name);
+            if (!existing.equals(alter.expected())) {
+                throw new RingSteps.Refused("cache '" + name + "' was changed concurrently; try again", true);
             }
-            if (there.replicas() != alter.settings().replicas()) {
-                throw new RingSteps.Refused("cache '" + name + "' has " + there.replicas()
-                        + " replicas, which is fixed when a cache is made; make another");
+            if (existing.replicas() != alter.settings().replicas()) {
+                throw new RingSteps.Refused("cache '" + name + "' has " + existing.replicas()
+                        + " replicas, which is fixed at creation; create a new cache instead");
             }
             caches.put(name, alter.settings());
         } else if (change instanceof CacheChange.Close) {
-            known(former, name);
+            requireExisting(previous, name);
             closed.add(name);
         } else if (change instanceof CacheChange.Drop) {
-            known(former, name);
+            requireExisting(previous, name);
             if (!closed.remove(name)) {
                 throw new RingSteps.Refused("cache '" + name + "' is in use");
             }
@@ -64,41 +64,42 @@ public final class CacheSteps {
         } else {
             throw new IllegalStateException("unexpected: " + change);
         }
-        return ring.next(ring.members(), ring.owners(), ring.voters(), ring.since(), ring.transition())
-                .with(caches.values(), closed);
+        return ring.next(ring.members(), ring.owners(), ring.voters(), ring.ownershipEpoch(), ring.transition())
+                .withCaches(caches.values(), closed);
     }
 
-    /** Returns whether a ring has what a change is to bring about. */
-    public static boolean isDone(Ring ring, CacheChange change) {
-        CacheSettings there = ring.caches().get(change.cache());
+    /** Returns whether the ring already reflects the change. */
+    public static boolean isApplied(Ring ring, CacheChange change) {
+        CacheSettings existing = ring.caches().get(change.cache());
         boolean isClosed = ring.isClosed(change.cache());
         if (change instanceof CacheChange.Create create) {
-            return create.settings().equals(there) && !isClosed;
+            return create.settings().equals(existing) && !isClosed;
         }
         if (change instanceof CacheChange.Alter alter) {
-            return alter.settings().equals(there) && !isClosed;
+            return alter.settings().equals(existing) && !isClosed;
         }
         if (change instanceof CacheChange.Close) {
             return isClosed;
         }
         if (change instanceof CacheChange.Drop) {
-            return there == null;
+            return existing == null;
         }
         throw new IllegalStateException("unexpected: " + change);
     }
 
-    private static CacheSettings checked(Ring ring, CacheSettings settings) throws RingSteps.Refused {
+    private static CacheSettings checkReplicas(Ring ring, CacheSettings settings) throws RingSteps.Refused {
         if (settings.replicas() > ring.replicas()) {
-            throw new RingSteps.Refused("cache '" + settings.name() + "' is to have " + settings.replicas()
-                    + " replicas; this cluster keeps " + ring.replicas() + " at most");
+            throw new RingSteps.Refused("cache '" + settings.name() + "' cannot have " + settings.replicas()
+                    + " replicas; this cluster allows at most " + ring.replicas());
         }
         return settings;
     }
 
-    private static CacheSettings known(@Nullable CacheSettings there, String name) throws RingSteps.Refused {
-        if (there == null) {
+    private static CacheSettings requireExisting(@Nullable CacheSettings existing, String name)
+            throws RingSteps.Refused {
+        if (existing == null) {
             throw new RingSteps.Refused("there is no cache '" + name + "'");
         }
-        return there;
+        return existing;
     }
 }

@@ -1,7 +1,7 @@
 package io.murmur.model.ring;
 
-import io.murmur.model.CacheBudget;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Database;
 import io.murmur.model.Durability;
 import io.murmur.model.Level;
@@ -18,29 +18,29 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cache definitions that a node uses: those of the newest {@link Ring} that it has adopted. The node's configuration
- * applies only until the first ring, because nodes with different definitions would form different quorums. Thread-safe.
+ * The cache definitions that a node uses: those of the newest {@link Ring} that it has adopted. The node's
+ * configuration applies only until the first ring, because nodes with different definitions would form different
+ * quorums. Thread-safe.
  */
 public final class Caches {
 
     /**
-     * Name of the cache that every cluster has for the libraries of Redis' functions. It is in no list of caches, and is neither cleared nor evicted from: they are to be there
-     * as long as the cluster is.
+     * The name of the internal cache that stores Redis function libraries. It is never listed, cleared or evicted from.
      */
     public static final String FUNCTIONS = "murmur.functions";
 
     private final Map<String, CacheSettings> configured;
     private final long maxBytes;
     private final List<Runnable> listeners = new ArrayList<>();
-    private volatile Known known;
+    private volatile Definitions definitions;
     private volatile @Nullable CacheSettings functions;
 
     /**
-     * What is known by one ring.
+     * The cache definitions of one ring.
      *
-     * @param closed those that are about to be dropped
+     * @param closed the caches that are being dropped
      */
-    private record Known(Map<String, CacheSettings> open, Map<String, CacheSettings> closed) {
+    private record Definitions(Map<String, CacheSettings> open, Map<String, CacheSettings> closed) {
 
         @Nullable
         CacheSettings inherited(String name) {
@@ -54,18 +54,18 @@ public final class Caches {
     private Caches(Map<String, CacheSettings> configured, long maxBytes) {
         this.maxBytes = maxBytes;
         this.configured = Collections.unmodifiableMap(new LinkedHashMap<>(configured));
-        this.known = new Known(this.configured, Map.of());
+        this.definitions = new Definitions(this.configured, Map.of());
     }
 
-    /** Returns those of a configuration, by name, on a node that may hold any amount of them. */
+    /** Creates an instance from the configured caches, without a node-wide size limit. */
     public static Caches of(Map<String, CacheSettings> configured) {
         return of(configured, Long.MAX_VALUE);
     }
 
     /**
-     * Returns those of a configuration, by name.
+     * Creates an instance from the configured caches, keyed by name.
      *
-     * @param maxBytes how much of all caches together this node may hold, as {@link CacheBudget#bytesOf} counts
+     * @param maxBytes the node's size limit for all caches together, as computed by {@link CacheSizeLimit#bytesOf}
      */
     public static Caches of(Map<String, CacheSettings> configured, long maxBytes) {
         return new Caches(configured, maxBytes);
@@ -86,37 +86,40 @@ public final class Caches {
             }
         }
         functions = new CacheSettings(FUNCTIONS, ring.replicas(), Level.QUORUM, Level.QUORUM, Durability.FSYNC, null);
-        Known former = known;
-        known = new Known(Collections.unmodifiableMap(open), closed);
-        if (!known.equals(former)) {
+        Definitions previous = definitions;
+        definitions = new Definitions(Collections.unmodifiableMap(open), closed);
+        if (!definitions.equals(previous)) {
             listeners.forEach(Runnable::run);
         }
     }
 
-    /** Runs this each time when caches were made, changed or dropped, on the thread that adopts the ring. To be called before the node takes part. */
+    /**
+     * Adds a listener that runs on the thread that adopts a ring, whenever a cache is created, altered or dropped. Call
+     * it before the node starts.
+     */
     public void onChanged(Runnable listener) {
         listeners.add(listener);
     }
 
-    /** Returns a cache, or null when there is none of this name. */
+    /** Returns a cache's settings, or null if no such cache is open. */
     public @Nullable CacheSettings get(String name) {
-        CacheSettings open = known.open.get(name);
+        CacheSettings open = definitions.open.get(name);
         return open == null && name.equals(FUNCTIONS) ? functions : open;
     }
 
     /**
-     * Returns the settings with which a {@link Database} will be created: those of its parent. Returns null if the cache
-     * exists, or is not a database of an existing cache.
+     * Returns the settings with which a {@link Database} will be created: those of its parent. Returns null if the
+     * cache exists, or is not a database of an existing cache.
      */
     public @Nullable CacheSettings unusedDatabase(String name) {
-        Known now = known;
-        return now.open.containsKey(name) ? null : now.inherited(name);
+        Definitions current = definitions;
+        return current.open.containsKey(name) ? null : current.inherited(name);
     }
 
     /** Returns a cache or an {@linkplain #unusedDatabase unused database}, or null if the name is neither. */
     public @Nullable CacheSettings getOrUnusedDatabase(String name) {
         CacheSettings cache = get(name);
-        return cache == null ? known.inherited(name) : cache;
+        return cache == null ? definitions.inherited(name) : cache;
     }
 
     /** Returns the existing databases that have the same parent as this cache, in the order of their indexes. */
@@ -128,47 +131,50 @@ public final class Caches {
                 .toList();
     }
 
-    /** Returns a cache that may be about to be dropped: it is cleared before it goes. */
-    public @Nullable CacheSettings getToClear(String name) {
-        Known now = known;
-        CacheSettings open = now.open.get(name);
-        return open == null ? now.closed.get(name) : open;
+    /**
+     * Returns a cache's settings even if it is being dropped, because it must still be cleared. Returns null for an
+     * unknown cache.
+     */
+    public @Nullable CacheSettings getIncludingClosed(String name) {
+        Definitions current = definitions;
+        CacheSettings open = current.open.get(name);
+        return open == null ? current.closed.get(name) : open;
     }
 
-    /** Returns all that can be used, those of the configuration first. */
+    /** Returns all open caches, with the configured ones first. */
     public Collection<CacheSettings> all() {
-        return known.open.values();
+        return definitions.open.values();
     }
 
-    /** Returns how many bytes of all caches together this node may hold; {@link Long#MAX_VALUE} for no bound. */
+    /** Returns the node's size limit for all caches together, or {@link Long#MAX_VALUE} if there is none. */
     public long maxBytes() {
         return maxBytes;
     }
 
-    /** Returns whether a cache has a bound: its own, or that of the node. */
+    /** Returns whether a per-cache or node-wide size limit applies to the cache. */
     public boolean isBounded(CacheSettings cache) {
-        return cache.budget().isBounded() || maxBytes != Long.MAX_VALUE;
+        return cache.sizeLimit().isBounded() || maxBytes != Long.MAX_VALUE;
     }
 
-    /** Returns the names of all that can be used. */
+    /** Returns the names of all open caches. */
     public Set<String> names() {
-        return known.open.keySet();
+        return definitions.open.keySet();
     }
 
-    /** Returns how many replicas each cache has, by name, those that are about to be dropped included. */
+    /** Returns each cache's replication factor by name, including caches that are being dropped. */
     public Map<String, Integer> replicas() {
-        Known now = known;
+        Definitions current = definitions;
         Map<String, Integer> replicas = new HashMap<>();
-        CacheSettings ofFunctions = functions;
-        if (ofFunctions != null) {
-            replicas.put(FUNCTIONS, ofFunctions.replicas());
+        CacheSettings functionsCache = functions;
+        if (functionsCache != null) {
+            replicas.put(FUNCTIONS, functionsCache.replicas());
         }
-        now.closed.forEach((name, cache) -> replicas.put(name, cache.replicas()));
-        now.open.forEach((name, cache) -> replicas.put(name, cache.replicas()));
+        current.closed.forEach((name, cache) -> replicas.put(name, cache.replicas()));
+        current.open.forEach((name, cache) -> replicas.put(name, cache.replicas()));
         return replicas;
     }
 
-    /** Returns whether a cache is of this node's configuration, be it changed since or not. */
+    /** Returns whether the node's configuration defines the cache, even if it was altered later. */
     public boolean isConfigured(String name) {
         return configured.containsKey(name);
     }

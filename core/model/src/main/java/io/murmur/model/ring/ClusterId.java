@@ -7,18 +7,16 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * Id of the cluster that a ring belongs to, whatever the cluster is called: a UUID that its first ring gives it and every later ring carries on. So
- * whoever has a ring knows it, and all have the same.
+ * The UUID of a cluster, independent of its name. It is assigned with the first ring and inherited by every later ring.
  */
 public record ClusterId(long high, long low) {
 
-    /** The id of a newly constructed ring, until {@link Ring#in} assigns it to a cluster. */
+    /** The id of a newly constructed ring, until {@link Ring#withCluster} assigns it to a cluster. */
     public static final ClusterId NONE = new ClusterId(0, 0);
 
     /**
-     * The id that a cluster gets from these members. No other cluster gets the same: a node's own id is random, and it is in one cluster only.
-     *
-     * @param members in any order
+     * Derives a cluster's id from its founding members, in any order. The id is unique because node ids are random and
+     * each node belongs to one cluster.
      */
     public static ClusterId of(Collection<Member> members) {
         TreeSet<NodeId> ids = new TreeSet<>();
@@ -27,7 +25,7 @@ public record ClusterId(long high, long low) {
         return new ClusterId(hash.getMostSignificantBits(), hash.getLeastSignificantBits());
     }
 
-    /** The first eight hexadecimal digits, for people. */
+    /** Returns the first eight hexadecimal digits, for display. */
     public String abbreviated() {
         return toString().substring(0, 8);
     }

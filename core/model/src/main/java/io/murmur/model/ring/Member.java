@@ -4,15 +4,15 @@ import io.murmur.model.NodeId;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A node that takes part in the ring. Its texts have at most {@link #MAX_TEXT_BYTES} bytes of UTF-8 each.
+ * A node in the ring. Each string is limited to {@link #MAX_TEXT_BYTES} bytes of UTF-8.
  *
- * @param id who it is; everything else is only an attribute of it
- * @param name for people, unique in the cluster
- * @param host where nodes and clients reach it
- * @param port its port for nodes and clients, 1 to 65535
- * @param region a group of zones that calls with LOCAL levels stay in
- * @param zone what fails together; the owners of a partition are spread over the zones of a region
- * @param weight its share of the load relative to the others, 1 to 1000
+ * @param id the node's permanent identity
+ * @param name the display name, unique in the cluster
+ * @param host the host that nodes and clients connect to
+ * @param port the port for nodes and Java clients, 1 to 65535
+ * @param region the group of zones to which LOCAL consistency levels apply
+ * @param zone the failure domain; a partition's owners are spread over the zones of a region
+ * @param weight the node's relative share of the load, 1 to 1000
  */
 public record Member(NodeId id, String name, String host, int port, String region, String zone, int weight) {
 
@@ -34,15 +34,15 @@ public record Member(NodeId id, String name, String host, int port, String regio
         }
     }
 
-    /** {@code host:port}. */
+    /** Returns the address as {@code host:port}. */
     public String address() {
         return host + ":" + port;
     }
 
-    private static void checkLength(String what, String text) {
+    private static void checkLength(String field, String text) {
         if (text.getBytes(StandardCharsets.UTF_8).length > MAX_TEXT_BYTES) {
             throw new IllegalArgumentException(
-                    "a member's " + what + " has at most " + MAX_TEXT_BYTES + " bytes: '" + text + "'");
+                    "member " + field + " must not exceed " + MAX_TEXT_BYTES + " bytes: '" + text + "'");
         }
     }
 }

@@ -9,13 +9,13 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * The nodes of one region as the planner sees them: nodes are numbered in the order of their ids and zones in the order of their names,
- * so that nothing depends on the order in which members were listed.
+ * The planner's view of one region. Nodes are numbered by id and zones by name, so the result does not depend on the
+ * order of the member list.
  *
- * <p>A region also knows what its zones may ask of every partition. Replicas are dealt to zones in rounds, one to each zone that still
- * has a node; what is left before the last, incomplete round is {@link #floating}: it may go to any zone that has one more node, but to
- * each at most once. So a partition has {@link #least} or {@link #most} owners in a zone, which differ by at most one, and as many
- * distinct zones as arithmetic allows.
+ * <p>A partition's replicas are distributed round-robin over the zones that have an unused node. The replicas of the
+ * last, incomplete round are {@link #floating}: each may go to any such zone, at most one per zone. A partition thus
+ * spans as many zones as possible and has {@link #minOwners} or {@link #maxOwners} owners in each, which differ by at
+ * most one.
  */
 final class Region {
 
@@ -46,20 +46,20 @@ final class Region {
         }
         replicas = Math.min(wantedReplicas, nodes.size());
         int complete = 0;
-        while (dealtIn(complete + 1) <= replicas && complete < replicas) {
+        while (placedInRounds(complete + 1) <= replicas && complete < replicas) {
             complete++;
         }
         rounds = complete;
-        floating = replicas - dealtIn(complete);
+        floating = replicas - placedInRounds(complete);
     }
 
-    /** How many replicas find a node of their own in so many rounds. */
-    private int dealtIn(int someRounds) {
-        int dealt = 0;
+    /** Returns how many replicas the given number of rounds places on distinct nodes. */
+    private int placedInRounds(int roundCount) {
+        int placed = 0;
         for (int[] inZone : nodesOf) {
-            dealt += Math.min(inZone.length, someRounds);
+            placed += Math.min(inZone.length, roundCount);
         }
-        return dealt;
+        return placed;
     }
 
     String name() {
@@ -86,27 +86,27 @@ final class Region {
         return zoneOf[node];
     }
 
-    /** The nodes of a zone, not to be changed. */
+    /** Returns the nodes of a zone. The array must not be modified. */
     int[] nodesOf(int zone) {
         return nodesOf[zone];
     }
 
-    /** Owners of every partition: what was wanted, or all nodes where there are fewer. */
+    /** Returns the replication factor, capped at the number of nodes. */
     int replicas() {
         return replicas;
     }
 
-    /** Owners every partition has in this zone. */
-    int least(int zone) {
+    /** Returns the minimum number of owners that each partition has in the zone. */
+    int minOwners(int zone) {
         return Math.min(nodesOf[zone].length, rounds);
     }
 
-    /** Owners a partition may have in this zone. */
-    int most(int zone) {
-        return floating == 0 ? least(zone) : Math.min(nodesOf[zone].length, rounds + 1);
+    /** Returns the maximum number of owners that a partition may have in the zone. */
+    int maxOwners(int zone) {
+        return floating == 0 ? minOwners(zone) : Math.min(nodesOf[zone].length, rounds + 1);
     }
 
-    /** Owners of every partition beyond the {@link #least} of all zones. */
+    /** Returns the number of replicas per partition that remain after every zone has its minimum. */
     int floating() {
         return floating;
     }

@@ -22,21 +22,21 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owners of all partitions, as one immutable value. The slots form equal arcs, the partitions (Dynamo section 6.2, third strategy); each has its
- * ordered owners: in every region, {@code replicas} distinct nodes, or all of the region's nodes where it has fewer.
+ * Maps partitions to the nodes that own them. Partitions are equal ranges of slots (Dynamo, section 6.2, strategy 3).
+ * Each has an ordered list of owners: {@code replicas} distinct nodes per region, or all nodes of a smaller region.
  *
- * <p>While a {@link Transition} is under way, a partition whose owners change has {@link #nextOwners} as well, and an operation on it must
- * meet its level in both lists. {@link #since} tells from which epoch on a partition has been as it is: who routed by an older one is
- * refused (section 3 of the architecture, invariant 7).
+ * <p>During a {@link Transition}, a moving partition also has {@link #nextOwners}, and operations must meet their
+ * consistency level in both lists. Requests routed with an epoch older than the partition's {@link #ownershipEpoch} are
+ * rejected (invariant 7).
  *
- * <p>Callable from any thread.
+ * <p>Immutable and thread-safe.
  */
 public final class Ring {
 
-    /** How many partitions a cluster has unless it was made with another number. */
+    /** The default number of partitions in a new cluster. */
     public static final int DEFAULT_PARTITIONS = 1024;
 
-    /** The most owners a partition can have in one region. */
+    /** The maximum number of owners of a partition in one region. */
     public static final int MAX_REPLICAS = 255;
 
     private final ClusterId cluster;
@@ -48,20 +48,20 @@ public final class Ring {
     private final boolean hasOneRegion;
     private final List<List<NodeId>> owners;
     private final List<NodeId> voters;
-    private final List<Long> since;
+    private final List<Long> ownershipEpoch;
     private final @Nullable Transition transition;
     private final SortedMap<String, CacheSettings> caches;
     private final SortedSet<String> closed;
     private final SortedMap<String, String> fixedSettings;
 
     /**
-     * A ring that is at rest, with the voters that {@link Voters} chooses.
+     * Creates a ring without a transition, with voters chosen by {@link Voters}.
      *
-     * @param epoch the number of this ring in its cluster, from 1
+     * @param epoch the ring's sequence number, starting at 1
      * @param partitions a power of two from 1 to 16384
-     * @param replicas owners of each partition in each region, 1 to {@link #MAX_REPLICAS}
-     * @param members in any order; kept by id
-     * @param owners for each partition its owners in order of preference; within a region, no more than {@code replicas}
+     * @param replicas the replication factor per region, 1 to {@link #MAX_REPLICAS}
+     * @param members the members in any order
+     * @param owners each partition's owners in preference order, at most {@code replicas} per region
      */
     public Ring(long epoch, int partitions, int replicas, Collection<Member> members, List<List<NodeId>> owners) {
         this(
@@ -76,9 +76,11 @@ public final class Ring {
     }
 
     /**
-     * @param voters who decides on the next ring
-     * @param since for each partition the epoch in which its owners, or next owners, last changed
-     * @param transition the change under way, or null
+     * Creates a ring with explicit voters and transition state.
+     *
+     * @param voters the members that vote on the next ring
+     * @param ownershipEpoch for each partition, the epoch in which its owners or next owners last changed
+     * @param transition the change in progress, or null
      */
     public Ring(
             long epoch,
@@ -87,7 +89,7 @@ public final class Ring {
             Collection<Member> members,
             List<List<NodeId>> owners,
             List<NodeId> voters,
-            List<Long> since,
+            List<Long> ownershipEpoch,
             @Nullable Transition transition) {
         checkShape(partitions, replicas);
         this.cluster = ClusterId.NONE;
@@ -98,13 +100,13 @@ public final class Ring {
         this.byId = index(this.members, transition);
         this.hasOneRegion =
                 byId.values().stream().map(Member::region).distinct().count() <= 1;
-        // There are few different lists, and each call looks at one: as few objects they stay in the processor's cache.
+        // Every request reads an owner list. Deduplicate the lists so that they stay in the CPU cache.
         Map<List<NodeId>, List<NodeId>> distinct = new HashMap<>();
         this.owners = owners.stream()
                 .map(list -> distinct.computeIfAbsent(list, List::copyOf))
                 .toList();
         this.voters = List.copyOf(voters);
-        this.since = List.copyOf(since);
+        this.ownershipEpoch = List.copyOf(ownershipEpoch);
         this.transition = transition;
         this.caches = Collections.emptySortedMap();
         this.closed = Collections.emptySortedSet();
@@ -113,7 +115,7 @@ public final class Ring {
         if (transition != null) {
             checkOwners(transition.owners(), transition.members());
         }
-        if (since.size() != partitions || !byId.keySet().containsAll(voters)) {
+        if (ownershipEpoch.size() != partitions || !byId.keySet().containsAll(voters)) {
             throw new IllegalArgumentException("voters must be members, and each partition must have its epoch");
         }
     }
@@ -133,30 +135,30 @@ public final class Ring {
         this.hasOneRegion = ring.hasOneRegion;
         this.owners = ring.owners;
         this.voters = ring.voters;
-        this.since = ring.since;
+        this.ownershipEpoch = ring.ownershipEpoch;
         this.transition = ring.transition;
         this.caches = Collections.unmodifiableSortedMap(caches);
         this.closed = Collections.unmodifiableSortedSet(closed);
         this.fixedSettings = Collections.unmodifiableSortedMap(fixedSettings);
     }
 
-    /** The same ring as that of this cluster. A new one is nobody's: {@link ClusterId#NONE}. */
-    public Ring in(ClusterId itsCluster) {
-        return new Ring(this, itsCluster, caches, closed, fixedSettings);
+    /** Returns a copy with the given cluster id. A newly constructed ring has {@link ClusterId#NONE}. */
+    public Ring withCluster(ClusterId clusterId) {
+        return new Ring(this, clusterId, caches, closed, fixedSettings);
     }
 
     /**
-     * Returns the same ring with these caches, and no others.
+     * Returns a copy with exactly these caches.
      *
-     * @param toBeDropped names of those of them that take no calls any more
+     * @param closedNames the names of the caches that are closed to requests
      */
-    public Ring with(Collection<CacheSettings> all, Collection<String> toBeDropped) {
+    public Ring withCaches(Collection<CacheSettings> all, Collection<String> closedNames) {
         SortedMap<String, CacheSettings> byName = new TreeMap<>();
         all.forEach(cache -> byName.put(cache.name(), cache));
-        if (!byName.keySet().containsAll(toBeDropped)) {
-            throw new IllegalArgumentException("to be dropped, and not there: " + toBeDropped);
+        if (!byName.keySet().containsAll(closedNames)) {
+            throw new IllegalArgumentException("some closed caches are not defined: " + closedNames);
         }
-        return new Ring(this, cluster, byName, new TreeSet<>(toBeDropped), fixedSettings);
+        return new Ring(this, cluster, byName, new TreeSet<>(closedNames), fixedSettings);
     }
 
     /** Returns the same ring with these {@link #fixedSettings}. */
@@ -164,15 +166,25 @@ public final class Ring {
         return new Ring(this, cluster, caches, closed, new TreeMap<>(settings));
     }
 
-    /** The ring that follows this one in its cluster, of as many partitions and replicas, with the same caches and fixed settings. */
+    /**
+     * Returns a ring of the next epoch with the same cluster id, partition count, replication factor, caches and fixed
+     * settings.
+     */
     Ring next(
             Collection<Member> nextMembers,
             List<List<NodeId>> nextOwners,
             List<NodeId> nextVoters,
-            List<Long> nextSince,
+            List<Long> nextOwnershipEpochs,
             @Nullable Transition nextTransition) {
         Ring next = new Ring(
-                epoch + 1, partitions, replicas, nextMembers, nextOwners, nextVoters, nextSince, nextTransition);
+                epoch + 1,
+                partitions,
+                replicas,
+                nextMembers,
+                nextOwners,
+                nextVoters,
+                nextOwnershipEpochs,
+                nextTransition);
         return new Ring(next, cluster, caches, closed, fixedSettings);
     }
 
@@ -205,7 +217,7 @@ public final class Ring {
         }
     }
 
-    /** Throws {@link IllegalArgumentException} unless a ring can have these numbers. */
+    /** Throws {@link IllegalArgumentException} if the partition count or replication factor is invalid. */
     static void checkShape(int partitions, int replicas) {
         if (partitions < 1 || partitions > Slots.COUNT || Integer.bitCount(partitions) != 1) {
             throw new IllegalArgumentException(
@@ -230,13 +242,12 @@ public final class Ring {
         return Collections.unmodifiableList(chosen);
     }
 
-    /** Whose ring this is. */
     public ClusterId cluster() {
         return cluster;
     }
 
     /** Returns whether this ring belongs to the cluster with the given id. */
-    public boolean isOfCluster(ClusterId other) {
+    public boolean belongsTo(ClusterId other) {
         return cluster.equals(other);
     }
 
@@ -248,51 +259,52 @@ public final class Ring {
         return partitions;
     }
 
-    /** Owners of each partition in each region, as far as a region has that many nodes. */
+    /** Returns the replication factor per region. A region with fewer nodes has fewer replicas. */
     public int replicas() {
         return replicas;
     }
 
-    /** All members, by id; a node that is joining is none yet, one that is leaving is one still. */
+    /** Returns the members sorted by id, including a leaving node but not a joining one. */
     public List<Member> members() {
         return members;
     }
 
-    /** The members and whoever is to become one. */
+    /** Returns the members and any joining node. */
     public Collection<Member> participants() {
         return Collections.unmodifiableCollection(byId.values());
     }
 
-    /** Returns a node's name by a ring, or its id when there is no ring or that does not know it. */
+    /** Returns a node's name, or its id if the ring is null or does not contain the node. */
     public static String nameOf(@Nullable Ring ring, NodeId node) {
         Member member = ring == null ? null : ring.member(node);
         return member == null ? node.toString() : member.name();
     }
 
-    /** A member, or one that is to become one; null when it is neither. */
+    /** Returns the member or joining node with this id, or null. */
     public @Nullable Member member(NodeId id) {
         return byId.get(id);
     }
 
-    /** The region of a participant, null when there is no such one. */
+    /** Returns the region of a member or joining node, or null if the id is unknown. */
     public @Nullable String regionOf(NodeId id) {
         Member member = byId.get(id);
         return member == null ? null : member.region();
     }
 
-    /** Who decides on the next ring, by a majority. */
+    /** Returns the members whose majority decides the next ring. */
     public List<NodeId> voters() {
         return voters;
     }
 
-    /** The change under way, or null. */
+    /** Returns the membership change in progress, or null. */
     public @Nullable Transition transition() {
         return transition;
     }
 
     /**
      * Returns the settings, other than {@link #partitions} and {@link #replicas}, that were fixed when the cluster was
-     * founded. Keys are those of the configuration file. Values are in a canonical form, so they can be compared as text.
+     * founded. Keys are those of the configuration file. Values are in a canonical form, so they can be compared as
+     * text.
      */
     public SortedMap<String, String> fixedSettings() {
         return fixedSettings;
@@ -303,7 +315,7 @@ public final class Ring {
         return caches;
     }
 
-    /** Returns whether a cache is about to be dropped, and takes no calls any more. */
+    /** Returns whether a cache is being dropped and therefore rejects requests. */
     public boolean isClosed(String cache) {
         return closed.contains(cache);
     }
@@ -313,13 +325,13 @@ public final class Ring {
         return closed;
     }
 
-    /** The epoch in which a partition's owners, or next owners, last changed. */
-    public long since(int partition) {
-        return since.get(partition);
+    /** Returns the epoch in which a partition's owners or next owners last changed. */
+    public long ownershipEpoch(int partition) {
+        return ownershipEpoch.get(partition);
     }
 
-    List<Long> since() {
-        return since;
+    List<Long> ownershipEpoch() {
+        return ownershipEpoch;
     }
 
     List<List<NodeId>> owners() {
@@ -334,36 +346,38 @@ public final class Ring {
         return Slots.COUNT / partitions;
     }
 
-    /** The slot a partition begins with. */
     public int firstSlot(int partition) {
         return partition * slotsPerPartition();
     }
 
-    /** The owners of a partition in order of preference. */
+    /** Returns a partition's owners in preference order. */
     public List<NodeId> owners(int partition) {
         return owners.get(partition);
     }
 
     /**
-     * The owners of a partition for a cache with fewer replicas than the ring: the first so many of each region, in order of preference.
+     * Returns the owners that store a cache: the first {@code replicasOfCache} of each region, in preference order.
      *
-     * @param replicasOfCache at least 1; from {@link #replicas()} on, all owners
+     * @param replicasOfCache the cache's replication factor, at least 1; {@link #replicas()} or more selects all owners
      */
     public List<NodeId> owners(int partition, int replicasOfCache) {
         return first(owners.get(partition), replicasOfCache);
     }
 
-    /** Whether a partition is to have other owners, or the same in another order. */
+    /** Returns whether the current transition changes a partition's owners or their order. */
     public boolean isMoving(int partition) {
         return transition != null && !transition.owners().get(partition).equals(owners.get(partition));
     }
 
-    /** The owners a moving partition is to have, in order of preference; empty when it is not {@link #isMoving moving}. */
+    /**
+     * Returns a partition's future owners in preference order, or an empty list if it is not
+     * {@linkplain #isMoving moving}.
+     */
     public List<NodeId> nextOwners(int partition) {
         return transition != null && isMoving(partition) ? transition.owners().get(partition) : List.of();
     }
 
-    /** As {@link #owners(int, int)}, of the {@link #nextOwners}. */
+    /** Returns the future owners that will store a cache; see {@link #owners(int, int)}. */
     public List<NodeId> nextOwners(int partition, int replicasOfCache) {
         return first(nextOwners(partition), replicasOfCache);
     }
@@ -375,14 +389,14 @@ public final class Ring {
         return replicasOfCache >= replicas ? all : firstOfEachRegion(all, replicasOfCache);
     }
 
-    /** Whether a node takes part in reads and writes of a partition, as an owner or as one to be. */
+    /** Returns whether a node is a current or future owner of a partition, and thus receives its reads and writes. */
     public boolean isOwner(NodeId node, int partition, int replicasOfCache) {
         return owners(partition, replicasOfCache).contains(node)
                 || nextOwners(partition, replicasOfCache).contains(node);
     }
 
-    /** The members that are no owners of the partition, nearest clockwise first: who keeps hints and takes a sloppy quorum. */
-    public List<NodeId> standIns(int partition) {
+    /** Returns the members that do not own the partition, in clockwise order. They store hints in a sloppy quorum. */
+    public List<NodeId> fallbackNodes(int partition) {
         Set<NodeId> found = new LinkedHashSet<>();
         for (int step = 1; step < partitions && found.size() < members.size(); step++) {
             found.addAll(owners((partition + step) % partitions));
@@ -395,10 +409,13 @@ public final class Ring {
         return List.copyOf(found);
     }
 
-    /** As {@link #standIns(int)}, for a cache: of fewer replicas than the ring, it leaves out owners, and these are the nearest of all. */
-    public List<NodeId> standIns(int partition, int replicasOfCache) {
+    /**
+     * Returns the fallback nodes for a cache. Owners beyond the cache's replication factor come first, followed by
+     * {@link #fallbackNodes(int)}.
+     */
+    public List<NodeId> fallbackNodes(int partition, int replicasOfCache) {
         Set<NodeId> found = new LinkedHashSet<>(owners(partition));
-        found.addAll(standIns(partition));
+        found.addAll(fallbackNodes(partition));
         owners(partition, replicasOfCache).forEach(found::remove);
         nextOwners(partition, replicasOfCache).forEach(found::remove);
         return List.copyOf(found);
@@ -415,7 +432,7 @@ public final class Ring {
                         && members.equals(that.members)
                         && owners.equals(that.owners)
                         && voters.equals(that.voters)
-                        && since.equals(that.since)
+                        && ownershipEpoch.equals(that.ownershipEpoch)
                         && Objects.equals(transition, that.transition)
                         && caches.equals(that.caches)
                         && closed.equals(that.closed)

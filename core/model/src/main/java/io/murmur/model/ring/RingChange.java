@@ -3,15 +3,15 @@ package io.murmur.model.ring;
 import io.murmur.model.NodeId;
 
 /**
- * Change of the ring, as an operator or a node that wants to join asks for it. One change is under way at a time; {@link RingSteps} turns it into
- * rings.
+ * A membership change requested by an operator or a joining node. Only one can be in progress at a time.
+ * {@link RingSteps} computes the resulting rings.
  */
 public sealed interface RingChange {
 
-    /** The node it is about. */
+    /** Returns the node that the change applies to. */
     NodeId subject();
 
-    /** A node that is no member becomes one (bootstrap). */
+    /** Adds a new member (bootstrap). */
     record Join(Member member) implements RingChange {
         @Override
         public NodeId subject() {
@@ -19,30 +19,33 @@ public sealed interface RingChange {
         }
     }
 
-    /** A living member hands its partitions over and goes (decommission). */
+    /** Removes a live member after it has handed over its partitions (decommission). */
     record Leave(NodeId subject) implements RingChange {}
 
-    /** A dead member goes; the other owners have what it had. What only it had, at levels below a majority, is lost with it. */
+    /**
+     * Removes a dead member and restores its data from the other replicas. Writes that only it stored, at levels below
+     * a quorum, are lost.
+     */
     record Remove(NodeId subject) implements RingChange {}
 
-    /** A node that is no member takes the place of a dead one. */
-    record Replace(NodeId dead, Member by) implements RingChange {
+    /** Replaces a dead member with a new node. */
+    record Replace(NodeId dead, Member replacement) implements RingChange {
         @Override
         public NodeId subject() {
-            return by.id();
+            return replacement.id();
         }
     }
 
-    /** A member stands in another zone of its region, or takes another share of the load. */
+    /** Changes a member's weight, or its zone within the same region. */
     record Move(NodeId subject, String zone, int weight) implements RingChange {}
 
-    /** A member is reached elsewhere from now on. Nothing moves. */
+    /** Changes a member's address. No data moves. */
     record Relocate(NodeId subject, String host, int port) implements RingChange {}
 
     /**
-     * The change under way is given up: the owners stay what they were.
+     * Aborts the change in progress and keeps the current owners.
      *
-     * @param subject whom that change is about, so that a late Abort does not give up another one
+     * @param subject the subject of that change, so that a delayed request cannot abort a different one
      */
     record Abort(NodeId subject) implements RingChange {}
 }

@@ -11,28 +11,25 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Planner of rings: from members, and the ring so far, to who owns which partition. A pure function: every node that plans from the same ring
- * and the same members, in whatever order, comes to the same ring, so that no node needs to be asked.
+ * Computes partition ownership from the members and the previous ring. The result is deterministic and independent of
+ * member order, so every node can compute it locally.
  *
- * <p><b>The problem.</b> Hashing nodes onto a circle, with tokens (Dynamo section 6.2, strategies 1 and 2), leaves load to chance: with
- * many tokens it evens out only roughly, it knows nothing of zones, and a change of members moves more than it must. Dynamo's third
- * strategy, equal partitions assigned to nodes, makes the assignment a free choice. A good one has four properties, in this order:
- *
+ * <p>Random tokens (Dynamo, section 6.2, strategies 1 and 2) balance load only roughly, ignore zones and move more data
+ * than necessary. Strategy 3, equal partitions with an explicit assignment, allows these guarantees, in order of
+ * priority:
  * <ol>
- *   <li>the owners of a partition are distinct nodes, in as many zones as arithmetic allows, in every region;
- *   <li>each node owns partitions in proportion to its weight, up to rounding, as far as the zones allow;
- *   <li>a new ring changes as few owners as the first two allow;
- *   <li>every beginning of an owner list is spread and loaded as evenly as the whole.
+ *   <li>In every region, a partition's owners are distinct nodes in as many zones as possible.
+ *   <li>Each node owns partitions in proportion to its weight, as far as rounding and zones allow.
+ *   <li>A new ring changes as few owners as possible.
+ *   <li>Every prefix of an owner list is as well spread and balanced as the whole list.
  * </ol>
  *
- * <p><b>The idea.</b> Regions do not touch each other, so each is planned by itself, in three steps, each of which settles what the
- * next one may rely on: {@link Quotas} (how many partitions a node should own) rounds weights as parliaments round votes;
- * {@link Assignment} (which partitions) is a cheapest flow that starts from what is held; {@link Precedence} (in which order) lets owners
- * of one partition change places.
+ * <p>Each region is planned independently in three steps: {@link PartitionQuotas} decides how many partitions each node
+ * owns, {@link PartitionAssignment} decides which ones, and {@link OwnerOrdering} orders each partition's owners.
  *
- * <p><b>The trade-off.</b> Placement is neither random nor local: to know a partition's owners one must have the ring, which is some
- * kilobytes, and a different set of members means planning anew. That takes milliseconds for tens of nodes and well below a second for
- * 200 nodes, 1024 partitions and 3 replicas; with 16384 partitions it can be seconds, too much for an event loop.
+ * <p>The cost is that routing needs the whole ring, a few kilobytes, and that every membership change needs a new plan.
+ * Planning takes milliseconds for tens of nodes, and well under a second for 200 nodes, 1024 partitions and 3 replicas.
+ * With 16384 partitions it can take seconds, which is too long for an event loop.
  */
 public final class RingPlanner {
 
@@ -41,22 +38,22 @@ public final class RingPlanner {
     private RingPlanner() {}
 
     /**
-     * The first ring of a cluster, of epoch 1.
+     * Plans a cluster's first ring, with epoch 1.
      *
      * @param partitions a power of two from 1 to 16384
-     * @param replicas wanted owners of each partition in each region, 1 to {@link Ring#MAX_REPLICAS}
-     * @param members in any order
-     * @throws IllegalArgumentException on other numbers, or when two members have one id
+     * @param replicas the replication factor per region, 1 to {@link Ring#MAX_REPLICAS}
+     * @param members the members in any order
+     * @throws IllegalArgumentException if a number is out of range or two members have the same id
      */
     public static Ring first(int partitions, int replicas, Collection<Member> members) {
         return plan(1, partitions, replicas, members, null);
     }
 
     /**
-     * The ring that follows when these are the members, of the next epoch, with the same partitions and replicas.
+     * Plans the next epoch's ring for the given members, with the same partition count and replication factor.
      *
-     * @param members all of them, in any order; nodes are known by their ids, so all else about a member may have changed
-     * @throws IllegalArgumentException when two members have one id
+     * @param members all members in any order; they are matched by id, so their other attributes may have changed
+     * @throws IllegalArgumentException if two members have the same id
      */
     public static Ring next(Ring current, Collection<Member> members) {
         return plan(current.epoch() + 1, current.partitions(), current.replicas(), members, current);
@@ -75,7 +72,7 @@ public final class RingPlanner {
         }
         for (List<Member> nodes : regions.values()) {
             Region region = new Region(nodes, replicas);
-            int[][] order = plan(region, before(region, partitions, current));
+            int[][] order = plan(region, previousOwners(region, partitions, current));
             for (int partition = 0; partition < partitions; partition++) {
                 for (int node : order[partition]) {
                     owners.get(partition).add(region.id(node));
@@ -83,40 +80,41 @@ public final class RingPlanner {
             }
         }
         return new Ring(epoch, partitions, replicas, members, owners)
-                .in(current == null ? ClusterId.of(members) : current.cluster());
+                .withCluster(current == null ? ClusterId.of(members) : current.cluster());
     }
 
-    /** By partition: the owners in order, from those before, in their order. */
-    private static int[][] plan(Region region, int[][] before) {
-        boolean[][] held = new boolean[region.size()][before.length];
-        for (int partition = 0; partition < before.length; partition++) {
-            for (int node : before[partition]) {
+    /** Returns each partition's new ordered owners in a region, given the previous ones. */
+    private static int[][] plan(Region region, int[][] previousOwners) {
+        boolean[][] previouslyOwned = new boolean[region.size()][previousOwners.length];
+        for (int partition = 0; partition < previousOwners.length; partition++) {
+            for (int node : previousOwners[partition]) {
                 if (node != GONE) {
-                    held[node][partition] = true;
+                    previouslyOwned[node][partition] = true;
                 }
             }
         }
-        Quotas quotas = new Quotas(region, before.length);
-        return Precedence.of(region, Assignment.of(region, before.length, quotas, held), before);
+        PartitionQuotas quotas = new PartitionQuotas(region, previousOwners.length);
+        return OwnerOrdering.of(
+                region, PartitionAssignment.of(region, previousOwners.length, quotas, previouslyOwned), previousOwners);
     }
 
-    /** By partition: the region's nodes that own it in the current ring, in order, with gaps for those that were of this region and left. */
-    private static int[][] before(Region region, int partitions, @Nullable Ring current) {
-        int[][] before = new int[partitions][];
+    /** Returns each partition's current ordered owners in a region, with {@link #GONE} for nodes that have left it. */
+    private static int[][] previousOwners(Region region, int partitions, @Nullable Ring current) {
+        int[][] previousOwners = new int[partitions][];
         if (current == null) {
-            Arrays.fill(before, new int[0]);
-            return before;
+            Arrays.fill(previousOwners, new int[0]);
+            return previousOwners;
         }
         Map<NodeId, Integer> numbers = new HashMap<>();
         for (int node = 0; node < region.size(); node++) {
             numbers.put(region.id(node), node);
         }
         for (int partition = 0; partition < partitions; partition++) {
-            before[partition] = current.owners(partition).stream()
+            previousOwners[partition] = current.owners(partition).stream()
                     .filter(id -> numbers.containsKey(id) || region.name().equals(current.regionOf(id)))
                     .mapToInt(id -> numbers.getOrDefault(id, GONE))
                     .toArray();
         }
-        return before;
+        return previousOwners;
     }
 }

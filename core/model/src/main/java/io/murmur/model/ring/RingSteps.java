@@ -13,97 +13,102 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Steps from ring to ring. Pure: every node that takes the same step from the same ring comes to the same next one.
+ * Pure functions that compute the sequence of rings for a membership change.
  *
- * <p><b>The problem.</b> A partition's owners must change while it is read and written, nodes learn of rings at different times, and any
- * of them may stop at any point; yet a read quorum and a write quorum must always meet (invariants 2 and 7).
- *
- * <p><b>The idea.</b> Three kinds of ring follow one another, each agreed on by the voters of the one before:
- *
+ * <p>Ownership changes while requests are served, nodes learn of rings at different times, and any node may crash. Read
+ * and write quorums must still always intersect (invariants 2 and 7). A change therefore passes through three phases,
+ * with each ring decided by the voters of the previous one:
  * <ol>
- *   <li><i>at rest</i>: owners O;
- *   <li><i>joint</i>: owners O and next owners N. Every operation meets its level in O <i>and</i> in N. Where the lists share enough
- *       owners, as they nearly always do, the same owners answer for both, and nobody is asked in addition;
- *   <li><i>at rest</i>: owners N.
+ *   <li><i>Stable</i>, with the old owners.
+ *   <li><i>Joint</i>: every operation must meet its consistency level among both the old and the new owners. The lists
+ *       usually overlap enough that this needs no extra requests.
+ *   <li><i>Stable</i>, with the new owners.
  * </ol>
  *
- * <p>A replica refuses what was routed by a ring in which the partition was not yet as it is by its own ({@link Ring#since}). So an
- * operation is served by owners of one kind of ring only, and operations of neighbouring kinds meet: those of the joint ring meet both
- * others. The first and the third need not meet, so the third ring may come only when no operation of the first can succeed any more and
- * all that it did is among the next owners. Both come from catching up: who must catch up ({@link #behind}) reads a partition from so
- * many of its owners that no majority is without one ({@link #areEnough}), each of which has by then adopted the joint ring, refuses older requests, and has finished the joins it had
- * accepted by them. When all have caught up ({@link #synced}), the third ring follows.
+ * <p>A replica rejects requests that were routed before the partition's last ownership change
+ * ({@link Ring#ownershipEpoch}), so each operation runs in a single phase. Joint quorums intersect those of both other
+ * phases, but phases 1 and 3 need not intersect. Phase 3 may therefore start only when no phase 1 operation can succeed
+ * any more and the new owners have all its writes.
  *
- * <p>Who catches up: every node that is to own more than it did; and where a partition is to have fewer owners, all of these, since what a
- * majority of three holds need not be held by a majority of two of them.
+ * <p>Catching up ensures both. Each {@linkplain #pendingNodes pending node} reads the partition from
+ * {@linkplain #hasEnoughSources enough owners} to intersect every majority. These owners have adopted the joint ring,
+ * reject older requests, and have completed the writes that they accepted earlier. Phase 3 starts when all nodes have
+ * {@linkplain #synced caught up}.
+ *
+ * <p>Every node that gains data must catch up. If a partition's owner list shrinks, all remaining owners must, because
+ * a write on two of three owners may be on only one of the remaining two.
  */
 public final class RingSteps {
 
     private RingSteps() {}
 
-    /** Why a step cannot be taken, with the remedy. */
+    /** Thrown when a change is rejected. The message gives the reason and the remedy. */
     public static final class Refused extends Exception {
         private static final long serialVersionUID = 1L;
 
-        private final boolean forNow;
+        private final boolean isRetryable;
 
-        Refused(String why) {
-            this(why, false);
+        Refused(String reason) {
+            this(reason, false);
         }
 
-        Refused(String why, boolean forNow) {
-            super(why);
-            this.forNow = forNow;
+        Refused(String reason, boolean isRetryable) {
+            super(reason);
+            this.isRetryable = isRetryable;
         }
 
-        /** Whether the same may be granted later: another change is in its way. */
-        public boolean isForNow() {
-            return forNow;
+        /** Returns whether the change only conflicts with a concurrent change, so that a retry may succeed. */
+        public boolean isRetryable() {
+            return isRetryable;
         }
     }
 
     /**
-     * The ring in which a change begins, or is done when it moves nothing.
+     * Returns the ring that starts a change, or that completes it if no data has to move.
      *
-     * @throws Refused when another change is under way, or this one makes no sense
+     * @throws Refused if another change is in progress or this change is invalid
      */
-    public static Ring begin(Ring ring, RingChange change) throws Refused {
-        Transition underWay = ring.transition();
+    public static Ring start(Ring ring, RingChange change) throws Refused {
+        Transition inProgress = ring.transition();
         if (change instanceof RingChange.Abort) {
-            if (underWay == null) {
-                throw new Refused("no change of the ring is under way");
+            if (inProgress == null) {
+                throw new Refused("no ring change is in progress");
             }
-            if (!underWay.change().subject().equals(change.subject())) {
-                throw new Refused("the change under way is another: " + describe(ring, underWay.change())
-                        + ", and not one of " + name(ring, change.subject()));
+            if (!inProgress.change().subject().equals(change.subject())) {
+                throw new Refused("a different change is in progress: " + describe(ring, inProgress.change())
+                        + "; there is none to abort for " + name(ring, change.subject()));
             }
             return abort(ring);
         }
         if (change instanceof RingChange.Relocate relocate) {
             return relocate(ring, relocate);
         }
-        if (underWay != null) {
+        if (inProgress != null) {
             throw new Refused(
-                    "another change is under way: " + describe(ring, underWay.change())
-                            + "; wait for its end, or give it up with 'abort'",
+                    "another change is in progress: " + describe(ring, inProgress.change())
+                            + "; wait for it to finish, or cancel it with 'abort'",
                     true);
         }
         List<Member> next = members(ring, change);
         Ring planned = RingPlanner.next(ring, next);
         List<NodeId> voters = ring.voters();
-        NodeId dead = goneAtOnce(change);
+        NodeId dead = deadMember(change);
         if (dead != null) {
             List<Member> living = new ArrayList<>(ring.members());
             living.removeIf(member -> member.id().equals(dead));
             voters = Voters.of(voters, living);
         }
         Transition transition = new Transition(change, next, planned.owners(), List.of());
-        Ring joint = ring.next(ring.members(), ring.owners(), voters, since(ring, planned.owners()), transition);
-        return behind(joint).isEmpty() ? settle(ring, transition) : joint;
+        Ring joint =
+                ring.next(ring.members(), ring.owners(), voters, ownershipEpochs(ring, planned.owners()), transition);
+        return pendingNodes(joint).isEmpty() ? complete(ring, transition) : joint;
     }
 
-    /** The member that neither votes nor is read from any more, because it is dead; null when there is none. */
-    public static @Nullable NodeId goneAtOnce(RingChange change) {
+    /**
+     * Returns the dead member that the change removes or replaces, or null. That member neither votes nor serves as a
+     * streaming source.
+     */
+    public static @Nullable NodeId deadMember(RingChange change) {
         if (change instanceof RingChange.Remove remove) {
             return remove.subject();
         }
@@ -113,7 +118,7 @@ public final class RingSteps {
     private static List<Member> members(Ring ring, RingChange change) throws Refused {
         List<Member> next = new ArrayList<>(ring.members());
         if (change instanceof RingChange.Join join) {
-            mustBeNew(ring, join.member());
+            requireNewMember(ring, join.member());
             next.add(join.member());
         } else if (change instanceof RingChange.Leave leave) {
             remove(ring, next, leave.subject());
@@ -122,17 +127,17 @@ public final class RingSteps {
         } else if (change instanceof RingChange.Replace replace) {
             Member dead = member(ring, replace.dead());
             remove(ring, next, dead.id());
-            Member by = replace.by();
-            if (!by.name().equals(dead.name())) {
-                mustBeNew(ring, by);
-            } else if (ring.member(by.id()) != null) {
-                throw new Refused("'" + by.name() + "' is a member already");
+            Member replacement = replace.replacement();
+            if (!replacement.name().equals(dead.name())) {
+                requireNewMember(ring, replacement);
+            } else if (ring.member(replacement.id()) != null) {
+                throw new Refused("'" + replacement.name() + "' is already a member");
             }
-            if (!by.region().equals(dead.region())) {
-                throw new Refused("'" + by.name() + "' is in region '" + by.region() + "' and '" + dead.name()
-                        + "' was in '" + dead.region() + "'; a replacement stays in the region");
+            if (!replacement.region().equals(dead.region())) {
+                throw new Refused("'" + replacement.name() + "' is in region '" + replacement.region() + "' and '"
+                        + dead.name() + "' was in '" + dead.region() + "'; a replacement must be in the same region");
             }
-            next.add(by);
+            next.add(replacement);
         } else if (change instanceof RingChange.Move move) {
             Member member = member(ring, move.subject());
             next.remove(member);
@@ -151,14 +156,15 @@ public final class RingSteps {
         }
     }
 
-    private static void mustBeNew(Ring ring, Member member) throws Refused {
+    private static void requireNewMember(Ring ring, Member member) throws Refused {
         for (Member other : ring.participants()) {
             if (other.id().equals(member.id())) {
-                throw new Refused("'" + member.name() + "' is a member already");
+                throw new Refused("'" + member.name() + "' is already a member");
             }
             if (other.name().equals(member.name())) {
-                throw new Refused("the ring has a '" + other.name() + "' already (" + other.id() + "), and this is "
-                        + member.id() + ": choose another name, or let it take the place of the former with 'replace'");
+                throw new Refused("the name '" + other.name() + "' is already in use (by " + other.id()
+                        + "), and this node is " + member.id()
+                        + ": choose another name, or take over from the existing node with 'replace'");
             }
         }
     }
@@ -166,28 +172,28 @@ public final class RingSteps {
     private static Member member(Ring ring, NodeId id) throws Refused {
         Member member = ring.member(id);
         if (member == null || !ring.members().contains(member)) {
-            throw noMember(ring, id);
+            throw notAMember(ring, id);
         }
         return member;
     }
 
-    private static Refused noMember(Ring ring, NodeId id) {
-        return new Refused(id + " is no member of the ring of epoch " + ring.epoch());
+    private static Refused notAMember(Ring ring, NodeId id) {
+        return new Refused(id + " is not a member of the ring at epoch " + ring.epoch());
     }
 
     private static void remove(Ring ring, List<Member> next, NodeId id) throws Refused {
         Member member = member(ring, id);
         next.remove(member);
         if (next.isEmpty()) {
-            // When it is dead, nobody is left to vote either.
-            throw new Refused("'" + member.name() + "' is the last member: with it all data would go");
+            // If the last member is dead, no voter is left either.
+            throw new Refused("'" + member.name() + "' is the last member: removing it would lose all data");
         }
     }
 
-    /** Of whoever takes part: one that is still joining may come back under another address too. */
+    /** Changes the address of a member or a joining node, which may also restart at a new address. */
     private static Ring relocate(Ring ring, RingChange.Relocate relocate) throws Refused {
         if (ring.member(relocate.subject()) == null) {
-            throw noMember(ring, relocate.subject());
+            throw notAMember(ring, relocate.subject());
         }
         Transition transition = ring.transition();
         Transition relocated = transition == null
@@ -197,7 +203,8 @@ public final class RingSteps {
                         relocated(transition.members(), relocate),
                         transition.owners(),
                         transition.synced());
-        return ring.next(relocated(ring.members(), relocate), ring.owners(), ring.voters(), ring.since(), relocated);
+        return ring.next(
+                relocated(ring.members(), relocate), ring.owners(), ring.voters(), ring.ownershipEpoch(), relocated);
     }
 
     private static List<Member> relocated(List<Member> members, RingChange.Relocate relocate) throws Refused {
@@ -212,68 +219,74 @@ public final class RingSteps {
     }
 
     private static Ring abort(Ring ring) {
-        List<Long> since = new ArrayList<>();
+        List<Long> ownershipEpochs = new ArrayList<>();
         for (int partition = 0; partition < ring.partitions(); partition++) {
-            since.add(ring.isMoving(partition) ? ring.epoch() + 1 : ring.since(partition));
+            ownershipEpochs.add(ring.isMoving(partition) ? ring.epoch() + 1 : ring.ownershipEpoch(partition));
         }
-        return ring.next(ring.members(), ring.owners(), Voters.of(ring.voters(), ring.members()), since, null);
+        return ring.next(
+                ring.members(), ring.owners(), Voters.of(ring.voters(), ring.members()), ownershipEpochs, null);
     }
 
-    private static List<Long> since(Ring ring, List<List<NodeId>> next) {
-        List<Long> since = new ArrayList<>();
+    private static List<Long> ownershipEpochs(Ring ring, List<List<NodeId>> next) {
+        List<Long> ownershipEpochs = new ArrayList<>();
         for (int partition = 0; partition < ring.partitions(); partition++) {
             boolean changes = !next.get(partition).equals(ring.owners(partition));
-            since.add(changes ? ring.epoch() + 1 : ring.since(partition));
+            ownershipEpochs.add(changes ? ring.epoch() + 1 : ring.ownershipEpoch(partition));
         }
-        return since;
+        return ownershipEpochs;
     }
 
     /**
-     * The ring in which a node has caught up: the change is done when it was the last, and under way still when not.
+     * Returns the next ring, which records that a node has caught up. Completes the change if it was the last pending
+     * node.
      *
-     * @throws Refused when no change is under way that it has to catch up with
+     * @throws Refused if the node does not need to catch up
      */
     public static Ring synced(Ring ring, NodeId node) throws Refused {
         Transition transition = ring.transition();
-        if (transition == null || !behind(ring).contains(node)) {
+        if (transition == null || !pendingNodes(ring).contains(node)) {
             throw new Refused(node + " has nothing to catch up with in the ring of epoch " + ring.epoch());
         }
         Set<NodeId> synced = new TreeSet<>(transition.synced());
         synced.add(node);
-        Transition further =
+        Transition updated =
                 new Transition(transition.change(), transition.members(), transition.owners(), List.copyOf(synced));
-        Ring next = ring.next(ring.members(), ring.owners(), ring.voters(), ring.since(), further);
-        return behind(next).isEmpty() ? settle(ring, further) : next;
+        Ring next = ring.next(ring.members(), ring.owners(), ring.voters(), ring.ownershipEpoch(), updated);
+        return pendingNodes(next).isEmpty() ? complete(ring, updated) : next;
     }
 
-    private static Ring settle(Ring ring, Transition transition) {
-        List<Long> since = new ArrayList<>();
+    private static Ring complete(Ring ring, Transition transition) {
+        List<Long> ownershipEpochs = new ArrayList<>();
         for (int partition = 0; partition < ring.partitions(); partition++) {
             boolean changes = !transition.owners().get(partition).equals(ring.owners(partition));
-            since.add(changes ? ring.epoch() + 1 : ring.since(partition));
+            ownershipEpochs.add(changes ? ring.epoch() + 1 : ring.ownershipEpoch(partition));
         }
         return ring.next(
-                transition.members(), transition.owners(), Voters.of(ring.voters(), transition.members()), since, null);
+                transition.members(),
+                transition.owners(),
+                Voters.of(ring.voters(), transition.members()),
+                ownershipEpochs,
+                null);
     }
 
-    /** The nodes that have yet to catch up, by id; empty when no change is under way. */
-    public static Set<NodeId> behind(Ring ring) {
-        Set<NodeId> behind = new TreeSet<>();
+    /** Returns the nodes that still have to catch up, sorted by id, or an empty set if no change is in progress. */
+    public static Set<NodeId> pendingNodes(Ring ring) {
+        Set<NodeId> pendingNodes = new TreeSet<>();
         Transition transition = ring.transition();
         if (transition == null) {
-            return behind;
+            return pendingNodes;
         }
         for (Member member : transition.members()) {
             if (!transition.synced().contains(member.id())
-                    && !toCatchUp(ring, member.id()).isEmpty()) {
-                behind.add(member.id());
+                    && !partitionsToCatchUp(ring, member.id()).isEmpty()) {
+                pendingNodes.add(member.id());
             }
         }
-        return behind;
+        return pendingNodes;
     }
 
-    /** The partitions a node must catch up with in the change under way, whether it has by now or not. */
-    public static List<Integer> toCatchUp(Ring ring, NodeId node) {
+    /** Returns all partitions that a node must stream in the current change, including those it has finished. */
+    public static List<Integer> partitionsToCatchUp(Ring ring, NodeId node) {
         if (ring.transition() == null) {
             return List.of();
         }
@@ -295,8 +308,7 @@ public final class RingSteps {
         if (after.size() < before.size()) {
             return true;
         }
-        // A cache with fewer replicas than the ring uses the first owners only: who moves to the front may hold nothing
-        // of it.
+        // A cache with fewer replicas uses only the first owners, so an owner that moves forward may lack its data.
         for (int replicas = 1; replicas <= ring.replicas(); replicas++) {
             if (ring.nextOwners(partition, replicas).contains(node)
                     && !ring.owners(partition, replicas).contains(node)) {
@@ -307,23 +319,22 @@ public final class RingSteps {
     }
 
     /**
-     * Whom a node catches up from: the partition's owners but for itself and the dead.
-     *
-     * @return in order of preference
+     * Returns the owners that a node can stream a partition from, in preference order. Excludes the node itself and a
+     * dead member.
      */
     public static List<NodeId> sources(Ring ring, NodeId node, int partition) {
         List<NodeId> sources = new ArrayList<>(ring.owners(partition));
         sources.remove(node);
         Transition transition = ring.transition();
         if (transition != null) {
-            sources.removeIf(source -> source.equals(goneAtOnce(transition.change())));
+            sources.removeIf(source -> source.equals(deadMember(transition.change())));
         }
         return Collections.unmodifiableList(sources);
     }
 
-    /** As {@link #areEnough(Ring, int, Set, Collection)}, whatever number of replicas any cache has. */
-    public static boolean areEnough(Ring ring, int partition, Set<NodeId> read) {
-        return areEnough(
+    /** Applies {@link #hasEnoughSources(Ring, int, Set, Collection)} to every possible replication factor. */
+    public static boolean hasEnoughSources(Ring ring, int partition, Set<NodeId> read) {
+        return hasEnoughSources(
                 ring,
                 partition,
                 read,
@@ -331,29 +342,29 @@ public final class RingSteps {
     }
 
     /**
-     * Whether these are enough to catch up from: they have a node in common with every majority of the owners, in all and in each region,
-     * so that what was acknowledged or read at a majority before the change began is held by one of them, and no older operation can find
-     * a majority without them. Where the only owner is dead, what it had is lost, and nobody is enough.
+     * Returns whether the sources intersect every majority of the owners, both overall and in each region. If so, they
+     * have every value that was written or read at a quorum before the change, and no older operation can reach a
+     * quorum without them. If the only owner is dead, its data is lost and no source is required.
      *
-     * <p>A cache with fewer replicas than the ring has its majorities among the first owners alone, so each such beginning of the owners
-     * counts by itself: a cache of one replica is had from the first owner or not at all. Who knows that there is no such cache need not
-     * wait for that one.
+     * <p>A cache with fewer replicas than the ring forms its quorums among the first owners, so each replication factor
+     * is checked separately. For example, a cache with one replica requires the first owner.
      *
-     * @param read sources that have been read to the end, and the node itself where it is an owner
-     * @param replicas how many replicas caches have: all such numbers
+     * @param read the sources that were read completely, and the node itself if it is an owner
+     * @param replicas all replication factors in use
      */
-    public static boolean areEnough(Ring ring, int partition, Set<NodeId> read, Collection<Integer> replicas) {
+    public static boolean hasEnoughSources(Ring ring, int partition, Set<NodeId> read, Collection<Integer> replicas) {
         Transition transition = ring.transition();
-        NodeId dead = transition == null ? null : goneAtOnce(transition.change());
+        NodeId dead = transition == null ? null : deadMember(transition.change());
         for (int number : replicas) {
-            if (!meetEveryMajority(ring, ring.owners(partition, number), read, dead)) {
+            if (!intersectsEveryMajority(ring, ring.owners(partition, number), read, dead)) {
                 return false;
             }
         }
         return true;
     }
 
-    private static boolean meetEveryMajority(Ring ring, List<NodeId> all, Set<NodeId> read, @Nullable NodeId dead) {
+    private static boolean intersectsEveryMajority(
+            Ring ring, List<NodeId> all, Set<NodeId> read, @Nullable NodeId dead) {
         Map<String, List<NodeId>> groups = new TreeMap<>();
         for (NodeId owner : all) {
             groups.computeIfAbsent("", owners -> new ArrayList<>()).add(owner);
@@ -370,7 +381,7 @@ public final class RingSteps {
         return true;
     }
 
-    /** A change in words. */
+    /** Returns a human-readable description of a change. */
     public static String describe(Ring ring, RingChange change) {
         String subject = name(ring, change.subject());
         if (change instanceof RingChange.Join) {
@@ -389,10 +400,10 @@ public final class RingSteps {
             return subject + " moves to zone " + move.zone() + ", weight " + move.weight();
         }
         if (change instanceof RingChange.Relocate relocate) {
-            return subject + " is reached at " + relocate.host() + ":" + relocate.port();
+            return subject + " changes its address to " + relocate.host() + ":" + relocate.port();
         }
         if (change instanceof RingChange.Abort) {
-            return "the change under way is given up";
+            return "the current change is aborted";
         }
         throw new IllegalStateException("unexpected: " + change);
     }

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * A change of the ring that is under way: who will own what, and who has caught up so far. While it lasts, a partition whose owners change
- * has two lists of owners, and every read and every write must meet its level in both (joint consensus, as in Raft section 6).
+ * A ring change in progress. Until it completes, each moving partition has an old and a new owner list, and every read
+ * and write must meet its consistency level in both (joint consensus; Raft, section 6).
  *
- * @param change what was asked for
- * @param members the members there will be; kept by id
- * @param owners for each partition its owners to be, in order of preference
- * @param synced the nodes that have caught up with all they will own; kept by id
+ * @param change the requested change
+ * @param members the members after the change, sorted by id
+ * @param owners each partition's future owners in preference order
+ * @param synced the nodes that have finished catching up, sorted by id
  */
 public record Transition(RingChange change, List<Member> members, List<List<NodeId>> owners, List<NodeId> synced) {
 

@@ -9,40 +9,40 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Nodes that decide on the next ring: an odd number of members, up to {@link #MOST}, spread over the zones as evenly as they go; those that were
- * voters stay where they can. Pure.
+ * Chooses the members that vote on the next ring: an odd number up to {@link #MAX_VOTERS}, spread evenly over the
+ * zones. Existing voters are preferred.
  */
 public final class Voters {
 
-    /** More would make each decision dearer and none safer: seven outlive the loss of three. */
-    public static final int MOST = 7;
+    /** Seven voters tolerate three failures. More would only make each decision more expensive. */
+    public static final int MAX_VOTERS = 7;
 
     private Voters() {}
 
     /**
-     * @param before the voters so far; those that are no members count for nothing
-     * @param members at least one, in any order
-     * @return the voters, by id
+     * Returns the next voters, sorted by id.
+     *
+     * @param previous the current voters; any that are no longer members are ignored
+     * @param members the members in any order
      */
-    public static List<NodeId> of(Collection<NodeId> before, Collection<Member> members) {
+    public static List<NodeId> of(Collection<NodeId> previous, Collection<Member> members) {
         Map<String, List<Member>> zones = new TreeMap<>();
         for (Member member : members) {
             zones.computeIfAbsent(member.region() + "/" + member.zone(), name -> new ArrayList<>())
                     .add(member);
         }
-        Comparator<Member> order = Comparator.comparing((Member member) -> !before.contains(member.id()))
+        Comparator<Member> order = Comparator.comparing((Member member) -> !previous.contains(member.id()))
                 .thenComparing(Member::id);
         zones.values().forEach(zone -> zone.sort(order));
-        // The zones in turn; in each round first those whose turn it was before, so that a former voter is not passed
-        // over for a stranger.
-        int wanted = Math.min(MOST, members.size());
+        // Pick from the zones round-robin, preferring current voters within each round.
+        int wanted = Math.min(MAX_VOTERS, members.size());
         wanted -= wanted % 2 == 0 && wanted > 0 ? 1 : 0;
         List<NodeId> chosen = new ArrayList<>();
         for (int round = 0; chosen.size() < wanted; round++) {
-            int place = round;
+            int index = round;
             zones.values().stream()
-                    .filter(zone -> zone.size() > place)
-                    .map(zone -> zone.get(place))
+                    .filter(zone -> zone.size() > index)
+                    .map(zone -> zone.get(index))
                     .sorted(order)
                     .limit(wanted - chosen.size())
                     .forEach(member -> chosen.add(member.id()));

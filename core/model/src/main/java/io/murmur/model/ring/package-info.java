@@ -2,10 +2,11 @@
  * Which nodes own which keys.
  *
  * <ul>
- *   <li>{@link Ring}: maps a slot to a partition and its owners; one immutable value per epoch. {@link Member} and {@link
- *       ClusterId} identify its nodes and its cluster.
- *   <li>{@link RingPlanner}: assigns partitions to members. For each region, {@code Quotas} decides how many partitions a
- *       node owns, {@code Assignment} which ones, and {@code Precedence} the order of the owners.
+ *   <li>{@link Ring}: maps a slot to a partition and its owners; one immutable value per epoch. {@link Member} and
+ *       {@link ClusterId} identify its nodes and its cluster.
+ *   <li>{@link RingPlanner}: assigns partitions to members. For each region, {@code PartitionQuotas} decides how many
+ *       partitions a node owns, {@code PartitionAssignment} which ones, and {@code OwnerOrdering} the order of the
+ *       owners.
  *   <li>{@link RingChange}, {@link RingSteps}, {@link Transition}: how membership changes while the cluster serves
  *       requests. {@link Voters}: the members that decide on the next ring.
  *   <li>{@link CacheChange}, {@link CacheSteps}: how caches are created, altered and dropped. {@link Caches}: the

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.random.RandomGenerator;
 
-/** Members that come, go and change at random, under a seed. */
+/** A list of members that tests change randomly, reproducible from a seed. */
 final class Fleet {
 
     private final RandomGenerator random;
@@ -23,26 +23,26 @@ final class Fleet {
         this.maxWeight = maxWeight;
     }
 
-    /** A few to many nodes in uneven zones of some regions, in half of the cases of uneven weights. */
-    static Fleet random(long seed, int mostNodes) {
+    /** Creates a fleet with one to three regions and unequal zones. Half of all seeds also give unequal weights. */
+    static Fleet random(long seed, int maxNodes) {
         Random random = new Random(seed);
-        return random(random, random.nextInt(1, 4), mostNodes);
+        return random(random, random.nextInt(1, 4), maxNodes);
     }
 
-    static Fleet randomOfOneRegion(long seed, int mostNodes) {
-        return random(new Random(seed), 1, mostNodes);
+    static Fleet randomOfOneRegion(long seed, int maxNodes) {
+        return random(new Random(seed), 1, maxNodes);
     }
 
-    private static Fleet random(Random random, int regions, int mostNodes) {
+    private static Fleet random(Random random, int regions, int maxNodes) {
         Fleet fleet = new Fleet(random, regions, random.nextInt(1, 7), random.nextBoolean() ? 1 : random.nextInt(2, 9));
-        int nodes = random.nextInt(1, mostNodes + 1);
+        int nodes = random.nextInt(1, maxNodes + 1);
         for (int i = 0; i < nodes; i++) {
             fleet.join();
         }
         return fleet;
     }
 
-    /** Nodes of equal weight in one region, dealt to the zones in turn. */
+    /** Creates equally weighted nodes in one region, assigned to zones round-robin. */
     static Fleet equal(long seed, int nodes, int zones) {
         Fleet fleet = new Fleet(new Random(seed), 1, zones, 1);
         for (int i = 0; i < nodes; i++) {
@@ -62,7 +62,7 @@ final class Fleet {
     }
 
     Member join() {
-        // Twice at random, so that early zones are larger than late ones.
+        // Nest two random draws so that lower-numbered zones become larger.
         int zone = random.nextInt(random.nextInt(zonesPerRegion) + 1);
         return add("region-" + random.nextInt(regions), "zone-" + zone, random.nextInt(1, maxWeight + 1));
     }
@@ -76,18 +76,18 @@ final class Fleet {
     }
 
     void changeWeight() {
-        int place = random.nextInt(members.size());
-        Member old = members.get(place);
-        members.set(place, member(old.id(), old.region(), old.zone(), random.nextInt(1, maxWeight + 1)));
+        int index = random.nextInt(members.size());
+        Member old = members.get(index);
+        members.set(index, member(old.id(), old.region(), old.zone(), random.nextInt(1, maxWeight + 1)));
     }
 
     void changeZone() {
-        int place = random.nextInt(members.size());
-        Member old = members.get(place);
-        members.set(place, member(old.id(), old.region(), "zone-" + random.nextInt(zonesPerRegion), old.weight()));
+        int index = random.nextInt(members.size());
+        Member old = members.get(index);
+        members.set(index, member(old.id(), old.region(), "zone-" + random.nextInt(zonesPerRegion), old.weight()));
     }
 
-    /** One change of any kind; at least one member stays. */
+    /** Applies one random change, keeping at least one member. */
     void change() {
         switch (random.nextInt(4)) {
             case 0 -> join();

@@ -1,13 +1,13 @@
 package io.murmur.model.ring;
 
-import static io.murmur.model.ring.RingFacts.assertFair;
-import static io.murmur.model.ring.RingFacts.assertFirstOwnersEven;
-import static io.murmur.model.ring.RingFacts.assertSpread;
-import static io.murmur.model.ring.RingFacts.displaced;
-import static io.murmur.model.ring.RingFacts.gained;
-import static io.murmur.model.ring.RingFacts.load;
-import static io.murmur.model.ring.RingFacts.loads;
-import static io.murmur.model.ring.RingFacts.moved;
+import static io.murmur.model.ring.RingAssertions.assertFair;
+import static io.murmur.model.ring.RingAssertions.assertFirstOwnersEven;
+import static io.murmur.model.ring.RingAssertions.assertSpread;
+import static io.murmur.model.ring.RingAssertions.displaced;
+import static io.murmur.model.ring.RingAssertions.gained;
+import static io.murmur.model.ring.RingAssertions.load;
+import static io.murmur.model.ring.RingAssertions.loads;
+import static io.murmur.model.ring.RingAssertions.moved;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,7 +45,7 @@ class RingPlannerTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void anyFirstRingIsSpreadAndFair(long seed) {
+    void firstRingIsSpreadAndBalanced(long seed) {
         Fleet fleet = Fleet.random(seed, 200);
 
         Ring ring = RingPlanner.first(256, 1 + (int) (seed % 5), fleet.members());
@@ -58,7 +58,7 @@ class RingPlannerTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void anyRingAfterRandomChangesIsSpreadAndFairAndMovesLittle(long seed) {
+    void randomChangesKeepBalanceWithFewMoves(long seed) {
         Fleet fleet = Fleet.random(seed, 40);
         Ring ring = RingPlanner.first(128, 1 + (int) (seed % 4), fleet.members());
         for (int epoch = 2; epoch <= 16; epoch++) {
@@ -70,7 +70,7 @@ class RingPlannerTest {
             assertSpread(next);
             assertFair(next);
             assertFirstOwnersEven(next);
-            // Whatever is gained or displaced must move, and may push at most one other partition out of its way.
+            // Each gained or displaced replica must move, and may force at most one other replica to move.
             assertThat(moved(ring, next)).isLessThanOrEqualTo(2 * (gained(ring, next) + displaced(ring, next)));
             ring = next;
         }
@@ -78,7 +78,7 @@ class RingPlannerTest {
 
     @ParameterizedTest
     @MethodSource("sizes")
-    void equalNodesInEqualZonesOwnTheSameUpToOne(int nodesPerZone) {
+    void equalNodesDifferByAtMostOnePartition(int nodesPerZone) {
         for (int zones = 1; zones <= 4 && zones * nodesPerZone <= 200; zones++) {
             Ring ring = RingPlanner.first(
                     512,
@@ -94,7 +94,7 @@ class RingPlannerTest {
         }
     }
 
-    /** Between the node that is most often among the first owners and the one that is least often. */
+    /** Returns the difference between the highest and lowest node load, counting only the first owners. */
     private static int gap(Ring ring, int firstOwners) {
         var loads = loads(ring, firstOwners).values();
         return Collections.max(loads) - Collections.min(loads);
@@ -113,7 +113,7 @@ class RingPlannerTest {
     }
 
     @Test
-    void aNodeOwnsAPartitionOnceHoweverHeavyItIs() {
+    void heavyNodeOwnsEachPartitionAtMostOnce() {
         List<Member> members = new ArrayList<>();
         for (int weight : new int[] {1, 1, 1000}) {
             int number = members.size();
@@ -142,7 +142,7 @@ class RingPlannerTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void theSameMembersKeepEverythingInItsPlace(long seed) {
+    void unchangedMembersKeepOwnership(long seed) {
         Fleet fleet = Fleet.random(seed, 60);
         Ring ring = RingPlanner.first(128, 3, fleet.members());
 
@@ -155,7 +155,7 @@ class RingPlannerTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1", "3, 1", "3, 2", "3, 3", "5, 3"})
-    void aNodeThatJoinsIsAllThatIsMovedTo(int replicas, int zones) {
+    void joinMovesPartitionsOnlyToNewNode(int replicas, int zones) {
         for (int nodes = Math.max(replicas, zones); nodes <= 100; nodes += 7) {
             Fleet fleet = Fleet.equal(nodes, nodes, zones);
             Ring before = RingPlanner.first(512, replicas, fleet.members());
@@ -169,7 +169,7 @@ class RingPlannerTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 1", "3, 1", "3, 3", "5, 5"})
-    void onlyWhatALeavingNodeOwnedIsMoved(int replicas, int zones) {
+    void leaveMovesOnlyPartitionsOfLeavingNode(int replicas, int zones) {
         for (int nodes = (replicas + 1) * zones; nodes <= 100; nodes += 7) {
             Fleet fleet = Fleet.equal(nodes, nodes, zones);
             Ring before = RingPlanner.first(512, replicas, fleet.members());
@@ -183,7 +183,7 @@ class RingPlannerTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void noOtherFairRingMovesLess(long seed) {
+    void movesMinimumNumberOfReplicas(long seed) {
         Fleet fleet = Fleet.randomOfOneRegion(seed, 5);
         Ring before = RingPlanner.first(4, 1 + (int) (seed % 3), fleet.members());
         for (int change = 0; change < 6; change++) {
@@ -202,11 +202,11 @@ class RingPlannerTest {
     @MethodSource("soakSeeds")
     @Tag("soak")
     void keepsAllPropertiesUnderManySeeds(long seed) {
-        anyFirstRingIsSpreadAndFair(seed);
-        anyRingAfterRandomChangesIsSpreadAndFairAndMovesLittle(seed);
+        firstRingIsSpreadAndBalanced(seed);
+        randomChangesKeepBalanceWithFewMoves(seed);
         theOrderOfTheMembersMakesNoDifference(seed);
-        theSameMembersKeepEverythingInItsPlace(seed);
-        noOtherFairRingMovesLess(seed);
+        unchangedMembersKeepOwnership(seed);
+        movesMinimumNumberOfReplicas(seed);
     }
 
     @Test
@@ -225,7 +225,7 @@ class RingPlannerTest {
     }
 
     @Test
-    void aNodeThatMovesToAnotherRegionKeepsWhatItCan() {
+    void nodeKeepsPartitionsWhenChangingRegion() {
         List<Member> members = new ArrayList<>(Fleet.equal(1, 6, 3).members());
         Member mover = members.getFirst();
         Ring before = RingPlanner.first(64, 3, members);
@@ -240,7 +240,7 @@ class RingPlannerTest {
 
     @Test
     @Timeout(10)
-    void twoHundredNodesAreSoonPlanned() {
+    void plansTwoHundredNodesQuickly() {
         Fleet fleet = Fleet.random(3, 1);
         while (fleet.members().size() < 200) {
             fleet.join();
@@ -261,7 +261,7 @@ class RingPlannerTest {
     }
 
     @Test
-    void impossibleNumbersAreRefused() {
+    void rejectsInvalidArguments() {
         List<Member> members = Fleet.equal(1, 3, 3).members();
         List<Member> twice = new ArrayList<>(members);
         twice.add(members.getFirst());
@@ -272,7 +272,7 @@ class RingPlannerTest {
         assertThatThrownBy(() -> RingPlanner.first(8, 3, twice)).isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** Tries every ring of as good a spread that moves less than the one that was planned, and looks for a fair one. */
+    /** Searches exhaustively for an equally spread and balanced ring that moves fewer replicas than the planned one. */
     private static final class Search {
         private final Ring before;
         private final Ring planned;
@@ -283,15 +283,15 @@ class RingPlannerTest {
             this.before = before;
             this.planned = planned;
             List<Member> nodes = planned.members();
-            List<Integer> shares = RingFacts.dealt(
-                    planned.replicas(), RingFacts.zoneSizes(nodes).values());
+            List<Integer> shares = RingAssertions.evenDistribution(
+                    planned.replicas(), RingAssertions.zoneSizes(nodes).values());
             for (int subset = 0; subset < 1 << nodes.size(); subset++) {
                 int bits = subset;
                 List<Member> owners = IntStream.range(0, nodes.size())
                         .filter(node -> (bits >>> node & 1) == 1)
                         .mapToObj(nodes::get)
                         .toList();
-                if (RingFacts.zoneSizes(owners).values().stream()
+                if (RingAssertions.zoneSizes(owners).values().stream()
                         .sorted()
                         .toList()
                         .equals(shares)) {
@@ -312,7 +312,7 @@ class RingPlannerTest {
             if (partition == planned.partitions()) {
                 Ring ring =
                         new Ring(planned.epoch(), planned.partitions(), planned.replicas(), planned.members(), chosen);
-                return RingFacts.unfair(ring).isEmpty() ? Optional.of(ring) : Optional.empty();
+                return RingAssertions.improvingTransfers(ring).isEmpty() ? Optional.of(ring) : Optional.empty();
             }
             for (List<NodeId> owners : choices) {
                 long moves = owners.stream()

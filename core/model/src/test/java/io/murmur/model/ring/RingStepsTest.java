@@ -28,77 +28,79 @@ class RingStepsTest {
     // ---- every change from any ring
 
     @Property(seed = "1", tries = 60)
-    void everyChangeGoesFromRestByWayOfOneJointRingToTheOwnersThatArePlanned(
+    void changeReachesPlannedOwnersThroughJointRing(
             @ForAll @LongRange(min = 0) long seed, @ForAll @IntRange(min = 1, max = 5) int replicas)
             throws RingSteps.Refused {
         Random random = new Random(seed);
-        Ring rest = ring(seed, replicas);
-        for (RingChange change : changes(rest, random)) {
-            List<Member> members = membersAfter(rest, change);
-            List<List<NodeId>> planned = RingPlanner.next(rest, members).owners();
-            Ring joint = RingSteps.begin(rest, change);
+        Ring stable = ring(seed, replicas);
+        for (RingChange change : changes(stable, random)) {
+            List<Member> members = membersAfter(stable, change);
+            List<List<NodeId>> planned = RingPlanner.next(stable, members).owners();
+            Ring joint = RingSteps.start(stable, change);
 
             Ring ring = joint;
             while (ring.transition() != null) {
                 assertThat(Objects.requireNonNull(ring.transition()).owners()).isEqualTo(planned);
-                assertThat(ring.owners()).isEqualTo(rest.owners());
-                assertThat(ring.members()).isEqualTo(rest.members());
-                assertThat(ring.since()).isEqualTo(joint.since());
+                assertThat(ring.owners()).isEqualTo(stable.owners());
+                assertThat(ring.members()).isEqualTo(stable.members());
+                assertThat(ring.ownershipEpoch()).isEqualTo(joint.ownershipEpoch());
                 assertThat(ring.voters()).isEqualTo(joint.voters());
-                Set<NodeId> behind = RingSteps.behind(ring);
+                Set<NodeId> behind = RingSteps.pendingNodes(ring);
                 NodeId next = List.copyOf(behind).get(random.nextInt(behind.size()));
-                ring = follows(ring, RingSteps.synced(ring, next));
+                ring = assertSuccessor(ring, RingSteps.synced(ring, next));
                 behind.remove(next);
-                assertThat(RingSteps.behind(ring)).isEqualTo(behind);
+                assertThat(RingSteps.pendingNodes(ring)).isEqualTo(behind);
             }
 
-            follows(rest, joint);
+            assertSuccessor(stable, joint);
             assertThat(ring.owners()).isEqualTo(planned);
             assertThat(ring.members()).containsExactlyInAnyOrderElementsOf(members);
             assertThat(ring.voters()).isEqualTo(Voters.of(joint.voters(), members));
             for (int partition = 0; partition < PARTITIONS; partition++) {
-                boolean changes = !planned.get(partition).equals(rest.owners(partition));
+                boolean changes = !planned.get(partition).equals(stable.owners(partition));
                 assertThat(joint.isMoving(partition)).isEqualTo(changes && joint.transition() != null);
-                assertThat(joint.since(partition)).isEqualTo(changes ? joint.epoch() : rest.since(partition));
-                assertThat(ring.since(partition)).isEqualTo(changes ? ring.epoch() : rest.since(partition));
+                assertThat(joint.ownershipEpoch(partition))
+                        .isEqualTo(changes ? joint.epoch() : stable.ownershipEpoch(partition));
+                assertThat(ring.ownershipEpoch(partition))
+                        .isEqualTo(changes ? ring.epoch() : stable.ownershipEpoch(partition));
             }
         }
     }
 
     @Property(seed = "2", tries = 60)
-    void aChangeGivenUpLeavesEverythingAsItWasButFencesWhatMoved(
+    void abortRestoresOwnersAndFencesMovingPartitions(
             @ForAll @LongRange(min = 0) long seed, @ForAll @IntRange(min = 1, max = 5) int replicas)
             throws RingSteps.Refused {
         Random random = new Random(seed);
-        Ring rest = ring(seed, replicas);
-        for (RingChange change : changes(rest, random)) {
-            Ring joint = RingSteps.begin(rest, change);
+        Ring stable = ring(seed, replicas);
+        for (RingChange change : changes(stable, random)) {
+            Ring joint = RingSteps.start(stable, change);
             while (joint.transition() != null && random.nextBoolean()) {
                 joint = RingSteps.synced(
-                        joint, RingSteps.behind(joint).iterator().next());
+                        joint, RingSteps.pendingNodes(joint).iterator().next());
             }
             if (joint.transition() == null) {
                 continue;
             }
 
-            Ring ring = follows(joint, RingSteps.begin(joint, new RingChange.Abort(change.subject())));
+            Ring ring = assertSuccessor(joint, RingSteps.start(joint, new RingChange.Abort(change.subject())));
 
             assertThat(ring.transition()).isNull();
-            assertThat(ring.owners()).isEqualTo(rest.owners());
-            assertThat(ring.members()).isEqualTo(rest.members());
-            // One that was given up for dead may vote again, but need not.
-            assertThat(ring.voters()).isEqualTo(Voters.of(joint.voters(), rest.members()));
-            if (RingSteps.goneAtOnce(change) == null) {
-                assertThat(ring.voters()).isEqualTo(rest.voters());
+            assertThat(ring.owners()).isEqualTo(stable.owners());
+            assertThat(ring.members()).isEqualTo(stable.members());
+            // A node whose removal was aborted may or may not become a voter again.
+            assertThat(ring.voters()).isEqualTo(Voters.of(joint.voters(), stable.members()));
+            if (RingSteps.deadMember(change) == null) {
+                assertThat(ring.voters()).isEqualTo(stable.voters());
             }
             for (int partition = 0; partition < PARTITIONS; partition++) {
-                assertThat(ring.since(partition))
-                        .isEqualTo(joint.isMoving(partition) ? ring.epoch() : rest.since(partition));
+                assertThat(ring.ownershipEpoch(partition))
+                        .isEqualTo(joint.isMoving(partition) ? ring.epoch() : stable.ownershipEpoch(partition));
             }
         }
     }
 
-    private static Ring follows(Ring before, Ring after) {
+    private static Ring assertSuccessor(Ring before, Ring after) {
         assertThat(after.epoch()).isEqualTo(before.epoch() + 1);
         assertThat(after.partitions()).isEqualTo(before.partitions());
         assertThat(after.replicas()).isEqualTo(before.replicas());
@@ -107,20 +109,20 @@ class RingStepsTest {
     }
 
     /**
-     * The essay's argument, counted: a write is held by some majority of the owners, in all or in one region, of a cache with as many
-     * replicas as the ring or fewer; who must catch up has it only when every choice of sources that are enough has it. Then a majority
-     * of the next owners has it, so that every majority of them has one that has.
+     * Verifies the safety argument of {@link RingSteps} by enumeration, for every replication factor, overall and per
+     * region. A write on a majority of the old owners must reach a majority of the new owners, whichever sufficient set
+     * of sources they stream from.
      */
     @Property(seed = "3", tries = 10)
-    void whatAMajorityHeldAMajorityOfTheNextOwnersHolds(
+    void quorumWriteReachesMajorityOfNewOwners(
             @ForAll @LongRange(min = 0) long seed, @ForAll @IntRange(min = 1, max = 5) int replicas)
             throws RingSteps.Refused {
-        Ring rest = ring(seed, replicas);
-        for (RingChange change : changes(rest, new Random(seed))) {
-            Ring joint = RingSteps.begin(rest, change);
+        Ring stable = ring(seed, replicas);
+        for (RingChange change : changes(stable, new Random(seed))) {
+            Ring joint = RingSteps.start(stable, change);
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 if (joint.isMoving(partition)) {
-                    assertNothingHeldIsLost(joint, partition);
+                    assertNoQuorumWriteLost(joint, partition);
                 }
             }
         }
@@ -131,12 +133,12 @@ class RingStepsTest {
     void majorityKeepsWritesUnderManySeeds(
             @ForAll @LongRange(min = 0) long seed, @ForAll @IntRange(min = 1, max = 5) int replicas)
             throws RingSteps.Refused {
-        whatAMajorityHeldAMajorityOfTheNextOwnersHolds(seed, replicas);
+        quorumWriteReachesMajorityOfNewOwners(seed, replicas);
     }
 
     @ParameterizedTest
     @CsvSource({"1, 2", "1, 3", "2, 3", "2, 2", "3, 3", "4, 5", "3, 5"})
-    void whatAMajorityHeldSurvivesWhenOwnersBecomeMoreAndFewerAgain(int from, int replicas) throws RingSteps.Refused {
+    void quorumWriteSurvivesGrowingAndShrinking(int from, int replicas) throws RingSteps.Refused {
         Fleet fleet = Fleet.equal(1, from, 2);
         Ring ring = RingPlanner.first(PARTITIONS, replicas, fleet.members());
         List<RingChange> changes = new ArrayList<>();
@@ -148,50 +150,51 @@ class RingStepsTest {
         }
 
         for (RingChange change : changes) {
-            ring = RingSteps.begin(ring, change);
+            ring = RingSteps.start(ring, change);
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 if (ring.isMoving(partition)) {
-                    assertNothingHeldIsLost(ring, partition);
+                    assertNoQuorumWriteLost(ring, partition);
                 }
             }
             while (ring.transition() != null) {
-                ring = RingSteps.synced(ring, RingSteps.behind(ring).iterator().next());
+                ring = RingSteps.synced(
+                        ring, RingSteps.pendingNodes(ring).iterator().next());
             }
         }
 
         assertThat(ring.members()).hasSize(1);
     }
 
-    private static void assertNothingHeldIsLost(Ring joint, int partition) {
+    private static void assertNoQuorumWriteLost(Ring joint, int partition) {
         for (int replicas = 1; replicas <= joint.replicas(); replicas++) {
             List<NodeId> before = joint.owners(partition, replicas);
             List<NodeId> after = joint.nextOwners(partition, replicas);
-            assertHeld(joint, partition, before, after);
+            assertMajorityKeepsWrites(joint, partition, before, after);
             Set<String> regions = new TreeSet<>();
             before.forEach(owner -> regions.add(region(joint, owner)));
             for (String region : regions) {
-                List<NodeId> there = after.stream()
+                List<NodeId> inRegion = after.stream()
                         .filter(owner -> region(joint, owner).equals(region))
                         .toList();
-                assertHeld(
+                assertMajorityKeepsWrites(
                         joint,
                         partition,
                         before.stream()
                                 .filter(owner -> region(joint, owner).equals(region))
                                 .toList(),
-                        // Where a region is given up, all others must have what only it had.
-                        there.isEmpty() ? after : there);
+                        // If a region is removed, the remaining regions must receive its writes.
+                        inRegion.isEmpty() ? after : inRegion);
             }
         }
     }
 
-    private static void assertHeld(Ring joint, int partition, List<NodeId> before, List<NodeId> after) {
+    private static void assertMajorityKeepsWrites(Ring joint, int partition, List<NodeId> before, List<NodeId> after) {
         NodeId dead =
-                RingSteps.goneAtOnce(Objects.requireNonNull(joint.transition()).change());
+                RingSteps.deadMember(Objects.requireNonNull(joint.transition()).change());
         Set<NodeId> catchUp = new TreeSet<>();
         for (NodeId owner : after) {
-            if (RingSteps.toCatchUp(joint, owner).contains(partition)) {
-                assertThat(RingSteps.areEnough(joint, partition, all(joint, partition, owner)))
+            if (RingSteps.partitionsToCatchUp(joint, owner).contains(partition)) {
+                assertThat(RingSteps.hasEnoughSources(joint, partition, all(joint, partition, owner)))
                         .as("all sources are enough")
                         .isTrue();
                 catchUp.add(owner);
@@ -199,7 +202,7 @@ class RingStepsTest {
         }
         for (Set<NodeId> held : smallestMajorities(before)) {
             if (dead != null && held.equals(Set.of(dead))) {
-                continue; // Held by nobody else: lost.
+                continue; // Only the dead node stored this write, so it is lost.
             }
             long holders = after.stream()
                     .filter(owner -> held.contains(owner)
@@ -212,14 +215,14 @@ class RingStepsTest {
         }
     }
 
-    /** Whether a node that catches up is sure to get what these held: those that lack it are not enough. */
+    /** Returns whether every sufficient set of sources includes a node that stores the write. */
     private static boolean cannotMiss(Ring joint, int partition, NodeId node, Set<NodeId> held) {
         Set<NodeId> lacking = all(joint, partition, node);
         lacking.removeAll(held);
-        return !RingSteps.areEnough(joint, partition, lacking);
+        return !RingSteps.hasEnoughSources(joint, partition, lacking);
     }
 
-    /** All a node can read, itself included where it is an owner. */
+    /** Returns all sources of a node, including itself if it is an owner. */
     private static Set<NodeId> all(Ring joint, int partition, NodeId node) {
         Set<NodeId> all = new LinkedHashSet<>(RingSteps.sources(joint, node, partition));
         if (joint.owners(partition).contains(node)) {
@@ -228,7 +231,7 @@ class RingStepsTest {
         return all;
     }
 
-    /** All of them; of many owners, every so many-th. */
+    /** Returns all minimal majorities, or a sample of them if there are more than eight owners. */
     private static List<Set<NodeId>> smallestMajorities(List<NodeId> owners) {
         List<Set<NodeId>> majorities = new ArrayList<>();
         int found = 0;
@@ -236,9 +239,9 @@ class RingStepsTest {
         for (int bits = 0; bits < 1 << owners.size(); bits++) {
             if (Integer.bitCount(bits) == owners.size() / 2 + 1 && found++ % gap == 0) {
                 Set<NodeId> majority = new TreeSet<>();
-                for (int place = 0; place < owners.size(); place++) {
-                    if ((bits >>> place & 1) == 1) {
-                        majority.add(owners.get(place));
+                for (int index = 0; index < owners.size(); index++) {
+                    if ((bits >>> index & 1) == 1) {
+                        majority.add(owners.get(index));
                     }
                 }
                 majorities.add(majority);
@@ -251,73 +254,74 @@ class RingStepsTest {
         return Objects.requireNonNull(ring.regionOf(node));
     }
 
-    // ---- who catches up
+    // ---- catching up
 
     @Test
-    void onlyANodeThatIsToOwnMoreCatchesUpWhereOwnersAreAsMany() throws RingSteps.Refused {
+    void onlyNextOwnersCatchUpOnJoin() throws RingSteps.Refused {
         Fleet fleet = Fleet.equal(1, 6, 3);
-        Ring rest = RingPlanner.first(PARTITIONS, 3, fleet.members());
+        Ring stable = RingPlanner.first(PARTITIONS, 3, fleet.members());
         Member newcomer = fleet.joinZone("zone-0");
 
-        Ring joint = RingSteps.begin(rest, new RingChange.Join(newcomer));
+        Ring joint = RingSteps.start(stable, new RingChange.Join(newcomer));
 
-        assertThat(RingSteps.behind(joint)).contains(newcomer.id());
-        for (NodeId node : RingSteps.behind(joint)) {
-            for (int partition : RingSteps.toCatchUp(joint, node)) {
+        assertThat(RingSteps.pendingNodes(joint)).contains(newcomer.id());
+        for (NodeId node : RingSteps.pendingNodes(joint)) {
+            for (int partition : RingSteps.partitionsToCatchUp(joint, node)) {
                 assertThat(joint.nextOwners(partition)).contains(node);
             }
         }
     }
 
     @Test
-    void allOwnersCatchUpWhereOwnersBecomeFewer() throws RingSteps.Refused {
+    void allOwnersCatchUpWhenOwnerListShrinks() throws RingSteps.Refused {
         List<Member> members = Fleet.equal(1, 3, 3).members();
-        Ring rest = RingPlanner.first(PARTITIONS, 3, members);
+        Ring stable = RingPlanner.first(PARTITIONS, 3, members);
 
         Ring joint =
-                RingSteps.begin(rest, new RingChange.Leave(members.getFirst().id()));
+                RingSteps.start(stable, new RingChange.Leave(members.getFirst().id()));
 
-        assertThat(RingSteps.behind(joint))
+        assertThat(RingSteps.pendingNodes(joint))
                 .containsExactlyInAnyOrder(members.get(1).id(), members.get(2).id());
-        assertThat(RingSteps.toCatchUp(joint, members.get(1).id())).hasSize(PARTITIONS);
+        assertThat(RingSteps.partitionsToCatchUp(joint, members.get(1).id())).hasSize(PARTITIONS);
     }
 
     @Test
-    void theDeadIsNoSourceAndNoVoter() throws RingSteps.Refused {
+    void deadNodeIsNeitherSourceNorVoter() throws RingSteps.Refused {
         List<Member> members = Fleet.equal(1, 5, 1).members();
-        Ring rest = RingPlanner.first(PARTITIONS, 3, members);
+        Ring stable = RingPlanner.first(PARTITIONS, 3, members);
         NodeId dead = members.getFirst().id();
 
-        Ring joint = RingSteps.begin(rest, new RingChange.Remove(dead));
+        Ring joint = RingSteps.start(stable, new RingChange.Remove(dead));
 
-        assertThat(rest.voters()).contains(dead);
+        assertThat(stable.voters()).contains(dead);
         assertThat(joint.voters()).doesNotContain(dead).hasSize(3);
-        for (NodeId node : RingSteps.behind(joint)) {
-            for (int partition : RingSteps.toCatchUp(joint, node)) {
+        for (NodeId node : RingSteps.pendingNodes(joint)) {
+            for (int partition : RingSteps.partitionsToCatchUp(joint, node)) {
                 assertThat(RingSteps.sources(joint, node, partition)).doesNotContain(dead, node);
             }
         }
     }
 
     @Test
-    void ofThreeOwnersTwoAreEnoughWhenTheFirstIsAmongThem() throws RingSteps.Refused {
+    void twoOfThreeSourcesSufficeIfFirstOwnerIsIncluded() throws RingSteps.Refused {
         Fleet fleet = Fleet.equal(1, 3, 3);
-        Ring rest = RingPlanner.first(PARTITIONS, 3, fleet.members());
-        Ring joint = RingSteps.begin(rest, new RingChange.Join(fleet.joinZone("zone-0")));
-        int partition =
-                RingSteps.toCatchUp(joint, fleet.members().getLast().id()).getFirst();
+        Ring stable = RingPlanner.first(PARTITIONS, 3, fleet.members());
+        Ring joint = RingSteps.start(stable, new RingChange.Join(fleet.joinZone("zone-0")));
+        int partition = RingSteps.partitionsToCatchUp(
+                        joint, fleet.members().getLast().id())
+                .getFirst();
         List<NodeId> owners = joint.owners(partition);
 
-        assertThat(RingSteps.areEnough(joint, partition, Set.copyOf(owners.subList(0, 2))))
+        assertThat(RingSteps.hasEnoughSources(joint, partition, Set.copyOf(owners.subList(0, 2))))
                 .isTrue();
-        assertThat(RingSteps.areEnough(joint, partition, Set.of(owners.getFirst())))
+        assertThat(RingSteps.hasEnoughSources(joint, partition, Set.of(owners.getFirst())))
                 .isFalse();
-        // A cache of one replica has everything at the first owner, and nowhere else.
-        assertThat(RingSteps.areEnough(joint, partition, Set.copyOf(owners.subList(1, 3))))
+        // A cache with one replica is stored only on the first owner.
+        assertThat(RingSteps.hasEnoughSources(joint, partition, Set.copyOf(owners.subList(1, 3))))
                 .isFalse();
-        assertThat(RingSteps.areEnough(joint, partition, Set.copyOf(owners.subList(1, 3)), List.of(3, 2)))
+        assertThat(RingSteps.hasEnoughSources(joint, partition, Set.copyOf(owners.subList(1, 3)), List.of(3, 2)))
                 .isTrue();
-        assertThat(RingSteps.areEnough(joint, partition, Set.copyOf(owners.subList(1, 3)), List.of(3, 1)))
+        assertThat(RingSteps.hasEnoughSources(joint, partition, Set.copyOf(owners.subList(1, 3)), List.of(3, 1)))
                 .isFalse();
     }
 
@@ -325,55 +329,56 @@ class RingStepsTest {
 
     @ParameterizedTest
     @CsvSource({"false", "true"})
-    void anAddressChangesAtRestAndWhileAChangeIsUnderWayAndMovesNothing(boolean underWay) throws RingSteps.Refused {
+    void relocationChangesOnlyAddress(boolean inTransition) throws RingSteps.Refused {
         Fleet fleet = Fleet.equal(1, 4, 2);
         Ring ring = RingPlanner.first(PARTITIONS, 3, fleet.members());
         Member newcomer = fleet.joinZone("zone-1");
-        if (underWay) {
-            ring = RingSteps.begin(ring, new RingChange.Join(newcomer));
+        if (inTransition) {
+            ring = RingSteps.start(ring, new RingChange.Join(newcomer));
             ring = RingSteps.synced(ring, newcomer.id());
         }
-        Member moved = underWay ? newcomer : fleet.members().getFirst();
+        Member moved = inTransition ? newcomer : fleet.members().getFirst();
 
-        Ring relocated = follows(ring, RingSteps.begin(ring, new RingChange.Relocate(moved.id(), "elsewhere", 7001)));
+        Ring relocated =
+                assertSuccessor(ring, RingSteps.start(ring, new RingChange.Relocate(moved.id(), "elsewhere", 7001)));
 
         assertThat(Objects.requireNonNull(relocated.member(moved.id())).address())
                 .isEqualTo("elsewhere:7001");
         assertThat(relocated.owners()).isEqualTo(ring.owners());
-        assertThat(relocated.since()).isEqualTo(ring.since());
+        assertThat(relocated.ownershipEpoch()).isEqualTo(ring.ownershipEpoch());
         assertThat(relocated.voters()).isEqualTo(ring.voters());
-        assertThat(RingSteps.behind(relocated)).isEqualTo(RingSteps.behind(ring));
+        assertThat(RingSteps.pendingNodes(relocated)).isEqualTo(RingSteps.pendingNodes(ring));
     }
 
     @Test
-    void aChangeThatMovesNothingIsDoneAtOnce() throws RingSteps.Refused {
+    void changeWithoutDataMovementCompletesImmediately() throws RingSteps.Refused {
         List<Member> members = Fleet.equal(1, 1, 1).members();
         Ring ring = RingPlanner.first(PARTITIONS, 3, members);
 
         Ring heavier =
-                RingSteps.begin(ring, new RingChange.Move(members.getFirst().id(), "zone-0", 7));
+                RingSteps.start(ring, new RingChange.Move(members.getFirst().id(), "zone-0", 7));
 
         assertThat(heavier.transition()).isNull();
         assertThat(heavier.members().getFirst().weight()).isEqualTo(7);
-        assertThat(heavier.since()).isEqualTo(ring.since());
+        assertThat(heavier.ownershipEpoch()).isEqualTo(ring.ownershipEpoch());
     }
 
-    // ---- refusals
+    // ---- rejected changes
 
     @Test
-    void aSecondChangeIsRefusedForAsLongAsOneIsUnderWay() throws RingSteps.Refused {
+    void rejectsConcurrentChange() throws RingSteps.Refused {
         Fleet fleet = Fleet.equal(1, 3, 3);
         Ring ring = RingPlanner.first(PARTITIONS, 3, fleet.members());
         Member newcomer = fleet.joinZone("zone-0");
-        Ring joint = RingSteps.begin(ring, new RingChange.Join(newcomer));
+        Ring joint = RingSteps.start(ring, new RingChange.Join(newcomer));
         Member another = fleet.joinZone("zone-1");
 
-        assertThatThrownBy(() -> RingSteps.begin(joint, new RingChange.Join(another)))
+        assertThatThrownBy(() -> RingSteps.start(joint, new RingChange.Join(another)))
                 .isInstanceOfSatisfying(
                         RingSteps.Refused.class,
-                        refused -> assertThat(refused.isForNow()).isTrue())
-                .hasMessageContainingAll("another change is under way", newcomer.name() + "' joins", "abort");
-        assertThatThrownBy(() -> RingSteps.begin(joint, new RingChange.Abort(another.id())))
+                        refused -> assertThat(refused.isRetryable()).isTrue())
+                .hasMessageContainingAll("another change is in progress", newcomer.name() + "' joins", "abort");
+        assertThatThrownBy(() -> RingSteps.start(joint, new RingChange.Abort(another.id())))
                 .isInstanceOf(RingSteps.Refused.class)
                 .hasMessageContainingAll("joins", another.id().abbreviated());
         assertThatThrownBy(() -> RingSteps.synced(joint, another.id()))
@@ -382,62 +387,62 @@ class RingStepsTest {
     }
 
     @Test
-    void whatMakesNoSenseIsRefusedByName() {
+    void rejectsInvalidChangesWithReason() {
         Fleet fleet = Fleet.equal(1, 3, 3);
         Ring ring = RingPlanner.first(PARTITIONS, 3, fleet.members());
         Ring single = RingPlanner.first(PARTITIONS, 3, fleet.members().subList(0, 1));
         Member first = fleet.members().getFirst();
-        Member stranger = fleet.joinZone("zone-0");
+        Member nonMember = fleet.joinZone("zone-0");
 
-        assertRefused(ring, new RingChange.Abort(first.id()), "no change of the ring is under way");
-        assertRefused(ring, new RingChange.Join(first), "a member already");
-        assertRefused(ring, new RingChange.Join(named(stranger, first.name(), "region-0")), "choose another name");
-        assertRefused(ring, new RingChange.Leave(stranger.id()), "is no member of the ring of epoch 1");
-        assertRefused(ring, new RingChange.Remove(stranger.id()), "is no member");
-        assertRefused(ring, new RingChange.Move(stranger.id(), "zone-0", 1), "is no member");
-        assertRefused(ring, new RingChange.Move(first.id(), "zone-0", 0), "weight");
-        assertRefused(ring, new RingChange.Relocate(stranger.id(), "elsewhere", 7001), "is no member");
-        assertRefused(ring, new RingChange.Relocate(first.id(), "elsewhere", 0), "port");
-        assertRefused(ring, new RingChange.Replace(stranger.id(), stranger), "is no member");
-        assertRefused(ring, new RingChange.Replace(first.id(), first), "a member already");
-        assertRefused(ring, new RingChange.Replace(first.id(), fleet.members().get(1)), "a member already");
-        assertRefused(
+        assertRejected(ring, new RingChange.Abort(first.id()), "no ring change is in progress");
+        assertRejected(ring, new RingChange.Join(first), "already a member");
+        assertRejected(ring, new RingChange.Join(named(nonMember, first.name(), "region-0")), "choose another name");
+        assertRejected(ring, new RingChange.Leave(nonMember.id()), "is not a member of the ring at epoch 1");
+        assertRejected(ring, new RingChange.Remove(nonMember.id()), "is not a member");
+        assertRejected(ring, new RingChange.Move(nonMember.id(), "zone-0", 1), "is not a member");
+        assertRejected(ring, new RingChange.Move(first.id(), "zone-0", 0), "weight");
+        assertRejected(ring, new RingChange.Relocate(nonMember.id(), "elsewhere", 7001), "is not a member");
+        assertRejected(ring, new RingChange.Relocate(first.id(), "elsewhere", 0), "port");
+        assertRejected(ring, new RingChange.Replace(nonMember.id(), nonMember), "is not a member");
+        assertRejected(ring, new RingChange.Replace(first.id(), first), "already a member");
+        assertRejected(ring, new RingChange.Replace(first.id(), fleet.members().get(1)), "already a member");
+        assertRejected(
                 ring,
                 new RingChange.Replace(
-                        first.id(), named(stranger, fleet.members().get(1).name(), "region-0")),
+                        first.id(), named(nonMember, fleet.members().get(1).name(), "region-0")),
                 "choose another name");
-        assertRefused(
+        assertRejected(
                 ring,
-                new RingChange.Replace(first.id(), named(stranger, "new", "region-1")),
-                "a replacement stays in the region");
-        assertRefused(single, new RingChange.Leave(first.id()), "the last member");
-        assertRefused(single, new RingChange.Remove(first.id()), "the last member");
-        assertRefused(single, new RingChange.Replace(first.id(), stranger), "the last member");
+                new RingChange.Replace(first.id(), named(nonMember, "new", "region-1")),
+                "a replacement must be in the same region");
+        assertRejected(single, new RingChange.Leave(first.id()), "the last member");
+        assertRejected(single, new RingChange.Remove(first.id()), "the last member");
+        assertRejected(single, new RingChange.Replace(first.id(), nonMember), "the last member");
     }
 
-    private static void assertRefused(Ring ring, RingChange change, String why) {
-        assertThatThrownBy(() -> RingSteps.begin(ring, change))
+    private static void assertRejected(Ring ring, RingChange change, String reason) {
+        assertThatThrownBy(() -> RingSteps.start(ring, change))
                 .as(change.toString())
                 .isInstanceOfSatisfying(
                         RingSteps.Refused.class,
-                        refused -> assertThat(refused.isForNow()).isFalse())
-                .hasMessageContaining(why);
+                        refused -> assertThat(refused.isRetryable()).isFalse())
+                .hasMessageContaining(reason);
     }
 
     @Test
-    void aReplacementMayHaveTheNameOfTheDead() throws RingSteps.Refused {
+    void replacementMayReuseDeadNodeName() throws RingSteps.Refused {
         Fleet fleet = Fleet.equal(1, 3, 3);
         Ring ring = RingPlanner.first(PARTITIONS, 3, fleet.members());
         Member dead = fleet.members().getFirst();
-        Member by = named(fleet.joinZone("zone-0"), dead.name(), "region-0");
+        Member replacement = named(fleet.joinZone("zone-0"), dead.name(), "region-0");
 
-        Ring joint = RingSteps.begin(ring, new RingChange.Replace(dead.id(), by));
-        Ring done = RingSteps.synced(joint, by.id());
+        Ring joint = RingSteps.start(ring, new RingChange.Replace(dead.id(), replacement));
+        Ring done = RingSteps.synced(joint, replacement.id());
 
-        assertThat(RingSteps.behind(joint)).containsExactly(by.id());
+        assertThat(RingSteps.pendingNodes(joint)).containsExactly(replacement.id());
         assertThat(done.member(dead.id())).isNull();
-        assertThat(done.member(by.id())).isEqualTo(by);
-        assertThat(RingSteps.describe(joint, new RingChange.Replace(dead.id(), by)))
+        assertThat(done.member(replacement.id())).isEqualTo(replacement);
+        assertThat(RingSteps.describe(joint, new RingChange.Replace(dead.id(), replacement)))
                 .contains(dead.name(), "replaces");
     }
 
@@ -445,14 +450,14 @@ class RingStepsTest {
         return new Member(member.id(), name, member.host(), member.port(), region, member.zone(), member.weight());
     }
 
-    // ---- what is asked for
+    // ---- test data
 
     private static Ring ring(long seed, int replicas) {
         return RingPlanner.first(
                 PARTITIONS, replicas, Fleet.random(seed, MAX_NODES).members());
     }
 
-    /** One of each kind, about nodes drawn at random. */
+    /** Returns a change of each type that moves data, for randomly chosen nodes. */
     private static List<RingChange> changes(Ring ring, Random random) {
         List<Member> members = ring.members();
         Member any = members.get(random.nextInt(members.size()));
@@ -491,7 +496,7 @@ class RingStepsTest {
                 members.removeIf(member -> member.id().equals(remove.subject()));
             case RingChange.Replace replace -> {
                 members.removeIf(member -> member.id().equals(replace.dead()));
-                members.add(replace.by());
+                members.add(replace.replacement());
             }
             case RingChange.Move move ->
                 members.replaceAll(member -> member.id().equals(move.subject())

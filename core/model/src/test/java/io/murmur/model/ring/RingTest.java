@@ -26,21 +26,21 @@ class RingTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void standInsAreAllMembersThatAreNoOwners(long seed) {
+    void fallbackNodesAreAllNonOwners(long seed) {
         Ring ring = RingPlanner.first(64, 3, Fleet.random(seed, 100).members());
 
         for (int partition = 0; partition < 64; partition++) {
-            List<NodeId> standIns = ring.standIns(partition);
-            Set<NodeId> everyone = new HashSet<>(standIns);
+            List<NodeId> fallbackNodes = ring.fallbackNodes(partition);
+            Set<NodeId> everyone = new HashSet<>(fallbackNodes);
             everyone.addAll(ring.owners(partition));
 
-            assertThat(standIns).doesNotHaveDuplicates().doesNotContainAnyElementsOf(ring.owners(partition));
+            assertThat(fallbackNodes).doesNotHaveDuplicates().doesNotContainAnyElementsOf(ring.owners(partition));
             assertThat(everyone).hasSameSizeAs(ring.members());
         }
     }
 
     @Test
-    void standInsAreOrderedByTheirDistanceClockwise() {
+    void ordersFallbackNodesClockwise() {
         Ring ring = new Ring(
                 1, 4, 1, List.of(A, B), List.of(List.of(A.id()), List.of(A.id()), List.of(B.id()), List.of(B.id())));
         Ring three = new Ring(
@@ -50,19 +50,20 @@ class RingTest {
                 List.of(A, B, member(5, "east", "c")),
                 List.of(List.of(A.id()), List.of(member(5, "east", "c").id()), List.of(B.id()), List.of(B.id())));
 
-        assertThat(ring.standIns(0)).containsExactly(B.id());
-        assertThat(three.standIns(0)).containsExactly(member(5, "east", "c").id(), B.id());
-        assertThat(three.standIns(2))
+        assertThat(ring.fallbackNodes(0)).containsExactly(B.id());
+        assertThat(three.fallbackNodes(0))
+                .containsExactly(member(5, "east", "c").id(), B.id());
+        assertThat(three.fallbackNodes(2))
                 .containsExactly(A.id(), member(5, "east", "c").id());
     }
 
     @Test
-    void whomACacheOfFewerReplicasLeavesOutStandsInFirst() {
+    void unusedOwnersAreFirstFallbackNodes() {
         Member e = member(5, "east", "c");
         Ring ring = new Ring(1, 2, 2, List.of(A, B, e), List.of(List.of(B.id(), A.id()), List.of(e.id(), B.id())));
 
-        assertThat(ring.standIns(0, 1)).containsExactly(A.id(), e.id());
-        assertThat(ring.standIns(0, 2)).containsExactly(e.id());
+        assertThat(ring.fallbackNodes(0, 1)).containsExactly(A.id(), e.id());
+        assertThat(ring.fallbackNodes(0, 2)).containsExactly(e.id());
     }
 
     @Test
@@ -76,7 +77,7 @@ class RingTest {
     }
 
     @Test
-    void partitionsAreEqualArcsOfTheSlots() {
+    void partitionsAreEqualSlotRanges() {
         Ring ring = RingPlanner.first(1024, 1, List.of(A));
 
         assertThat(ring.slotsPerPartition()).isEqualTo(16);
@@ -96,27 +97,27 @@ class RingTest {
     }
 
     @Test
-    void whatIsNoRingIsRefused() {
-        NodeId stranger = new NodeId(9, 9);
+    void rejectsInvalidRing() {
+        NodeId nonMember = new NodeId(9, 9);
         List<Member> members = List.of(A, B);
 
-        assertRefused(() -> new Ring(1, 3, 1, members, List.of(List.of(), List.of(), List.of())));
-        assertRefused(() -> new Ring(1, 1, 0, members, List.of(List.of())));
-        assertRefused(() -> new Ring(1, 1, 256, members, List.of(List.of())));
-        assertRefused(() -> new Ring(1, 2, 1, members, List.of(List.of())));
-        assertRefused(() -> new Ring(1, 1, 2, members, List.of(List.of(A.id(), A.id()))));
-        assertRefused(() -> new Ring(1, 1, 1, members, List.of(List.of(stranger))));
-        assertRefused(() -> new Ring(1, 1, 1, members, List.of(List.of(A.id(), B.id()))));
-        assertRefused(() -> new Ring(1, 1, 1, List.of(A, A), List.of(List.of())));
+        assertRejected(() -> new Ring(1, 3, 1, members, List.of(List.of(), List.of(), List.of())));
+        assertRejected(() -> new Ring(1, 1, 0, members, List.of(List.of())));
+        assertRejected(() -> new Ring(1, 1, 256, members, List.of(List.of())));
+        assertRejected(() -> new Ring(1, 2, 1, members, List.of(List.of())));
+        assertRejected(() -> new Ring(1, 1, 2, members, List.of(List.of(A.id(), A.id()))));
+        assertRejected(() -> new Ring(1, 1, 1, members, List.of(List.of(nonMember))));
+        assertRejected(() -> new Ring(1, 1, 1, members, List.of(List.of(A.id(), B.id()))));
+        assertRejected(() -> new Ring(1, 1, 1, List.of(A, A), List.of(List.of())));
     }
 
     @Test
-    void aMemberOutsideItsBoundsIsRefused() {
-        assertRefused(() -> new Member(A.id(), "n", "h", 0, "r", "z", 1));
-        assertRefused(() -> new Member(A.id(), "n", "h", 65536, "r", "z", 1));
-        assertRefused(() -> new Member(A.id(), "n", "h", 1, "r", "z", 0));
-        assertRefused(() -> new Member(A.id(), "n", "h", 1, "r", "z", 1001));
-        assertRefused(() -> new Member(A.id(), "n", "h", 1, "r", "ä".repeat(128), 1));
+    void rejectsInvalidMember() {
+        assertRejected(() -> new Member(A.id(), "n", "h", 0, "r", "z", 1));
+        assertRejected(() -> new Member(A.id(), "n", "h", 65536, "r", "z", 1));
+        assertRejected(() -> new Member(A.id(), "n", "h", 1, "r", "z", 0));
+        assertRejected(() -> new Member(A.id(), "n", "h", 1, "r", "z", 1001));
+        assertRejected(() -> new Member(A.id(), "n", "h", 1, "r", "ä".repeat(128), 1));
     }
 
     @Test
@@ -127,11 +128,11 @@ class RingTest {
         assertThat(small).isLessThan(large);
         assertThat(large.abbreviated()).isEqualTo("ffffffff");
         assertThat(NodeId.parse(small.toString())).isEqualTo(small);
-        assertRefused(() -> NodeId.parse("node-1"));
+        assertRejected(() -> NodeId.parse("node-1"));
     }
 
-    private static void assertRefused(Runnable making) {
-        assertThatThrownBy(making::run).isInstanceOf(IllegalArgumentException.class);
+    private static void assertRejected(Runnable action) {
+        assertThatThrownBy(action::run).isInstanceOf(IllegalArgumentException.class);
     }
 
     private static Member member(int number, String region, String zone) {

@@ -21,12 +21,12 @@ class VotersTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 1", "3, 3", "4, 3", "5, 5", "6, 5", "7, 7", "8, 7", "200, 7"})
-    void thereAreAsManyAsMembersButOddAndAtMostSeven(int members, int voters) {
+    void voterCountIsOddAndAtMostSeven(int members, int voters) {
         assertThat(Voters.of(List.of(), Fleet.equal(1, members, 3).members())).hasSize(voters);
     }
 
     @Test
-    void whereNobodyIsNobodyVotes() {
+    void emptyClusterHasNoVoters() {
         assertThat(Voters.of(List.of(), List.of())).isEmpty();
     }
 
@@ -51,13 +51,14 @@ class VotersTest {
                                     .stream()
                                     .sorted()
                                     .toList())
-                    .isEqualTo(RingFacts.dealt(voters.size(), zoneSizes(members).values()));
+                    .isEqualTo(RingAssertions.evenDistribution(
+                            voters.size(), zoneSizes(members).values()));
             fleet.change();
         }
     }
 
     @Property(seed = "2", tries = 500)
-    void votersStayWhileNobodyComesOrGoes(@ForAll @LongRange(min = 0) long seed) {
+    void unchangedMembersKeepVoters(@ForAll @LongRange(min = 0) long seed) {
         Fleet fleet = Fleet.random(seed, 20);
         List<NodeId> voters = Voters.of(List.of(), fleet.members());
         for (int change = 0; change < 8; change++) {
@@ -68,11 +69,11 @@ class VotersTest {
     }
 
     @Property(seed = "3", tries = 500)
-    void aNodeThatJoinsOrLeavesTakesAtMostOneOtherVotersPlace(@ForAll @LongRange(min = 0) long seed) {
+    void joinOrLeaveDisplacesAtMostOneOtherVoter(@ForAll @LongRange(min = 0) long seed) {
         Fleet fleet = Fleet.random(seed, 20);
         List<NodeId> before = Voters.of(List.of(), fleet.members());
         for (int change = 0; change < 6; change++) {
-            Member one = change % 2 == 0 ? fleet.join() : fleet.leave();
+            Member changed = change % 2 == 0 ? fleet.join() : fleet.leave();
             if (fleet.members().isEmpty()) {
                 return;
             }
@@ -81,14 +82,14 @@ class VotersTest {
 
             List<NodeId> stopped = new ArrayList<>(before);
             stopped.removeAll(after);
-            stopped.remove(one.id());
+            stopped.remove(changed.id());
             assertThat(stopped).hasSizeLessThanOrEqualTo(1);
             before = after;
         }
     }
 
     @Test
-    void oneWhoIsNoMemberAnyMoreDoesNotVote() {
+    void removedMemberDoesNotVote() {
         Fleet fleet = Fleet.equal(1, 3, 1);
         List<NodeId> before = Voters.of(List.of(), fleet.members());
         Member gone = fleet.leave();

@@ -1,7 +1,7 @@
 package io.murmur.protocol.wire;
 
-import io.murmur.model.CacheBudget;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Durability;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.Level;
@@ -12,19 +12,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Codec of the caches that a ring has, or that a client is told of. */
+/** Encodes and decodes cache definitions, in rings and in replies to clients. */
 final class CacheSettingsCodec {
 
-    /** The code of each is its place here: append, never reorder. */
+    /** The list index is the wire code, so only append entries. */
     private static final List<Durability> DURABILITIES = List.of(Durability.FSYNC, Durability.INTERVAL);
 
-    private static final List<CacheBudget.Eviction> EVICTIONS = List.of(
-            CacheBudget.Eviction.NONE, CacheBudget.Eviction.LRU, CacheBudget.Eviction.LFU, CacheBudget.Eviction.TTL);
+    private static final List<CacheSizeLimit.Eviction> EVICTIONS = List.of(
+            CacheSizeLimit.Eviction.NONE,
+            CacheSizeLimit.Eviction.LRU,
+            CacheSizeLimit.Eviction.LFU,
+            CacheSizeLimit.Eviction.TTL);
 
     /** Flag in the eviction byte: the letters of the keyspace events follow. */
     private static final int WITH_EVENTS = 0x40;
 
-    /** Of events. */
+    /** Maximum length of a {@code notify-keyspace-events} string. */
     private static final int MAX_LETTERS = 32;
 
     private CacheSettingsCodec() {}
@@ -37,7 +40,7 @@ final class CacheSettingsCodec {
         }
     }
 
-    /** Returns the ring with the caches that are read. */
+    /** Reads cache definitions and returns a copy of the ring that contains them. */
     static Ring readAll(WireReader in, Ring ring) {
         int count = in.readCount(CacheSteps.MAX_CACHES);
         if (count == 0) {
@@ -52,7 +55,7 @@ final class CacheSettingsCodec {
                 closed.add(cache.name());
             }
         }
-        return ring.with(caches, closed);
+        return ring.withCaches(caches, closed);
     }
 
     static void write(WireWriter out, CacheSettings cache) {
@@ -63,9 +66,9 @@ final class CacheSettingsCodec {
         out.writeByte(DURABILITIES.indexOf(cache.durability()));
         Duration timeToLive = cache.timeToLive();
         out.writeVarint(timeToLive == null ? 0 : timeToLive.toMillis());
-        out.writeVarint(cache.budget().maxBytes());
-        out.writeVarint(cache.budget().maxEntries());
-        int eviction = EVICTIONS.indexOf(cache.budget().eviction());
+        out.writeVarint(cache.sizeLimit().maxBytes());
+        out.writeVarint(cache.sizeLimit().maxEntries());
+        int eviction = EVICTIONS.indexOf(cache.sizeLimit().eviction());
         if (cache.events().isEmpty()) {
             out.writeByte(eviction);
         } else {
@@ -80,31 +83,32 @@ final class CacheSettingsCodec {
             int replicas = in.readCount(Ring.MAX_REPLICAS);
             Level readLevel = level(in);
             Level writeLevel = level(in);
-            Durability durability = one(DURABILITIES, in.readByte());
-            long liveMillis = in.readVarint();
+            Durability durability = byCode(DURABILITIES, in.readByte());
+            long ttlMillis = in.readVarint();
             long maxBytes = in.readVarint();
             long maxEntries = in.readVarint();
             int eviction = in.readByte();
-            CacheBudget budget = new CacheBudget(maxBytes, maxEntries, one(EVICTIONS, eviction & ~WITH_EVENTS));
-            Duration timeToLive = liveMillis == 0 ? null : Duration.ofMillis(liveMillis);
+            CacheSizeLimit sizeLimit =
+                    new CacheSizeLimit(maxBytes, maxEntries, byCode(EVICTIONS, eviction & ~WITH_EVENTS));
+            Duration timeToLive = ttlMillis == 0 ? null : Duration.ofMillis(ttlMillis);
             Set<KeyEvent> events = (eviction & WITH_EVENTS) == 0 ? Set.of() : KeyEvent.parse(in.readText(MAX_LETTERS));
-            return new CacheSettings(name, replicas, readLevel, writeLevel, durability, timeToLive, budget, events);
+            return new CacheSettings(name, replicas, readLevel, writeLevel, durability, timeToLive, sizeLimit, events);
         } catch (IllegalArgumentException e) {
-            throw new MalformedException("not a cache: " + e.getMessage());
+            throw new MalformedException("invalid cache definition: " + e.getMessage());
         }
     }
 
     private static Level level(WireReader in) {
         Level level = FieldCodec.readLevel(in);
         if (level == null) {
-            throw new MalformedException("a cache without a level");
+            throw new MalformedException("cache definition lacks a consistency level");
         }
         return level;
     }
 
-    private static <T> T one(List<T> all, int code) {
+    private static <T> T byCode(List<T> all, int code) {
         if (code < 0 || code >= all.size()) {
-            throw new MalformedException("unknown setting of a cache: " + code);
+            throw new MalformedException("unknown cache setting code: " + code);
         }
         return all.get(code);
     }

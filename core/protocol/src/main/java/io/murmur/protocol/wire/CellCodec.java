@@ -8,7 +8,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import org.jspecify.annotations.Nullable;
 
-/** Versions, digests, keys and cells in bytes; on the wire, in the commit log and in the tables alike. */
+/** Encodes and decodes versions, digests, keys and cells. Messages, the commit log and SSTables share this format. */
 public final class CellCodec {
 
     private static final int TOMBSTONE = 0;
@@ -30,17 +30,17 @@ public final class CellCodec {
         out.writeLong(node.low());
     }
 
-    /** As of caches' names, one object for equal ids: each of millions of cells has one in its version. */
+    /** Reads and interns a node id, because millions of cell versions refer to the same few ids. */
     public static NodeId readNode(WireReader in) {
         long high = in.readLong();
         long low = in.readLong();
-        int place = Long.hashCode(high ^ low) & (RECENT_NODES.length - 1);
-        NodeId recent = RECENT_NODES[place];
+        int index = Long.hashCode(high ^ low) & (RECENT_NODES.length - 1);
+        NodeId recent = RECENT_NODES[index];
         if (recent != null && recent.high() == high && recent.low() == low) {
             return recent;
         }
         NodeId read = new NodeId(high, low);
-        RECENT_NODES[place] = read;
+        RECENT_NODES[index] = read;
         return read;
     }
 
@@ -67,7 +67,7 @@ public final class CellCodec {
     }
 
     public static String readCache(WireReader in) {
-        return cacheName(in.readText(MAX_CACHE_BYTES));
+        return internCacheName(in.readText(MAX_CACHE_BYTES));
     }
 
     public static void writeKey(WireWriter out, Key key) {
@@ -80,19 +80,19 @@ public final class CellCodec {
     }
 
     /**
-     * The same string for equal names, as long as few names are in use: a replica holds millions of keys and not as many copies of their
-     * caches' names. Threads may overwrite one another's entries, which costs a copy and nothing else.
+     * Validates and interns a cache name, so that millions of keys share one string. A race between threads only causes
+     * an extra copy.
      */
-    private static String cacheName(String read) {
-        int place = read.hashCode() & (RECENT_NAMES.length - 1);
-        String recent = RECENT_NAMES[place];
+    private static String internCacheName(String read) {
+        int index = read.hashCode() & (RECENT_NAMES.length - 1);
+        String recent = RECENT_NAMES[index];
         if (recent != null && recent.equals(read)) {
             return recent;
         }
         if (!Key.isValidCache(read)) {
-            throw new MalformedException("not a cache's name");
+            throw new MalformedException("invalid cache name");
         }
-        RECENT_NAMES[place] = read;
+        RECENT_NAMES[index] = read;
         return read;
     }
 
@@ -130,11 +130,11 @@ public final class CellCodec {
         }
     }
 
-    /** Reads a cell that must be there. */
+    /** Reads a cell, treating an absent cell as malformed. */
     public static Cell readCell(WireReader in) {
         Cell cell = readOptionalCell(in);
         if (cell == null) {
-            throw new MalformedException("no cell where one must be");
+            throw new MalformedException("required cell is missing");
         }
         return cell;
     }
@@ -154,7 +154,7 @@ public final class CellCodec {
         }
         Version version = readVersion(in);
         if (version.equals(rewritten)) {
-            throw new MalformedException("a cell that is a rewrite of itself");
+            throw new MalformedException("rewritten cell has the same version as its last change");
         }
         Version lastChange = rewritten == null ? version : rewritten;
         if (kind == TOMBSTONE) {

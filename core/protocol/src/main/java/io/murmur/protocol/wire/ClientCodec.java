@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Codec of clients' requests and their replies. */
+/** Encodes and decodes client requests and their replies. */
 final class ClientCodec {
 
     private static final int GET = 10;
@@ -25,14 +25,14 @@ final class ClientCodec {
     private static final int GET_KEYS = 19;
     private static final int ONE = 20;
     private static final int MANY = 21;
-    private static final int RING_IS = 22;
+    private static final int RING_REPLY = 22;
     private static final int GET_CHANGES = 23;
     private static final int CACHES = 24;
 
-    /** Caches in one reply: far more than a ring and a configuration have together. */
+    /** Maximum number of caches in one reply, well above the number that a cluster can have. */
     private static final int MAX_LISTED = 1 << 16;
 
-    /** An action's code is its place here: append, never reorder. */
+    /** The list index is the wire code, so only append entries. */
     private static final List<Action> ACTIONS = List.of(Action.CREATE, Action.SET, Action.DROP, Action.LIST);
 
     private ClientCodec() {}
@@ -50,7 +50,7 @@ final class ClientCodec {
     }
 
     static boolean isReply(int type) {
-        return (type >= ONE && type <= RING_IS) || type == CACHES;
+        return (type >= ONE && type <= RING_REPLY) || type == CACHES;
     }
 
     static void write(WireWriter out, ClientRequest request, HeaderCodec header) {
@@ -82,7 +82,7 @@ final class ClientCodec {
                 CellCodec.writeKey(out, key);
             }
             FieldCodec.writeLevel(out, m.level());
-            FieldCodec.writeBoolean(out, m.isUse());
+            FieldCodec.writeBoolean(out, m.countsAsAccess());
         } else if (request instanceof ClientRequest.PutAll m) {
             header.writeRequest(out, PUT_ALL, m);
             out.writeCount(m.entries().size(), ClientRequest.MAX_BATCH);
@@ -111,7 +111,7 @@ final class ClientCodec {
             CellCodec.writeCache(out, m.cache());
             out.writeCount(m.slot(), Slots.COUNT);
             CellCodec.writeOptionalKey(out, m.after());
-            out.writeCount(m.most(), ClientRequest.MAX_LISTED_KEYS);
+            out.writeCount(m.limit(), ClientRequest.MAX_LISTED_KEYS);
             FieldCodec.writeLevel(out, m.level());
             out.writeVarint(m.changedSinceMillis());
         } else if (request instanceof ClientRequest.GetChanges m) {
@@ -119,9 +119,9 @@ final class ClientCodec {
             CellCodec.writeCache(out, m.cache());
             out.writeLong(m.journal());
             out.writeVarint(m.number());
-            out.writeCount(m.most(), ClientRequest.MAX_BATCH);
+            out.writeCount(m.limit(), ClientRequest.MAX_BATCH);
             out.writeInt(m.shares());
-            FieldCodec.writeBoolean(out, m.refusesEviction());
+            FieldCodec.writeBoolean(out, m.failsIfEvictable());
         } else if (request instanceof ClientRequest.Change m) {
             header.writeRequest(out, CHANGE, m);
             CellCodec.writeKey(out, m.key());
@@ -145,7 +145,7 @@ final class ClientCodec {
                 writeResult(out, result);
             }
         } else if (reply instanceof ClientReply.RingReply m) {
-            HeaderCodec.writeReply(out, RING_IS, m);
+            HeaderCodec.writeReply(out, RING_REPLY, m);
             RingCodec.writeRing(out, m.ring());
             out.writeVarint(m.wallMillis());
             out.writeVarint(m.leadMillis());
@@ -221,7 +221,7 @@ final class ClientCodec {
                         readAction(in),
                         CellCodec.readCache(in),
                         FieldCodec.readList(
-                                in, ClientRequest.MAX_SETTINGS, one -> one.readText(FieldCodec.MAX_NAME_BYTES)));
+                                in, ClientRequest.MAX_SETTINGS, reader -> reader.readText(FieldCodec.MAX_NAME_BYTES)));
             case GET_KEYS ->
                 new ClientRequest.GetKeys(
                         id,
@@ -253,7 +253,7 @@ final class ClientCodec {
                         OperationCodec.read(in),
                         in.readBoolean(),
                         header.readOrigin(in, null));
-            default -> throw new MalformedException("not a request: " + type);
+            default -> throw new MalformedException("unknown request type: " + type);
         };
     }
 
@@ -268,11 +268,11 @@ final class ClientCodec {
                 }
                 yield new ClientReply.Many(id, epoch, List.copyOf(results));
             }
-            case RING_IS ->
+            case RING_REPLY ->
                 new ClientReply.RingReply(id, epoch, RingCodec.readRing(in), in.readVarint(), in.readVarint());
             case CACHES ->
                 new ClientReply.CachesReply(id, epoch, FieldCodec.readList(in, MAX_LISTED, CacheSettingsCodec::read));
-            default -> throw new MalformedException("not a reply: " + type);
+            default -> throw new MalformedException("unknown reply type: " + type);
         };
     }
 
@@ -292,7 +292,7 @@ final class ClientCodec {
             CellCodec.writeVersion(out, written.version());
             out.writeCount(written.acknowledged(), FieldCodec.MAX_OWNERS);
             out.writeCount(written.required(), FieldCodec.MAX_OWNERS);
-            out.writeCount(written.standIns(), FieldCodec.MAX_OWNERS);
+            out.writeCount(written.hintedAcks(), FieldCodec.MAX_OWNERS);
         } else if (result instanceof ClientReply.Changed changed) {
             out.writeByte(CHANGED);
             OperationCodec.write(out, changed);
@@ -306,8 +306,8 @@ final class ClientCodec {
             out.writeByte(CHANGED_KEYS);
             out.writeLong(changed.journal());
             out.writeVarint(changed.number());
-            out.writeVarint(changed.toldUntilMillis());
-            FieldCodec.writeBoolean(out, changed.isWhole());
+            out.writeVarint(changed.watermarkMillis());
+            FieldCodec.writeBoolean(out, changed.isContiguous());
             out.writeCount(changed.keys().size(), ClientRequest.MAX_BATCH);
             changed.keys().forEach(key -> CellCodec.writeKey(out, key));
             for (Optional<ClientReply.Value> value : changed.values()) {
@@ -327,26 +327,26 @@ final class ClientCodec {
         if (value.cell() == null) {
             FieldCodec.writeOptionalVersion(out, value.seen());
         }
-        out.writeCount(value.answered(), FieldCodec.MAX_OWNERS);
+        out.writeCount(value.responses(), FieldCodec.MAX_OWNERS);
     }
 
     private static ClientReply.ChangedKeys readChangedKeys(WireReader in) {
         long journal = in.readLong();
         long number = in.readVarint();
-        long toldUntilMillis = in.readVarint();
-        boolean isWhole = in.readBoolean();
+        long watermarkMillis = in.readVarint();
+        boolean isContiguous = in.readBoolean();
         List<Key> keys = FieldCodec.readList(in, ClientRequest.MAX_BATCH, CellCodec::readKey);
         List<Optional<ClientReply.Value>> values = new ArrayList<>(keys.size());
         while (values.size() < keys.size()) {
             values.add(in.readBoolean() ? Optional.of(readValue(in)) : Optional.empty());
         }
-        return new ClientReply.ChangedKeys(journal, number, toldUntilMillis, isWhole, keys, values);
+        return new ClientReply.ChangedKeys(journal, number, watermarkMillis, isContiguous, keys, values);
     }
 
     private static ClientReply.Value readValue(WireReader in) {
         Cell cell = CellCodec.readOptionalCell(in);
         if (cell instanceof Cell.Tombstone) {
-            throw new MalformedException("a tombstone as a value");
+            throw new MalformedException("read result contains a tombstone instead of a value");
         }
         return cell instanceof Cell.Live live
                 ? new ClientReply.Value(live, live.version(), in.readCount(FieldCodec.MAX_OWNERS))

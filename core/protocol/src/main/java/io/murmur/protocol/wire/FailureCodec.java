@@ -2,7 +2,7 @@ package io.murmur.protocol.wire;
 
 import io.murmur.protocol.Failure;
 
-/** Codec of why a call has failed. */
+/** Encodes and decodes {@link Failure}s. */
 public final class FailureCodec {
 
     private FailureCodec() {}
@@ -19,7 +19,7 @@ public final class FailureCodec {
             writeEffect(out, f.effect());
         } else if (failure instanceof Failure.Overloaded f) {
             out.writeByte(2);
-            out.writeProse(f.where(), FieldCodec.MAX_PROSE_BYTES);
+            out.writeTruncatedText(f.where(), FieldCodec.MAX_DETAIL_BYTES);
         } else if (failure instanceof Failure.ClockDrift f) {
             out.writeByte(3);
             out.writeVarint(f.millisTooFarAhead());
@@ -30,14 +30,14 @@ public final class FailureCodec {
             writeEffect(out, f.effect());
         } else if (failure instanceof Failure.StorageFailed f) {
             out.writeByte(5);
-            out.writeProse(f.detail(), FieldCodec.MAX_PROSE_BYTES);
+            out.writeTruncatedText(f.detail(), FieldCodec.MAX_DETAIL_BYTES);
             writeEffect(out, f.effect());
         } else if (failure instanceof Failure.BadRequest f) {
             out.writeByte(6);
-            out.writeProse(f.detail(), FieldCodec.MAX_PROSE_BYTES);
+            out.writeTruncatedText(f.detail(), FieldCodec.MAX_DETAIL_BYTES);
         } else if (failure instanceof Failure.Forbidden f) {
             out.writeByte(7);
-            out.writeProse(f.detail(), FieldCodec.MAX_PROSE_BYTES);
+            out.writeTruncatedText(f.detail(), FieldCodec.MAX_DETAIL_BYTES);
         } else if (failure instanceof Failure.CacheFull f) {
             out.writeByte(8);
             CellCodec.writeCache(out, f.cache());
@@ -53,12 +53,12 @@ public final class FailureCodec {
             case 1 ->
                 new Failure.Timeout(
                         in.readCount(FieldCodec.MAX_OWNERS), in.readCount(FieldCodec.MAX_OWNERS), readEffect(in));
-            case 2 -> new Failure.Overloaded(in.readText(FieldCodec.MAX_PROSE_BYTES));
+            case 2 -> new Failure.Overloaded(in.readText(FieldCodec.MAX_DETAIL_BYTES));
             case 3 -> new Failure.ClockDrift(in.readVarint(), readEffect(in));
             case 4 -> new Failure.StaleRing(in.readVarint(), readEffect(in));
-            case 5 -> new Failure.StorageFailed(in.readText(FieldCodec.MAX_PROSE_BYTES), readEffect(in));
-            case 6 -> new Failure.BadRequest(in.readText(FieldCodec.MAX_PROSE_BYTES));
-            case 7 -> new Failure.Forbidden(in.readText(FieldCodec.MAX_PROSE_BYTES));
+            case 5 -> new Failure.StorageFailed(in.readText(FieldCodec.MAX_DETAIL_BYTES), readEffect(in));
+            case 6 -> new Failure.BadRequest(in.readText(FieldCodec.MAX_DETAIL_BYTES));
+            case 7 -> new Failure.Forbidden(in.readText(FieldCodec.MAX_DETAIL_BYTES));
             case 8 -> new Failure.CacheFull(CellCodec.readCache(in));
             default -> throw new MalformedException("unknown kind of failure: " + kind);
         };

@@ -8,23 +8,23 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Codec of fields that messages of several kinds have. */
+/** Encodes and decodes fields that several message types share. */
 public final class FieldCodec {
 
-    /** The longest name of a cluster, a node or a client. */
+    /** Maximum length of a cluster, node or client name. */
     static final int MAX_NAME_BYTES = 255;
 
-    /** The longest text for people. */
-    public static final int MAX_PROSE_BYTES = 4096;
+    /** Maximum length of human-readable text, such as an error message. */
+    public static final int MAX_DETAIL_BYTES = 4096;
 
-    /** Bound on counts of owners: nobody owns a partition who is not a member. */
+    /** Upper bound on replica counts, which cannot exceed the number of members. */
     static final int MAX_OWNERS = RingCodec.MAX_MEMBERS;
 
     private static final int LEVEL_DEFAULT = 0;
     private static final int LEVEL_NAMED = 1;
     private static final int LEVEL_COUNT = 64;
 
-    /** A level's code is its place here plus {@link #LEVEL_NAMED}: append, never reorder. */
+    /** The wire code is the list index plus {@link #LEVEL_NAMED}, so only append entries. */
     private static final List<Level.Named> NAMED_LEVELS = List.of(
             Level.Named.ANY,
             Level.Named.ONE,
@@ -83,7 +83,7 @@ public final class FieldCodec {
         if (code == LEVEL_COUNT) {
             int replicas = in.readByte() & 0xFF;
             if (replicas == 0) {
-                throw new MalformedException("a level of no replicas");
+                throw new MalformedException("numeric consistency level is 0");
             }
             return new Level.Count(replicas);
         }
@@ -93,14 +93,14 @@ public final class FieldCodec {
         return NAMED_LEVELS.get(code - LEVEL_NAMED);
     }
 
-    public static <T> List<T> readList(WireReader in, int most, Function<WireReader, T> one) {
-        int count = in.readCount(most);
+    public static <T> List<T> readList(WireReader in, int maxCount, Function<WireReader, T> elementReader) {
+        int count = in.readCount(maxCount);
         if (count == 0) {
             return List.of();
         }
         List<T> all = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            all.add(one.apply(in));
+            all.add(elementReader.apply(in));
         }
         return List.copyOf(all);
     }

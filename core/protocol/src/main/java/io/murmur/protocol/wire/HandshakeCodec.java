@@ -9,15 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Codec of what two sides of a connection say first and last. */
+/** Encodes and decodes {@link Handshake} messages. */
 final class HandshakeCodec {
 
     static final int HELLO = 1;
     static final int WELCOME = 2;
     static final int REJECTED = 3;
-    static final int FAREWELL = 4;
+    static final int GO_AWAY = 4;
 
-    /** A cause's code is its place here: append, never reorder. */
+    /** The list index is the wire code, so only append entries. */
     private static final List<Handshake.Cause> REJECTED_CAUSES = List.of(
             Handshake.Cause.OTHER,
             Handshake.Cause.NOT_AUTHENTICATED,
@@ -32,7 +32,7 @@ final class HandshakeCodec {
     private HandshakeCodec() {}
 
     static boolean isType(int type) {
-        return type >= HELLO && type <= FAREWELL;
+        return type >= HELLO && type <= GO_AWAY;
     }
 
     static void write(WireWriter out, Handshake message) {
@@ -44,7 +44,7 @@ final class HandshakeCodec {
             if (m.node() != null) {
                 CellCodec.writeNode(out, m.node());
             }
-            out.writeProse(m.name(), FieldCodec.MAX_NAME_BYTES);
+            out.writeTruncatedText(m.name(), FieldCodec.MAX_NAME_BYTES);
             writeCredentials(out, m.credentials());
             if (m.claim() != null) {
                 out.writeByte(CLAIM);
@@ -55,19 +55,19 @@ final class HandshakeCodec {
             out.writeCount(m.protocol(), Integer.MAX_VALUE);
             out.writeText(m.cluster(), FieldCodec.MAX_NAME_BYTES);
             CellCodec.writeNode(out, m.node());
-            out.writeProse(m.name(), FieldCodec.MAX_NAME_BYTES);
+            out.writeTruncatedText(m.name(), FieldCodec.MAX_NAME_BYTES);
             out.writeVarint(m.epoch());
             if (m.clusterId() != null) {
                 RingCodec.writeCluster(out, m.clusterId());
             }
         } else if (message instanceof Handshake.Rejected m) {
             out.writeByte(REJECTED);
-            out.writeProse(m.reason(), FieldCodec.MAX_PROSE_BYTES);
+            out.writeTruncatedText(m.reason(), FieldCodec.MAX_DETAIL_BYTES);
             if (m.cause() != Handshake.Cause.OTHER) {
                 out.writeByte(REJECTED_CAUSES.indexOf(m.cause()));
             }
-        } else if (message instanceof Handshake.Farewell) {
-            out.writeByte(FAREWELL);
+        } else if (message instanceof Handshake.GoAway) {
+            out.writeByte(GO_AWAY);
         } else {
             throw new IllegalStateException("unexpected: " + message);
         }
@@ -84,13 +84,13 @@ final class HandshakeCodec {
                         in.readText(FieldCodec.MAX_NAME_BYTES),
                         in.readVarint(),
                         in.remaining() == 0 ? null : RingCodec.readCluster(in));
-            case REJECTED -> new Handshake.Rejected(in.readText(FieldCodec.MAX_PROSE_BYTES), readCause(in));
-            case FAREWELL -> new Handshake.Farewell();
-            default -> throw new MalformedException("not of a handshake: " + type);
+            case REJECTED -> new Handshake.Rejected(in.readText(FieldCodec.MAX_DETAIL_BYTES), readCause(in));
+            case GO_AWAY -> new Handshake.GoAway();
+            default -> throw new MalformedException("unknown handshake message type: " + type);
         };
     }
 
-    /** Nothing for none, as in every version before there were any. */
+    /** Writes credentials, or no bytes if they are null, which matches protocol versions without authentication. */
     private static void writeCredentials(WireWriter out, @Nullable Credentials credentials) {
         if (credentials instanceof Credentials.Password m) {
             out.writeByte(PASSWORD);
@@ -112,10 +112,10 @@ final class HandshakeCodec {
         if (in.remaining() == 0) {
             return new Handshake.Hello(protocol, cluster, node, name);
         }
-        int shown = in.readByte();
-        return shown == CLAIM
+        int kind = in.readByte();
+        return kind == CLAIM
                 ? new Handshake.Hello(protocol, cluster, node, name, null, readClaim(in))
-                : new Handshake.Hello(protocol, cluster, node, name, readCredentials(shown, in));
+                : new Handshake.Hello(protocol, cluster, node, name, readCredentials(kind, in));
     }
 
     private static void writeClaim(WireWriter out, IdentityClaim claim) {
@@ -125,21 +125,21 @@ final class HandshakeCodec {
         }
         out.writeText(claim.address(), IdentityClaim.MAX_ADDRESS_BYTES);
         out.writeVarint(claim.generation());
-        out.writeCount(claim.former().size(), IdentityClaim.MAX_FORMER);
-        claim.former().forEach(out::writeVarint);
-        out.writeVarint(claim.closed());
+        out.writeCount(claim.previousGenerations().size(), IdentityClaim.MAX_PREVIOUS_GENERATIONS);
+        claim.previousGenerations().forEach(out::writeVarint);
+        out.writeVarint(claim.lastCleanGeneration());
     }
 
     private static IdentityClaim readClaim(WireReader in) {
         ClusterId cluster = in.readBoolean() ? RingCodec.readCluster(in) : null;
         String address = in.readText(IdentityClaim.MAX_ADDRESS_BYTES);
         long generation = in.readVarint();
-        int count = in.readCount(IdentityClaim.MAX_FORMER);
-        List<Long> former = new ArrayList<>();
+        int count = in.readCount(IdentityClaim.MAX_PREVIOUS_GENERATIONS);
+        List<Long> previousGenerations = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            former.add(in.readVarint());
+            previousGenerations.add(in.readVarint());
         }
-        return new IdentityClaim(cluster, address, generation, former, in.readVarint());
+        return new IdentityClaim(cluster, address, generation, previousGenerations, in.readVarint());
     }
 
     private static Credentials readCredentials(int kind, WireReader in) {

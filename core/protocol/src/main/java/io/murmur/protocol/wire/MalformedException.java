@@ -1,6 +1,8 @@
 package io.murmur.protocol.wire;
 
-/** Bytes that are not what they should be: cut short, out of range, of an unknown type, or with a wrong checksum. */
+/**
+ * Thrown when input cannot be decoded because it is truncated, out of range, of an unknown type, or fails its checksum.
+ */
 public final class MalformedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

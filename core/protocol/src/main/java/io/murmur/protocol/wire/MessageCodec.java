@@ -20,16 +20,16 @@ public class MessageCodec {
     /** The protocol version that this code speaks. */
     public static final int PROTOCOL = 14;
 
-    /** Length and checksum. */
+    /** The size of a frame header, which consists of the length and the checksum. */
     public static final int HEADER_BYTES = 8;
 
     /**
-     * A longer body travels in parts, each behind its length as a negative number: so many messages may leave between two of them. The parts of
-     * the next long one come behind the last.
+     * Larger bodies are sent in chunks, each prefixed with its negated length. Small messages may be sent between
+     * chunks, but chunks of different messages never interleave.
      */
-    public static final int MAX_BODY_IN_ONE_BYTES = 64 << 10;
+    public static final int MAX_UNCHUNKED_BYTES = 64 << 10;
 
-    /** The most bytes a frame's body may have. */
+    /** Maximum size of a frame body. */
     public static final int MAX_BODY_BYTES = 16 << 20;
 
     private final HeaderCodec header;
@@ -46,10 +46,10 @@ public class MessageCodec {
     }
 
     /**
-     * Appends a message as one frame, header included.
+     * Appends a message as one frame, including the header.
      *
-     * @throws IllegalArgumentException when it cannot be said: a name or a value beyond its bound, or a body of more than
-     *     {@link #MAX_BODY_BYTES}; nothing has been appended then
+     * @throws IllegalArgumentException if a field exceeds its limit or the body exceeds {@link #MAX_BODY_BYTES}; the
+     *     writer is left unchanged
      */
     public void write(Message message, WireWriter out) {
         int start = out.size();
@@ -68,7 +68,7 @@ public class MessageCodec {
         int bodyStart = start + HEADER_BYTES;
         int length = out.length() - lengthBefore;
         if (length > MAX_BODY_BYTES) {
-            throw new IllegalArgumentException("a frame of " + length + " bytes for a "
+            throw new IllegalArgumentException("message of " + length + " bytes exceeds the frame size limit: "
                     + message.getClass().getSimpleName());
         }
         out.putInt(start, length);
@@ -77,7 +77,7 @@ public class MessageCodec {
         out.putInt(start + 4, (int) crc.getValue());
     }
 
-    /** Reads one message from a frame's body, after its checksum has been compared. */
+    /** Verifies the checksum of a frame body and decodes its message. */
     public Message read(int checksum, byte[] bytes, int from, int to) {
         if (checksum(bytes, from, to) != checksum) {
             throw new MalformedException("wrong checksum");
@@ -92,7 +92,7 @@ public class MessageCodec {
     public Message read(byte[] frame) {
         reader.reset(frame, 0, frame.length);
         if (reader.readInt() != frame.length - HEADER_BYTES) {
-            throw new MalformedException("not the length of the frame");
+            throw new MalformedException("length field does not match the frame size");
         }
         return read(reader.readInt(), frame, HEADER_BYTES, frame.length);
     }

@@ -3,7 +3,7 @@ package io.murmur.protocol.wire;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 
-/** Atomic operations, and what they tell. */
+/** Encodes and decodes atomic operations and their results. */
 final class OperationCodec {
 
     private static final int PUT_IF_ABSENT = 1;

@@ -15,12 +15,12 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Encodes rings, their caches and ring changes, for the wire and for files. An owner is written as its index in the list
- * of members.
+ * Encodes rings, their caches and ring changes, for the wire and for files. An owner is written as its index in the
+ * list of members.
  */
 public final class RingCodec {
 
-    /** The most members a ring can have on the wire. */
+    /** Maximum number of members in an encoded ring. */
     static final int MAX_MEMBERS = 10_000;
 
     private static final int MAX_PORT = 65535;
@@ -45,11 +45,11 @@ public final class RingCodec {
         writeLayout(out, ring.members(), partition -> ring.owners(partition), ring.partitions());
         out.writeCount(ring.voters().size(), MAX_MEMBERS);
         ring.voters().forEach(voter -> CellCodec.writeNode(out, voter));
-        long former = 0;
+        long previous = 0;
         for (int partition = 0; partition < ring.partitions(); partition++) {
-            // Most partitions have been as they are since the same epoch as the one before.
-            out.writeVarint(zigzag(ring.since(partition) - former));
-            former = ring.since(partition);
+            // Delta-encode the epochs, because adjacent partitions usually have the same one.
+            out.writeVarint(zigzag(ring.ownershipEpoch(partition) - previous));
+            previous = ring.ownershipEpoch(partition);
         }
         Transition transition = ring.transition();
         out.writeByte(transition == null ? 0 : 1);
@@ -67,23 +67,23 @@ public final class RingCodec {
         });
     }
 
-    /** By partition, its owners. */
+    /** Looks up a partition's owners. */
     private interface Owners {
         List<NodeId> of(int partition);
     }
 
     private static void writeLayout(WireWriter out, Collection<Member> members, Owners owners, int partitions) {
         out.writeCount(members.size(), MAX_MEMBERS);
-        Map<NodeId, Integer> places = new HashMap<>();
+        Map<NodeId, Integer> indexes = new HashMap<>();
         for (Member member : members) {
-            places.put(member.id(), places.size());
+            indexes.put(member.id(), indexes.size());
             writeMember(out, member);
         }
         for (int partition = 0; partition < partitions; partition++) {
             List<NodeId> list = owners.of(partition);
             out.writeCount(list.size(), members.size());
             for (NodeId owner : list) {
-                out.writeCount(Objects.requireNonNull(places.get(owner)), members.size() - 1);
+                out.writeCount(Objects.requireNonNull(indexes.get(owner)), members.size() - 1);
             }
         }
     }
@@ -111,7 +111,7 @@ public final class RingCodec {
 
     public static Ring readRing(WireReader in) {
         ClusterId cluster = readCluster(in);
-        Ring ring = CacheSettingsCodec.readAll(in, readOwnership(in).in(cluster));
+        Ring ring = CacheSettingsCodec.readAll(in, readOwnership(in).withCluster(cluster));
         Map<String, String> fixedSettings = new HashMap<>();
         for (int left = in.readCount(MAX_FIXED_SETTINGS); left > 0; left--) {
             fixedSettings.put(in.readText(MAX_SETTING_BYTES), in.readText(MAX_SETTING_BYTES));
@@ -137,16 +137,16 @@ public final class RingCodec {
             List<Member> members = new ArrayList<>();
             List<List<NodeId>> owners = readLayout(in, members, partitions);
             List<NodeId> voters = readNodes(in);
-            List<Long> since = new ArrayList<>();
-            long former = 0;
+            List<Long> ownershipEpochs = new ArrayList<>();
+            long previous = 0;
             for (int partition = 0; partition < partitions; partition++) {
-                former += unzigzag(in.readVarint());
-                since.add(former);
+                previous += unzigzag(in.readVarint());
+                ownershipEpochs.add(previous);
             }
             Transition transition = in.readBoolean() ? readTransition(in, partitions) : null;
-            return new Ring(epoch, partitions, replicas, members, owners, voters, since, transition);
+            return new Ring(epoch, partitions, replicas, members, owners, voters, ownershipEpochs, transition);
         } catch (IllegalArgumentException e) {
-            throw new MalformedException("not a ring: " + e.getMessage());
+            throw new MalformedException("invalid ring: " + e.getMessage());
         }
     }
 
@@ -188,29 +188,29 @@ public final class RingCodec {
             out.writeByte(JOIN);
             writeMember(out, join.member());
         } else if (change instanceof RingChange.Leave leave) {
-            writeAbout(out, LEAVE, leave);
+            writeKindAndSubject(out, LEAVE, leave);
         } else if (change instanceof RingChange.Remove remove) {
-            writeAbout(out, REMOVE, remove);
+            writeKindAndSubject(out, REMOVE, remove);
         } else if (change instanceof RingChange.Replace replace) {
             out.writeByte(REPLACE);
             CellCodec.writeNode(out, replace.dead());
-            writeMember(out, replace.by());
+            writeMember(out, replace.replacement());
         } else if (change instanceof RingChange.Move move) {
-            writeAbout(out, MOVE, move);
+            writeKindAndSubject(out, MOVE, move);
             out.writeText(move.zone(), Member.MAX_TEXT_BYTES);
             out.writeCount(move.weight(), Member.MAX_WEIGHT);
         } else if (change instanceof RingChange.Relocate relocate) {
-            writeAbout(out, RELOCATE, relocate);
+            writeKindAndSubject(out, RELOCATE, relocate);
             out.writeText(relocate.host(), Member.MAX_TEXT_BYTES);
             out.writeCount(relocate.port(), MAX_PORT);
         } else if (change instanceof RingChange.Abort abort) {
-            writeAbout(out, ABORT, abort);
+            writeKindAndSubject(out, ABORT, abort);
         } else {
             throw new IllegalStateException("unexpected: " + change);
         }
     }
 
-    private static void writeAbout(WireWriter out, int kind, RingChange change) {
+    private static void writeKindAndSubject(WireWriter out, int kind, RingChange change) {
         out.writeByte(kind);
         CellCodec.writeNode(out, change.subject());
     }
@@ -235,7 +235,7 @@ public final class RingCodec {
                 default -> throw new MalformedException("unknown kind of change: " + kind);
             };
         } catch (IllegalArgumentException e) {
-            throw new MalformedException("not a change: " + e.getMessage());
+            throw new MalformedException("invalid ring change: " + e.getMessage());
         }
     }
 

@@ -5,24 +5,24 @@ import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.protocol.Trace;
-import io.murmur.protocol.Trace.Answer;
 import io.murmur.protocol.Trace.Outcome;
 import io.murmur.protocol.Trace.Step;
+import io.murmur.protocol.Trace.StepResponse;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Traces in bytes and back. */
+/** Encodes and decodes request traces. */
 final class TraceCodec {
 
-    private static final int UNDERWAY = 0;
+    private static final int IN_FLIGHT = 0;
     private static final int DONE = 1;
     private static final int FAILED = 2;
 
     private static final Trace.Kind[] KINDS = Trace.Kind.values();
-    private static final Trace.Ask[] ASKS = Trace.Ask.values();
+    private static final Trace.Action[] ACTIONS = Trace.Action.values();
     private static final Trace.Reason[] REASONS = Trace.Reason.values();
-    private static final Answer.Plain[] ANSWERS = Answer.Plain.values();
+    private static final StepResponse.Plain[] RESPONSES = StepResponse.Plain.values();
 
     private TraceCodec() {}
 
@@ -53,7 +53,7 @@ final class TraceCodec {
         NodeId coordinator = CellCodec.readNode(in);
         Level level = FieldCodec.readLevel(in);
         if (level == null) {
-            throw new MalformedException("a trace without a level");
+            throw new MalformedException("trace lacks a consistency level");
         }
         long startedAtMillis = in.readLong();
         int micros = in.readCount(Integer.MAX_VALUE);
@@ -77,8 +77,8 @@ final class TraceCodec {
     }
 
     private static void writeOutcome(WireWriter out, Outcome outcome) {
-        if (outcome instanceof Outcome.Underway) {
-            out.writeByte(UNDERWAY);
+        if (outcome instanceof Outcome.InFlight) {
+            out.writeByte(IN_FLIGHT);
         } else if (outcome instanceof Outcome.Done done) {
             out.writeByte(DONE);
             out.writeCount(done.owners(), FieldCodec.MAX_OWNERS);
@@ -93,7 +93,7 @@ final class TraceCodec {
     private static Outcome readOutcome(WireReader in) {
         int kind = in.readByte();
         return switch (kind) {
-            case UNDERWAY -> new Outcome.Underway();
+            case IN_FLIGHT -> new Outcome.InFlight();
             case DONE -> new Outcome.Done(in.readCount(FieldCodec.MAX_OWNERS));
             case FAILED -> new Outcome.Failed(FailureCodec.read(in));
             default -> throw new MalformedException("unknown kind of outcome: " + kind);
@@ -102,18 +102,18 @@ final class TraceCodec {
 
     private static void writeStep(WireWriter out, Step step) {
         CellCodec.writeNode(out, step.node());
-        out.writeByte(step.ask().code());
+        out.writeByte(step.action().code());
         out.writeByte(step.target() == null ? 0 : 1);
         if (step.target() != null) {
             CellCodec.writeNode(out, step.target());
         }
         out.writeByte(step.reason().code());
         out.writeCount(step.attempt(), Integer.MAX_VALUE);
-        out.writeCount(step.askedMicros(), Integer.MAX_VALUE);
-        // One more, so that "never" is no negative number.
-        out.writeVarint(step.answeredMicros() + 1L);
-        out.writeByte(step.answer().code());
-        if (step.answer() instanceof Answer.Refused refused) {
+        out.writeCount(step.sentMicros(), Integer.MAX_VALUE);
+        // Add 1 so that NEVER (-1) is encoded as 0.
+        out.writeVarint(step.respondedMicros() + 1L);
+        out.writeByte(step.response().code());
+        if (step.response() instanceof StepResponse.Refused refused) {
             FailureCodec.write(out, refused.failure());
         }
     }
@@ -121,32 +121,34 @@ final class TraceCodec {
     private static Step readStep(WireReader in) {
         return new Step(
                 CellCodec.readNode(in),
-                constant(ASKS, in.readByte()),
+                constant(ACTIONS, in.readByte()),
                 in.readBoolean() ? CellCodec.readNode(in) : null,
                 constant(REASONS, in.readByte()),
                 in.readCount(Integer.MAX_VALUE),
                 in.readCount(Integer.MAX_VALUE),
-                readAnswered(in),
-                readAnswer(in));
+                readResponseTime(in),
+                readResponse(in));
     }
 
-    private static int readAnswered(WireReader in) {
-        long more = in.readVarint();
-        if (more < 0 || more > Integer.MAX_VALUE + 1L) {
-            throw new MalformedException("an answer at no time: " + more);
+    private static int readResponseTime(WireReader in) {
+        long encoded = in.readVarint();
+        if (encoded < 0 || encoded > Integer.MAX_VALUE + 1L) {
+            throw new MalformedException("invalid response time in trace: " + encoded);
         }
-        return (int) (more - 1);
+        return (int) (encoded - 1);
     }
 
-    private static Answer readAnswer(WireReader in) {
+    private static StepResponse readResponse(WireReader in) {
         int code = in.readByte();
-        return code == Answer.Refused.CODE ? new Answer.Refused(FailureCodec.read(in)) : constant(ANSWERS, code);
+        return code == StepResponse.Refused.CODE
+                ? new StepResponse.Refused(FailureCodec.read(in))
+                : constant(RESPONSES, code);
     }
 
     private static <E extends Trace.Coded> E constant(E[] all, int code) {
         E constant = Trace.ofCode(all, code);
         if (constant == null) {
-            throw new MalformedException("unknown constant: " + code);
+            throw new MalformedException("unknown code in trace: " + code);
         }
         return constant;
     }

@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Reader of numbers, bytes and text from an array. Anything that would reach beyond the end, or claims a length that is not there, throws
- * {@link MalformedException} before it allocates. Reusable through {@link #reset}; not for use by several threads.
+ * Reads numbers, bytes and text from an array. Truncated input or an invalid length throws {@link MalformedException}
+ * before any memory is allocated. Reusable with {@link #reset}. Not thread-safe.
  */
 public final class WireReader {
 
@@ -21,7 +21,7 @@ public final class WireReader {
     private int position;
     private int end;
 
-    /** The last text of ASCII alone that was read. Most are the name of the same cache. */
+    /** The last ASCII string read, cached because most strings are the same cache name. */
     private String lastText = "";
 
     public WireReader(byte[] bytes) {
@@ -34,7 +34,7 @@ public final class WireReader {
         this.end = to;
     }
 
-    /** Begins anew on another stretch of bytes. */
+    /** Points this reader at a new range of bytes. */
     public void reset(byte[] newBytes, int from, int to) {
         bytes = newBytes;
         position = from;
@@ -86,28 +86,28 @@ public final class WireReader {
                 return value;
             }
         }
-        throw new MalformedException("a varint of more than ten bytes");
+        throw new MalformedException("varint is longer than ten bytes");
     }
 
-    /** A varint that must be between 0 and this bound. */
-    public int readCount(int most) {
+    /** Reads a varint that must be between 0 and the given maximum, inclusive. */
+    public int readCount(int max) {
         long value = readVarint();
-        if (value < 0 || value > most) {
-            throw new MalformedException("a count of " + value + " where at most " + most + " is allowed");
+        if (value < 0 || value > max) {
+            throw new MalformedException("length or count " + value + " is outside the range 0 to " + max);
         }
         return (int) value;
     }
 
-    public byte[] readBytes(int most) {
-        int length = readCount(most);
+    public byte[] readBytes(int max) {
+        int length = readCount(max);
         require(length);
         byte[] value = Arrays.copyOfRange(bytes, position, position + length);
         position += length;
         return value;
     }
 
-    public String readText(int mostBytes) {
-        int length = readCount(mostBytes);
+    public String readText(int maxBytes) {
+        int length = readCount(maxBytes);
         require(length);
         if (isLastText(length)) {
             position += length;
@@ -144,20 +144,20 @@ public final class WireReader {
             position += length;
             return text;
         } catch (CharacterCodingException e) {
-            throw new MalformedException("text that is not UTF-8");
+            throw new MalformedException("text is not valid UTF-8");
         }
     }
 
     /** Throws unless everything has been read. */
     public void expectEnd() {
         if (position != end) {
-            throw new MalformedException((end - position) + " bytes too many");
+            throw new MalformedException((end - position) + " unexpected trailing bytes");
         }
     }
 
     private void require(int length) {
         if (end - position < length) {
-            throw new MalformedException("cut short: " + length + " bytes wanted, " + (end - position) + " left");
+            throw new MalformedException("truncated input: " + length + " bytes needed, " + (end - position) + " left");
         }
     }
 }

@@ -11,29 +11,28 @@ import java.util.List;
 import java.util.zip.Checksum;
 
 /**
- * Writer of numbers, bytes and text to an array that grows. Whatever {@link WireReader} reads up to a bound is written with the same bound,
- * and what lies beyond it throws {@link IllegalArgumentException} here, where the mistake is, and not at the reader's. Reusable through
- * {@link #clear()}; not for use by several threads.
+ * Writes numbers, bytes and text to a growable array. It enforces the same limits as {@link WireReader}, so an invalid
+ * field throws {@link IllegalArgumentException} at the sender. Reusable with {@link #clear()}. Not thread-safe.
  */
 public final class WireWriter {
 
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    /** A buffer that has grown beyond this for one large value is let go by {@link #clear()}. */
-    private static final int KEPT_BYTES = 1 << 20;
+    /** {@link #clear()} releases a buffer that has grown beyond this size. */
+    private static final int MAX_RETAINED_BYTES = 1 << 20;
 
-    /** A value of so many bytes is not copied by a writer that is {@link #sharing()}. */
-    public static final int LONG_VALUE_BYTES = 64 << 10;
+    /** The minimum size of a value that a {@linkplain #zeroCopy() zero-copy} writer references instead of copying. */
+    public static final int LARGE_VALUE_BYTES = 64 << 10;
 
     /**
-     * A value that was not copied.
+     * A value that is referenced instead of copied.
      *
-     * @param at the value belongs behind so many bytes of the {@link #array()}
+     * @param at the offset in {@link #array()} at which the value must be inserted
      */
     public record Shared(int at, byte[] value) {}
 
-    private final boolean isSharing;
+    private final boolean isZeroCopy;
     private final List<Shared> shared = new ArrayList<>(1);
     private byte[] bytes = new byte[512];
     private int size;
@@ -43,34 +42,34 @@ public final class WireWriter {
         this(false);
     }
 
-    private WireWriter(boolean isSharing) {
-        this.isSharing = isSharing;
+    private WireWriter(boolean isZeroCopy) {
+        this.isZeroCopy = isZeroCopy;
     }
 
     /**
-     * Returns a writer that refers to long values in place of copying them. Whoever takes what was written has to put them in their places:
-     * {@link #shared()}. The values must not be changed until then.
+     * Returns a writer that references large values instead of copying them. The caller must insert the
+     * {@link #shared()} values into the output, and must not modify them until then.
      */
-    public static WireWriter sharing() {
+    public static WireWriter zeroCopy() {
         return new WireWriter(true);
     }
 
-    /** Forgets what was written. */
+    /** Discards all written data. */
     public void clear() {
         size = 0;
         sharedBytes = 0;
         shared.clear();
-        if (bytes.length > KEPT_BYTES) {
+        if (bytes.length > MAX_RETAINED_BYTES) {
             bytes = new byte[512];
         }
     }
 
-    /** Returns how many bytes of the {@link #array()} count. */
+    /** Returns the number of valid bytes in {@link #array()}. */
     public int size() {
         return size;
     }
 
-    /** Returns how many bytes were written, values that were not copied included. */
+    /** Returns the total number of bytes written, including referenced values. */
     public int length() {
         return size + sharedBytes;
     }
@@ -80,7 +79,7 @@ public final class WireWriter {
         return shared;
     }
 
-    /** Adds to a checksum all that was written behind the first bytes of the {@link #array()}, values that were not copied included. */
+    /** Updates a checksum with the output from array offset {@code from}, including referenced values. */
     void addTo(Checksum checksum, int from) {
         int done = from;
         for (Shared value : shared) {
@@ -93,7 +92,7 @@ public final class WireWriter {
         checksum.update(bytes, done, size - done);
     }
 
-    /** Puts all that was written into a buffer. */
+    /** Copies the whole output, including referenced values, into a buffer. */
     public void copyTo(ByteBuffer to) {
         int done = 0;
         for (Shared value : shared) {
@@ -103,7 +102,7 @@ public final class WireWriter {
         to.put(bytes, done, size - done);
     }
 
-    /** The array written to, of which the first {@link #size()} bytes count. Valid until the next write. */
+    /** Returns the backing array, whose first {@link #size()} bytes are the output. Valid until the next write. */
     public byte[] array() {
         return bytes;
     }
@@ -113,17 +112,17 @@ public final class WireWriter {
     }
 
     public void writeByte(int value) {
-        ensure(1);
+        ensureCapacity(1);
         bytes[size++] = (byte) value;
     }
 
     public void writeInt(int value) {
-        ensure(4);
+        ensureCapacity(4);
         putInt(size, value);
         size += 4;
     }
 
-    /** Forgets what was written after so many bytes of the {@link #array()}, and at least one byte behind them. */
+    /** Truncates the array to {@code newSize} bytes, and drops the referenced values at higher offsets. */
     void truncate(int newSize) {
         size = newSize;
         while (!shared.isEmpty() && shared.get(shared.size() - 1).at() > newSize) {
@@ -137,14 +136,14 @@ public final class WireWriter {
     }
 
     public void writeLong(long value) {
-        ensure(8);
+        ensureCapacity(8);
         LONGS.set(bytes, size, value);
         size += 8;
     }
 
-    /** Seven bits a byte, the lowest first; negative numbers take ten bytes. */
+    /** Writes a varint with seven bits per byte, least significant first. Negative numbers take ten bytes. */
     public void writeVarint(long value) {
-        ensure(10);
+        ensureCapacity(10);
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
             bytes[size++] = (byte) (rest | 0x80);
@@ -153,62 +152,64 @@ public final class WireWriter {
         bytes[size++] = (byte) rest;
     }
 
-    /** A varint that must be between 0 and this bound. */
-    public void writeCount(long value, int most) {
-        if (value < 0 || value > most) {
-            throw new IllegalArgumentException("a count of " + value + " where at most " + most + " is allowed");
+    /** Writes a varint that must be between 0 and the given maximum, inclusive. */
+    public void writeCount(long value, int max) {
+        if (value < 0 || value > max) {
+            throw new IllegalArgumentException("length or count " + value + " is outside the range 0 to " + max);
         }
         writeVarint(value);
     }
 
-    /** The length as a varint, and the bytes. */
-    public void writeBytes(byte[] value, int most) {
-        writeCount(value.length, most);
-        if (isSharing && value.length >= LONG_VALUE_BYTES) {
+    /** Writes a byte array, prefixed with its length as a varint. */
+    public void writeBytes(byte[] value, int max) {
+        writeCount(value.length, max);
+        if (isZeroCopy && value.length >= LARGE_VALUE_BYTES) {
             shared.add(new Shared(size, value));
             sharedBytes = Math.addExact(sharedBytes, value.length);
             return;
         }
-        ensure(value.length);
+        ensureCapacity(value.length);
         System.arraycopy(value, 0, bytes, size, value.length);
         size += value.length;
     }
 
-    /** The length in bytes as a varint, and UTF-8. For names: one that is too long is refused, since a part of it is another name. */
-    public void writeText(String text, int mostBytes) {
+    /**
+     * Writes length-prefixed UTF-8, and rejects oversized text. Use it for identifiers, which must not be truncated.
+     */
+    public void writeText(String text, int maxBytes) {
         int length = text.length();
-        if (length < 128 && length <= mostBytes && writeAscii(text)) {
+        if (length < 128 && length <= maxBytes && writeAscii(text)) {
             return;
         }
-        writeBytes(text.getBytes(StandardCharsets.UTF_8), mostBytes);
+        writeBytes(text.getBytes(StandardCharsets.UTF_8), maxBytes);
     }
 
-    /** As {@link #writeText}, but for people: what is too long is cut behind its last whole character. */
-    public void writeProse(String text, int mostBytes) {
+    /** Writes human-readable text like {@link #writeText}, but truncates oversized text at a character boundary. */
+    public void writeTruncatedText(String text, int maxBytes) {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-        int end = Math.min(utf8.length, mostBytes);
+        int end = Math.min(utf8.length, maxBytes);
         while (end < utf8.length && end > 0 && isContinuation(utf8[end])) {
             end--;
         }
-        writeBytes(end == utf8.length ? utf8 : Arrays.copyOf(utf8, end), mostBytes);
+        writeBytes(end == utf8.length ? utf8 : Arrays.copyOf(utf8, end), maxBytes);
     }
 
-    /** Writes all that another writer has, which shares nothing. */
+    /** Appends the output of another writer, which must not reference any values. */
     public void writeAll(WireWriter other) {
-        ensure(other.size);
+        ensureCapacity(other.size);
         System.arraycopy(other.bytes, 0, bytes, size, other.size);
         size += other.size;
     }
 
-    /** Whether a byte of UTF-8 belongs to the character that began before it. */
+    /** Returns whether a byte is a UTF-8 continuation byte. */
     private static boolean isContinuation(byte utf8) {
         return (utf8 & 0xC0) == 0x80;
     }
 
-    /** Writes a text of less than 128 characters and returns true, if all are ASCII. */
+    /** Writes text of fewer than 128 characters if it is all ASCII, and returns whether it was written. */
     private boolean writeAscii(String text) {
         int length = text.length();
-        ensure(length + 1);
+        ensureCapacity(length + 1);
         byte[] to = bytes;
         int at = size;
         int all = 0;
@@ -222,7 +223,7 @@ public final class WireWriter {
         return all < 128;
     }
 
-    private void ensure(int more) {
+    private void ensureCapacity(int more) {
         if (bytes.length - size < more) {
             bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(size, more), bytes.length * 2));
         }

@@ -8,8 +8,8 @@
  *   checksum 4 bytes: CRC32C of what follows
  *   type     1 byte, see the codec of its family
  *   id       8 bytes: matches a reply to its request
- *   epoch    varint, of requests and replies
- *   budget   varint, of requests: microseconds left until the deadline
+ *   epoch    varint, in requests and replies
+ *   timeout  varint, in requests: microseconds left until the deadline
  *   ...      the message's own fields
  * </pre>
  *

@@ -17,7 +17,7 @@ class WireTest {
     private final WireWriter out = new WireWriter();
 
     @Property(seed = "1")
-    void numbersAreReadAsTheyWereWritten(@ForAll long number, @ForAll int small) {
+    void roundTripsNumbers(@ForAll long number, @ForAll int small) {
         out.clear();
         out.writeVarint(number);
         out.writeLong(number);
@@ -32,29 +32,29 @@ class WireTest {
     }
 
     @Property(seed = "2")
-    void proseIsCutBehindItsLastWholeCharacter(
+    void truncatesTextAtCharacterBoundary(
             @ForAll
                     @StringLength(max = 20)
                     @CharRange(from = 'a', to = 'c')
                     @CharRange(from = 'ä', to = 'ü')
                     @CharRange(from = '\u4E00', to = '\u4E05')
                     String text,
-            @ForAll @IntRange(max = 40) int mostBytes) {
+            @ForAll @IntRange(max = 40) int maxBytes) {
         out.clear();
-        out.writeProse(text, mostBytes);
+        out.writeTruncatedText(text, maxBytes);
 
-        String read = new WireReader(out.toByteArray()).readText(mostBytes);
+        String read = new WireReader(out.toByteArray()).readText(maxBytes);
 
         assertThat(text).startsWith(read);
         if (read.length() < text.length()) {
             String oneMore = text.substring(0, read.length() + 1);
-            assertThat(oneMore.getBytes(StandardCharsets.UTF_8).length).isGreaterThan(mostBytes);
+            assertThat(oneMore.getBytes(StandardCharsets.UTF_8).length).isGreaterThan(maxBytes);
         }
     }
 
     @Test
-    void aNodeIsOneObjectHoweverOftenItIsReadAndNoneIsTakenForAnother() {
-        // Many more than are remembered, many of which share a place.
+    void internsNodeIdsDespiteCollisions() {
+        // Use more ids than the intern table has entries, with many hash collisions.
         for (int round = 0; round < 3; round++) {
             for (long number = 0; number < 2000; number++) {
                 NodeId node = new NodeId(number << 8 | 1, number << 8);
@@ -71,14 +71,14 @@ class WireTest {
     }
 
     @Test
-    void proseIsNotCutWithinACharacterOfFourBytes() {
-        out.writeProse("x\uD83D\uDC26y", 4);
+    void doesNotSplitFourByteCharacter() {
+        out.writeTruncatedText("x\uD83D\uDC26y", 4);
 
         assertThat(new WireReader(out.toByteArray()).readText(4)).isEqualTo("x");
     }
 
     @Test
-    void whatExceedsItsBoundIsRefusedByTheWriter() {
+    void writerRejectsOutOfRangeInput() {
         assertThatThrownBy(() -> out.writeCount(-1, 5)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> out.writeCount(6, 5)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> out.writeText("ää", 3)).isInstanceOf(IllegalArgumentException.class);
@@ -86,7 +86,7 @@ class WireTest {
     }
 
     @Test
-    void whatExceedsItsBoundIsMalformedForTheReader() {
+    void readerRejectsOutOfRangeInput() {
         assertMalformed(new byte[] {6}, in -> in.readCount(5));
         assertMalformed(new byte[] {-1, -1, -1, -1, -1, -1, -1, -1, -1, 1}, in -> in.readCount(Integer.MAX_VALUE));
         assertMalformed(new byte[] {-1, -1, -1, -1, -1, -1, -1, -1, -1, -1, 0}, WireReader::readVarint);
@@ -106,7 +106,7 @@ class WireTest {
     }
 
     @Test
-    void aWriterThatGrewForOneLargeValueLetsItGo() {
+    void clearReleasesLargeBuffer() {
         out.writeBytes(new byte[4 << 20], 8 << 20);
         out.clear();
 
@@ -123,7 +123,7 @@ class WireTest {
     }
 
     @Test
-    void aTextWhoseLastCharacterAloneIsNoAsciiIsWrittenOnce() {
+    void fallsBackToUtf8ForTrailingNonAsciiCharacter() {
         WireWriter out = new WireWriter();
         out.writeText("ok", 10);
         out.writeText("Malm\u0151", 10);

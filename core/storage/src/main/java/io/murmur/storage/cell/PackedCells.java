@@ -15,23 +15,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cells with their keys as records of few bytes, as a shard keeps them in memory. A record is an array of bytes, or a {@link Whole} where a
- * copy of the value would cost more than the objects do.
+ * Encodes a key and its cell as one compact in-memory record. A record is a byte array, or a {@link Unpacked} if
+ * copying the value would cost more than the extra objects. The byte offsets are:
  *
  * <pre>
- *   0  timestamp of the version
- *   8  node of the version, as a number
- *  10  cache, as a number
- *  12  length of the key, kind, length of the value
- *  16  expiry, where there is one; timestamp and node of a rewrite's last change; the key; the value; perhaps bytes that are not used
+ *   0  version timestamp
+ *   8  version node, as a dictionary index
+ *  10  cache name, as a dictionary index
+ *  12  key length, kind, value length
+ *  16  expiry (optional), timestamp and node of the last change (rewrites only), key, value, padding
  * </pre>
  *
- * <p>A value of 100 bytes with a key of 24 takes 152 bytes of heap; as a key, a cell and a version they would take 224, and five objects to
- * be copied by each collection in place of one. Records are made and changed on the shard's thread; those that do not change any more may
- * be read by others.
+ * <p>A 100-byte value with a 24-byte key takes 152 bytes of heap in one object, instead of 224 bytes in five objects
+ * for the garbage collector to copy. Records are created and modified on the shard's thread. Other threads may read
+ * records that no longer change.
  */
 public final class PackedCells {
-    /** So many bytes each packed record begins with. */
+    /** Size of the fixed header of a packed record. */
     public static final int BODY_AT = 16;
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -56,37 +56,37 @@ public final class PackedCells {
 
     private static final int LAST_CHANGE_AT = BODY_AT + Long.BYTES;
 
-    /** Larger values are not copied with each read. */
-    private static final int LARGEST_PACKED_VALUE = 2048;
+    /** Larger values are not packed, to avoid copying them on every read. */
+    private static final int MAX_PACKED_VALUE_BYTES = 2048;
 
     private static final int ARRAY_HEADER_BYTES = 16;
     private static final int CACHE_LINE_BYTES = 64;
 
-    /** Of a key, a cell, a version and an array for each of key and value. */
-    private static final int WHOLE_OVERHEAD_BYTES = 144;
+    /** Heap overhead of an unpacked record: a key, a cell, a version and two arrays. */
+    private static final int UNPACKED_OVERHEAD_BYTES = 144;
 
-    private final Names<NodeId> nodes = new Names<>();
-    private final Names<String> caches = new Names<>();
+    private final NameDictionary<NodeId> nodes = new NameDictionary<>();
+    private final NameDictionary<String> caches = new NameDictionary<>();
 
-    /** A record that refers to key and cell as they are. */
-    private record Whole(Key key, Cell cell) {}
+    /** A record that references the original key and cell objects. */
+    private record Unpacked(Key key, Cell cell) {}
 
-    /** Numbers for the few names that millions of records share. */
-    private static final class Names<T> {
+    /** Maps the few node ids or cache names that millions of records share to 16-bit numbers. */
+    private static final class NameDictionary<T> {
 
-        private static final int MOST = 1 << Short.SIZE;
+        private static final int MAX_SIZE = 1 << Short.SIZE;
 
         private final Map<T, Integer> numbers = new HashMap<>();
 
-        /** By number; a new array when one comes, since other threads read it. */
+        /** Indexed by number. Copy-on-write, because other threads read it. */
         private volatile List<T> names = List.of();
 
-        /** Nearly always the next record has the same. */
+        /** Caches the last lookup, which the next record nearly always repeats. */
         private @Nullable T lastName;
 
         private int lastNumber;
 
-        /** -1 when all numbers are taken. */
+        /** Returns the number of a name, or -1 if the dictionary is full. */
         int numberOf(T name) {
             if (!name.equals(lastName)) {
                 lastNumber = lookUp(name);
@@ -101,7 +101,7 @@ public final class PackedCells {
                 return number;
             }
             int next = names.size();
-            if (next == MOST) {
+            if (next == MAX_SIZE) {
                 return -1;
             }
             numbers.put(name, next);
@@ -123,22 +123,25 @@ public final class PackedCells {
                 return packed;
             }
         }
-        return new Whole(key, cell);
+        return new Unpacked(key, cell);
     }
 
-    /** Writes another cell of its key over a record, when it has just about the right length. */
+    /** Overwrites a record in place if the key's new cell {@link #fits}, and returns whether it did. */
     public boolean overwrite(Object record, Key key, Cell cell) {
         return record instanceof byte[] packed
                 && fits(packedLength(key, cell), packed.length)
                 && pack(packed, key, cell);
     }
 
-    /** Returns whether a record of this length is to use a place. A quarter may lie idle: else each change of length would need another place. */
-    public static boolean fits(int length, int place) {
-        return length >= 0 && length <= place && place - length <= place / 4;
+    /**
+     * Returns whether a record of this length can reuse an allocation. Up to a quarter may be wasted, so that small
+     * changes in length need no new allocation.
+     */
+    public static boolean fits(int length, int capacity) {
+        return length >= 0 && length <= capacity && capacity - length <= capacity / 4;
     }
 
-    /** Returns whether a record has the value of a cell, whatever their versions are. */
+    /** Returns whether a record and a cell have equal values, ignoring versions. */
     public static boolean hasValue(byte[] packed, Cell cell) {
         int state = state(packed);
         int from = valueAt(state);
@@ -147,7 +150,7 @@ public final class PackedCells {
                 && Arrays.equals(packed, from, from + (state >>> VALUE_SHIFT), live.value(), 0, live.value().length);
     }
 
-    /** Returns where the key of a record ends, of which the first {@link #BODY_AT} bytes are enough. */
+    /** Returns the offset at which a record's key ends. Reads only the first {@link #BODY_AT} bytes. */
     public static int keyEnd(byte[] packed) {
         return valueAt(state(packed));
     }
@@ -156,12 +159,12 @@ public final class PackedCells {
         return bodyAt(kind(state)) + (state & KEY_MASK);
     }
 
-    /** Less than 0 when it is not to be packed. */
+    /** Returns the packed length in bytes, or -1 if the cell cannot be packed. */
     public static int packedLength(Key key, Cell cell) {
         return switch (cell) {
             case Cell.Tombstone tombstone -> tombstone.isRewrite() ? -1 : BODY_AT + key.bytes().length;
             case Cell.Live live ->
-                live.value().length > LARGEST_PACKED_VALUE
+                live.value().length > MAX_PACKED_VALUE_BYTES
                         ? -1
                         : bodyAt(kindOf(live)) + key.bytes().length + live.value().length;
         };
@@ -182,7 +185,10 @@ public final class PackedCells {
         };
     }
 
-    /** Writes a record to the beginning of an array that is long enough. Returns false, and writes nothing, when no number is left for its node or its cache. */
+    /**
+     * Writes a record at the start of a sufficiently large array. Returns false, and writes nothing, if the node or
+     * cache dictionary is full.
+     */
     public boolean pack(byte[] packed, Key key, Cell cell) {
         int node = nodes.numberOf(cell.version().node());
         int cache = caches.numberOf(key.cache());
@@ -213,7 +219,7 @@ public final class PackedCells {
         return true;
     }
 
-    public boolean isOf(Object record, Key key) {
+    public boolean hasKey(Object record, Key key) {
         if (record instanceof byte[] packed) {
             int state = state(packed);
             byte[] name = key.bytes();
@@ -222,12 +228,12 @@ public final class PackedCells {
                     && Arrays.equals(packed, at, at + name.length, name, 0, name.length)
                     && cache(packed).equals(key.cache());
         }
-        return ((Whole) record).key.equals(key);
+        return ((Unpacked) record).key.equals(key);
     }
 
     public Cell cell(Object record) {
         if (!(record instanceof byte[] packed)) {
-            return ((Whole) record).cell;
+            return ((Unpacked) record).cell;
         }
         int state = state(packed);
         Version version = version(packed, 0);
@@ -249,23 +255,23 @@ public final class PackedCells {
 
     public Key key(Object record) {
         if (!(record instanceof byte[] packed)) {
-            return ((Whole) record).key;
+            return ((Unpacked) record).key;
         }
         int at = bodyAt(kind(state(packed)));
         return new Key(cache(packed), Arrays.copyOfRange(packed, at, at + (state(packed) & KEY_MASK)));
     }
 
-    /** Returns something that depends on the bytes of a short record, so that the processor has them. */
-    public static int touch(@Nullable Object record) {
+    /** Prefetches a small record into the CPU cache. The result has no meaning. */
+    public static int prefetch(@Nullable Object record) {
         return record instanceof byte[] packed
                 ? packed[Math.min(packed.length - 1, CACHE_LINE_BYTES)] + packed[packed.length - 1]
                 : 0;
     }
 
-    /** The order of keys within a slot. */
+    /** Compares a record's key with another key of the same slot. */
     public int compareKeys(Object record, Key key) {
         if (!(record instanceof byte[] packed)) {
-            return ((Whole) record).key.compareTo(key);
+            return ((Unpacked) record).key.compareTo(key);
         }
         int byCache = cache(packed).compareTo(key.cache());
         if (byCache != 0) {
@@ -276,7 +282,7 @@ public final class PackedCells {
         return Arrays.compareUnsigned(packed, at, at + (state(packed) & KEY_MASK), name, 0, name.length);
     }
 
-    /** The same for the keys of two records. */
+    /** Compares the keys of two records of the same slot. */
     public int compareRecords(Object record, Object other) {
         if (!(record instanceof byte[] one && other instanceof byte[] two)
                 || !cache(one).equals(cache(two))) {
@@ -286,7 +292,7 @@ public final class PackedCells {
                 one, bodyAt(kind(state(one))), keyEnd(one), two, bodyAt(kind(state(two))), keyEnd(two));
     }
 
-    /** As {@link Cell#compare}. */
+    /** Compares a record's cell with another cell, like {@link Cell#compare}. */
     public int compare(Object record, Cell cell) {
         if (record instanceof byte[] packed) {
             int byTimestamp = Long.compareUnsigned(
@@ -302,21 +308,23 @@ public final class PackedCells {
         return caches.name((short) SHORT.get(packed, CACHE_AT));
     }
 
-    /** As {@link Key#hashCode} of its key. */
+    /** Returns the {@link Key#hashCode} of a record's key. */
     public int hash(Object record) {
         if (!(record instanceof byte[] packed)) {
-            return ((Whole) record).key.hashCode();
+            return ((Unpacked) record).key.hashCode();
         }
         int state = state(packed);
         int at = bodyAt(kind(state));
         return Key.hash(cache(packed), packed, at, at + (state & KEY_MASK));
     }
 
-    /** In memory, about, without what finds and orders it. */
+    /** Returns the approximate heap size of a record, excluding index overhead. */
     public static int weightBytes(Object record) {
         return record instanceof byte[] packed
                 ? ARRAY_HEADER_BYTES + packed.length
-                : WHOLE_OVERHEAD_BYTES + ((Whole) record).key.bytes().length + ((Whole) record).cell.weightBytes();
+                : UNPACKED_OVERHEAD_BYTES
+                        + ((Unpacked) record).key.bytes().length
+                        + ((Unpacked) record).cell.weightBytes();
     }
 
     /** Returns whether a record is a value of this cache that is not newer than a timestamp. */
@@ -326,10 +334,10 @@ public final class PackedCells {
                     && Long.compareUnsigned((long) LONG.get(packed, 0), upToTimestamp) <= 0
                     && cache(packed).equals(cache);
         }
-        Whole whole = (Whole) record;
-        return whole.cell instanceof Cell.Live
-                && Long.compareUnsigned(whole.cell.version().timestamp(), upToTimestamp) <= 0
-                && whole.key.cache().equals(cache);
+        Unpacked unpacked = (Unpacked) record;
+        return unpacked.cell instanceof Cell.Live
+                && Long.compareUnsigned(unpacked.cell.version().timestamp(), upToTimestamp) <= 0
+                && unpacked.key.cache().equals(cache);
     }
 
     private static int kind(int state) {

@@ -5,77 +5,83 @@ import io.murmur.model.Cell;
 import java.util.function.IntToLongFunction;
 
 /**
- * The cells of a table that are dead or will be, and when their slot's purge boundary is past them: tombstones, and cells that expire. All are
- * counted; of a regular sample it is known which slot they are of and when, to tell how many are past by now.
+ * Statistics on an SSTable's tombstones and expiring cells. An evenly spaced sample of their slots and deletion times
+ * is used to estimate how many can be purged.
  *
- * @param count how many
- * @param oldest past this purge boundary the first of them is; {@link #NEVER} when there is none
- * @param slots of the sample
- * @param moments of the sample
+ * @param count total number of these cells
+ * @param oldest earliest deletion time, or {@link #NEVER} if there is none
+ * @param slots slots of the sampled cells
+ * @param deletionTimes deletion times of the sampled cells, in epoch milliseconds
  */
-public record TombstoneTimes(long count, long oldest, short[] slots, long[] moments) {
+public record TombstoneTimes(long count, long oldest, short[] slots, long[] deletionTimes) {
 
     public static final long NEVER = Cell.NEVER;
     static final int MAX_SAMPLED = 256;
 
-    /** A purge boundary greater than this is past the cell ({@link PurgeBoundaries#isPast}); {@link #NEVER} when none is. */
-    public static long momentOf(Cell cell) {
+    /**
+     * Returns the time that a purge boundary must exceed to purge the cell ({@link PurgeBoundaries#isPurgeable}), or
+     * {@link #NEVER} for a value without a TTL.
+     */
+    public static long deletionTimeOf(Cell cell) {
         return switch (cell) {
             case Cell.Tombstone tombstone -> tombstone.version().wallMillis();
             case Cell.Live live -> Math.max(live.version().wallMillis(), live.expiresAtMillis());
         };
     }
 
-    /** About how many are past their slot's purge boundary. */
-    public long past(IntToLongFunction purgeBoundaryOfSlot) {
+    /** Estimates how many cells were deleted or expired before their slot's purge boundary. */
+    public long estimatePurgeable(IntToLongFunction purgeBoundaryOfSlot) {
         long sampled = 0;
         for (int i = 0; i < slots.length; i++) {
-            sampled += moments[i] < purgeBoundaryOfSlot.applyAsLong(slots[i]) ? 1 : 0;
+            sampled += deletionTimes[i] < purgeBoundaryOfSlot.applyAsLong(slots[i]) ? 1 : 0;
         }
         return slots.length == 0 ? 0 : count * sampled / slots.length;
     }
 
-    /** Counts as a table is written. */
-    public static final class Census {
+    /** Collects the statistics while an SSTable is written. */
+    public static final class Builder {
         private final short[] slots = new short[MAX_SAMPLED];
-        private final long[] moments = new long[MAX_SAMPLED];
+        private final long[] deletionTimes = new long[MAX_SAMPLED];
         private int sampled;
-        private long each = 1;
+        private long stride = 1;
         private long count;
         private long oldest = NEVER;
 
         public void add(int slot, Cell cell) {
-            long moment = momentOf(cell);
-            if (moment == NEVER) {
+            long deletionTime = deletionTimeOf(cell);
+            if (deletionTime == NEVER) {
                 return;
             }
-            oldest = Math.min(oldest, moment);
-            if (count % each == 0) {
+            oldest = Math.min(oldest, deletionTime);
+            if (count % stride == 0) {
                 if (sampled == MAX_SAMPLED) {
-                    thinOut();
+                    downsample();
                 }
-                if (count % each == 0) {
+                if (count % stride == 0) {
                     slots[sampled] = (short) slot;
-                    moments[sampled] = moment;
+                    deletionTimes[sampled] = deletionTime;
                     sampled++;
                 }
             }
             count++;
         }
 
-        /** Every other one stays. */
-        private void thinOut() {
+        /** Drops every second sample and doubles the stride. */
+        private void downsample() {
             for (int i = 0; i < MAX_SAMPLED / 2; i++) {
                 slots[i] = slots[2 * i];
-                moments[i] = moments[2 * i];
+                deletionTimes[i] = deletionTimes[2 * i];
             }
             sampled = MAX_SAMPLED / 2;
-            each *= 2;
+            stride *= 2;
         }
 
-        public TombstoneTimes deaths() {
+        public TombstoneTimes build() {
             return new TombstoneTimes(
-                    count, oldest, java.util.Arrays.copyOf(slots, sampled), java.util.Arrays.copyOf(moments, sampled));
+                    count,
+                    oldest,
+                    java.util.Arrays.copyOf(slots, sampled),
+                    java.util.Arrays.copyOf(deletionTimes, sampled));
         }
     }
 }

@@ -19,35 +19,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Flush of a shard's frozen memtables into tables: the oldest first, one at a time, in the background. One that fails is tried again
- * after a second. On the shard's thread, but for the writing.
+ * Writes a shard's frozen memtables to SSTables in the background, one at a time and oldest first. Retries a failed
+ * flush after one second. Call it only on the shard's thread.
  */
 public final class Flush {
 
     private static final Logger LOG = LoggerFactory.getLogger(Flush.class);
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final int shard;
-    private final Memtables memory;
+    private final Memtables memtables;
     private final SsTableSet tables;
-    private final Clears clears;
+    private final ClearMarkIndex clears;
     private final StoreThreads threads;
     private final BackgroundJobs jobs;
     private final StoreCounters counters;
-    private final List<Awaited> awaited = new ArrayList<>();
+    private final List<Waiter> waiters = new ArrayList<>();
     private boolean running;
-    private boolean pausing;
+    private boolean isAwaitingRetry;
 
     public Flush(
             int shard,
-            Memtables memory,
+            Memtables memtables,
             SsTableSet tables,
-            Clears clears,
+            ClearMarkIndex clears,
             StoreThreads threads,
             BackgroundJobs jobs,
             StoreCounters counters) {
         this.shard = shard;
-        this.memory = memory;
+        this.memtables = memtables;
         this.tables = tables;
         this.clears = clears;
         this.threads = threads;
@@ -55,29 +55,30 @@ public final class Flush {
         this.counters = counters;
     }
 
-    /** Somebody who waits until so many memtables have become tables. */
-    private record Awaited(long drops, Runnable then) {}
+    /** A callback that waits for the flush count to reach a target. */
+    private record Waiter(long flushCount, Runnable callback) {}
 
-    /** Runs this once all memtables that are frozen by now have become tables. */
-    public void whenFlushed(Runnable then) {
-        if (memory.frozen() == 0) {
-            then.run();
+    /** Calls back once all currently frozen memtables have been flushed. */
+    public void whenFlushed(Runnable callback) {
+        if (memtables.frozen() == 0) {
+            callback.run();
         } else {
-            awaited.add(new Awaited(memory.drops() + memory.frozen(), then));
+            waiters.add(new Waiter(memtables.flushCount() + memtables.frozen(), callback));
         }
     }
 
-    private void tellWhoWaits() {
-        List<Awaited> done =
-                awaited.stream().filter(one -> one.drops <= memory.drops()).toList();
-        awaited.removeAll(done);
-        done.forEach(one -> one.then.run());
+    private void notifyWaiters() {
+        List<Waiter> done = waiters.stream()
+                .filter(waiter -> waiter.flushCount <= memtables.flushCount())
+                .toList();
+        waiters.removeAll(done);
+        done.forEach(waiter -> waiter.callback.run());
     }
 
-    /** Begins if there is something to do and nothing is under way. */
-    public void beginIfDue(Runnable flushed) {
-        Memtable oldest = memory.oldestFrozen();
-        if (running || oldest == null || pausing || !jobs.begin()) {
+    /** Starts a flush if a memtable is frozen and no flush is running. */
+    public void startIfNeeded(Runnable onFlushed) {
+        Memtable oldest = memtables.oldestFrozen();
+        if (running || oldest == null || isAwaitingRetry || !jobs.tryStart()) {
             return;
         }
         running = true;
@@ -88,60 +89,60 @@ public final class Flush {
             } catch (IOException e) {
                 failure = e;
             } finally {
-                jobs.end();
+                jobs.finish();
             }
-            IOException ended = failure;
-            threads.toShard(shard, () -> end(oldest, ended, flushed));
+            IOException error = failure;
+            threads.runOnShard(shard, () -> finish(oldest, error, onFlushed));
         });
     }
 
-    private void end(Memtable table, @Nullable IOException failure, Runnable flushed) {
+    private void finish(Memtable table, @Nullable IOException failure, Runnable onFlushed) {
         running = false;
         if (failure == null) {
             counters.recordFlush();
-            memory.drop(table);
-            flushed.run();
-            tellWhoWaits();
-            beginIfDue(flushed);
+            memtables.drop(table);
+            onFlushed.run();
+            notifyWaiters();
+            startIfNeeded(onFlushed);
         } else {
-            LOG.warn("a memtable could not be flushed, and will be again: {}", failure.toString());
-            pausing = true;
-            threads.toShard(
+            LOG.warn("memtable flush failed; retrying in 1 s: {}", failure.toString());
+            isAwaitingRetry = true;
+            threads.runOnShard(
                     0,
                     () -> threads.timers()
                             .after(
-                                    PAUSE,
-                                    () -> threads.toShard(shard, () -> {
-                                        pausing = false;
-                                        beginIfDue(flushed);
+                                    RETRY_DELAY,
+                                    () -> threads.runOnShard(shard, () -> {
+                                        isAwaitingRetry = false;
+                                        startIfNeeded(onFlushed);
                                     })));
         }
     }
 
-    /** Flushes the oldest now, on the caller's thread; for recovery, where memory is bounded too. */
+    /** Flushes the oldest frozen memtable on the calling thread, to bound memory during recovery. */
     public void flushBlocking() {
-        Memtable oldest = memory.oldestFrozen();
+        Memtable oldest = memtables.oldestFrozen();
         if (oldest == null) {
             return;
         }
         try {
             tables.replace(List.of(), write(oldest));
             counters.recordFlush();
-            memory.drop(oldest);
+            memtables.drop(oldest);
         } catch (IOException e) {
-            LOG.warn("a memtable could not be flushed at start, and will be again: {}", e.toString());
+            LOG.warn("memtable flush failed during startup; retrying later: {}", e.toString());
         }
     }
 
-    /** Returns the table, or null when all that was in memory has been cleared since. */
-    private @Nullable SsTable write(Memtable memoryTable) throws IOException {
+    /** Writes a memtable as an SSTable. Returns null if all its cells have been cleared. */
+    private @Nullable SsTable write(Memtable memtable) throws IOException {
         SsTableWriter writer = new SsTableWriter(
                 tables.disk(),
                 tables.nextNumber(),
-                new SsTableWriter.Expected(memoryTable.size(), memoryTable.largestCellBytes()));
+                new SsTableWriter.SizeEstimate(memtable.size(), memtable.largestCellBytes()));
         boolean written = false;
         try {
-            for (Iterator<Entry> entries = memoryTable.entries(); entries.hasNext(); ) {
+            for (Iterator<Entry> entries = memtable.entries(); entries.hasNext(); ) {
                 Entry entry = entries.next();
                 if (!clears.hides(entry)) {
                     writer.add(entry);

@@ -3,9 +3,9 @@
  *
  * <ul>
  *   <li>{@code Flush} writes a frozen memtable as an SSTable.
- *   <li>{@code CompactionSchedule} runs one size-tiered {@code Compaction} at a time.
- *   <li>{@code Purge} decides which tombstones and expired cells can be dropped. {@code Clears} tracks the version up to which each
- *       cache has been cleared.
+ *   <li>{@code CompactionStrategy} selects SSTables by size tier, and runs one {@code Compaction} at a time.
+ *   <li>{@code Purge} decides which tombstones and expired cells can be dropped. {@code ClearMarkIndex} tracks the
+ *       version up to which each cache has been cleared.
  * </ul>
  */
 @NullMarked

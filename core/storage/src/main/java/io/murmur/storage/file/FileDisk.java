@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The file system below one folder, which this process alone may use while the disk is open. */
+/** Implements {@link Disk} on a directory, which is locked against other processes until it is closed. */
 public final class FileDisk implements Disk, AutoCloseable {
 
     private final Path root;
@@ -34,27 +34,27 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
 
     /**
-     * Takes possession of a folder, making it if need be.
+     * Locks a directory, creating it if necessary.
      *
-     * @throws IOException with one line for the operator: the folder cannot be written, or another process has it
+     * @throws IOException with a one-line message if the directory is not writable or another process has locked it
      */
     public static FileDisk open(Path root) throws IOException {
         FileChannel lockFile;
         try {
-            makeFolder(root);
+            createDirectory(root);
             lockFile = FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (IOException e) {
             throw new IOException(
-                    "the data folder " + root + " cannot be written: "
+                    "the data directory " + root + " cannot be written: "
                             + e.getClass().getSimpleName() + " " + e.getMessage()
-                            + "; give it to this user or choose another with --data",
+                            + "; grant this user write access or choose another with --data",
                     e);
         }
         FileLock lock = tryLock(lockFile);
         if (lock == null) {
             lockFile.close();
-            throw new IOException("the data folder " + root
-                    + " is in use by another process; stop that one or choose another folder with --data");
+            throw new IOException("the data directory " + root
+                    + " is in use by another process; stop that process or choose another directory with --data");
         }
         return new FileDisk(root, lockFile, lock);
     }
@@ -72,7 +72,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         Path path = root.resolve(name);
         Path folder = path.getParent();
         if (folder != null) {
-            makeFolder(folder);
+            createDirectory(folder);
         }
         return new FileAppender(FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
     }
@@ -98,7 +98,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     public void rename(String from, String to) throws IOException {
         Path folder = root.resolve(to).getParent();
         if (folder != null) {
-            makeFolder(folder);
+            createDirectory(folder);
         }
         Files.move(
                 root.resolve(from),
@@ -130,14 +130,16 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
     }
 
-    /** A new folder is a new name in its parent: unless that is synced too, the folder goes at power loss with all that is in it. */
-    private static void makeFolder(Path folder) throws IOException {
+    /**
+     * Creates a directory and syncs its parent, without which a power failure could lose the directory and its files.
+     */
+    private static void createDirectory(Path folder) throws IOException {
         if (Files.isDirectory(folder)) {
             return;
         }
         Path parent = folder.toAbsolutePath().getParent();
         if (parent != null) {
-            makeFolder(parent);
+            createDirectory(parent);
         }
         Files.createDirectories(folder);
         if (parent != null) {
@@ -160,7 +162,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         return Optional.of(root.resolve(name));
     }
 
-    /** Gives the folder back. */
+    /** Releases the directory lock. */
     @Override
     public void close() throws IOException {
         lock.release();
@@ -173,8 +175,8 @@ public final class FileDisk implements Disk, AutoCloseable {
         private final FileChannel channel;
         private long size;
 
-        /** Where the zeros end that were written ahead. */
-        private long filled;
+        /** End offset of the zero-filled, preallocated region. */
+        private long preallocatedEnd;
 
         FileAppender(FileChannel channel) {
             this.channel = channel;
@@ -188,15 +190,15 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
 
         @Override
-        public void expectShortSyncs() {
-            if (filled - size >= ZEROS.capacity() / 4) {
+        public void expectSmallSyncs() {
+            if (preallocatedEnd - size >= ZEROS.capacity() / 4) {
                 return;
             }
             try {
-                filled = Math.max(filled, size);
-                filled += channel.write(ZEROS.duplicate(), filled);
+                preallocatedEnd = Math.max(preallocatedEnd, size);
+                preallocatedEnd += channel.write(ZEROS.duplicate(), preallocatedEnd);
             } catch (IOException ignored) {
-                // There may still be room for what is appended, which finds that out.
+                // Preallocation is optional. If the disk is really full, the next append fails.
             }
         }
 
@@ -213,7 +215,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         @Override
         public void close() throws IOException {
             try (channel) {
-                if (filled > size && channel.isOpen()) {
+                if (preallocatedEnd > size && channel.isOpen()) {
                     channel.truncate(size);
                 }
             }

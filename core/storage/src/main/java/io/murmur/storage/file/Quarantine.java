@@ -5,7 +5,7 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Quarantine of damaged files, which are kept for the operator in a folder where nothing reads them. */
+/** Moves damaged files to the {@code damaged} directory, where the operator can inspect them. */
 public final class Quarantine {
 
     private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
@@ -13,7 +13,9 @@ public final class Quarantine {
 
     private Quarantine() {}
 
-    /** Moves a file that counts no longer. When the disk does not do it, it goes as whatever counts no longer does. */
+    /**
+     * Quarantines a file that is no longer in use. If the move fails, the file is later deleted like any obsolete file.
+     */
     public static void move(Disk disk, String folder, String name) {
         try {
             if (!disk.list(folder).contains(name)) {
@@ -22,9 +24,9 @@ public final class Quarantine {
             disk.rename(name, FOLDER + name.substring(folder.length()));
             disk.syncFolder(FOLDER);
             disk.syncFolder(folder);
-            LOG.warn("{} is damaged; it has been moved to the folder {} and is not used any more", name, FOLDER);
+            LOG.warn("{} is damaged; it was moved to the directory '{}' and is no longer used", name, FOLDER);
         } catch (IOException e) {
-            LOG.warn("{} is damaged and could not be moved to the folder {}: {}", name, FOLDER, e.toString());
+            LOG.warn("{} is damaged and could not be moved to the directory '{}': {}", name, FOLDER, e.toString());
         }
     }
 }

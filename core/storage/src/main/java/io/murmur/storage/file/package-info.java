@@ -2,9 +2,9 @@
  * File access.
  *
  * <ul>
- *   <li>{@code FileDisk} implements the {@code Disk} port on a locked folder.
- *   <li>{@code CheckedFile} is a small checksummed file that is replaced atomically. {@code DiskFiles} reads whole files and checks
- *       format versions.
+ *   <li>{@code FileDisk} implements the {@code Disk} interface on a locked directory.
+ *   <li>{@code ChecksummedFile} is a small checksummed file that is replaced atomically. {@code DiskFiles} reads whole
+ *       files and checks format versions.
  *   <li>{@code Quarantine} moves damaged files aside.
  * </ul>
  */

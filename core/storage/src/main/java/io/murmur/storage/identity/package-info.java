@@ -1,6 +1,6 @@
 /**
- * Files that identify a data folder: the node's id ({@link io.murmur.storage.identity.Identity}) and the generations
- * that have run on the folder ({@link io.murmur.storage.identity.Lives}), by which a copied folder is detected.
+ * Files that identify a data directory: the node id ({@link io.murmur.storage.identity.Identity}), and the generation
+ * history ({@link io.murmur.storage.identity.GenerationHistory}) that reveals a copied directory.
  */
 @NullMarked
 package io.murmur.storage.identity;

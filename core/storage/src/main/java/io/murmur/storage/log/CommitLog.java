@@ -23,65 +23,67 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Log that makes writes durable: append-only segments, and one write and one fsync for all batches of all shards that wait (group commit).
+ * The write-ahead log. Appends the queued batches of all shards to a segment file with one write and one fsync (group
+ * commit).
  *
- * <p>A batch is given back when it is on disk, or when it could not be kept: on a full disk with a fault, after which the log goes on in
- * a new segment as soon as there is room. A failed fsync stops the node: the kernel may have dropped the pages and would call the next
- * fsync a success ("Can applications recover from fsync failures?", USENIX ATC 2020), so it is never retried (invariant 8).
+ * <p>Each batch is handed back once it is stored or has failed. After a full disk, the log continues in a new segment
+ * as soon as there is space. A failed fsync stops the node and is never retried (invariant 8): the kernel may have
+ * dropped the dirty pages and would report the next fsync as successful ("Can applications recover from fsync
+ * failures?", USENIX ATC 2020).
  *
- * <p>{@link #append} is called by shards; everything else runs on the log's thread.
+ * <p>Shards call {@link #append}. All I/O runs on the log thread.
  */
 public final class CommitLog {
 
     public static final String FOLDER = "log";
 
-    private static final int FIRST_BUFFER_BYTES = 256 << 10;
-    /** Room for one of the largest values. */
-    private static final int KEPT_BUFFER_BYTES = 9 << 20;
+    private static final int INITIAL_BUFFER_BYTES = 256 << 10;
+    /** Largest write buffer that is reused. Fits one value of the maximum size. */
+    private static final int MAX_RETAINED_BUFFER_BYTES = 9 << 20;
 
-    /** For a longer group the zeros that are written ahead would cost more than they save. */
-    private static final int SHORT_GROUP_BYTES = 32 << 10;
+    /** For larger group commits, preallocating with zeros costs more than it saves. */
+    private static final int SMALL_GROUP_BYTES = 32 << 10;
 
     private final Disk disk;
     private final int segmentBytes;
     private final Clock clock;
-    private final Executor thread;
+    private final Executor executor;
     private final Fatal fatal;
     private final StoreCounters counters;
-    private final long floorBytes;
-    private final Consumer<LogBatch> giveBack;
-    private final LongSupplier oldestNeeded;
-    private final Runnable begun;
-    private final LongConsumer deleted;
+    private final long minFreeBytes;
+    private final Consumer<LogBatch> onBatchDone;
+    private final LongSupplier oldestNeededSegment;
+    private final Runnable onSegmentStarted;
+    private final LongConsumer onSegmentsDeleted;
 
-    private final Queue<LogBatch> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<LogBatch> queue = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
-    private final Runnable work = this::work;
+    private final Runnable drainQueue = this::drainQueue;
 
     private final List<Long> segments;
     private Disk.@Nullable Appender appender;
     private volatile long segment;
-    private long lengthOfFormer;
+    private long previousSegmentLength;
     private long syncedLength;
-    /** Where the last whole record of the current segment ends. */
-    private long wholeLength;
+    /** End offset of the last complete record in the current segment. */
+    private long validLength;
     /** The greatest timestamp promised so far. */
     private long promised;
 
     private boolean stopped;
-    private ByteBuffer buffer = ByteBuffer.allocateDirect(FIRST_BUFFER_BYTES);
+    private ByteBuffer buffer = ByteBuffer.allocateDirect(INITIAL_BUFFER_BYTES);
 
     /**
      * @param segmentBytes size at which a new segment is started
      * @param freeDiskFloor fraction of the disk, 0 to 1, that must be free for writes to be accepted
-     * @param replayed the segments that are there, and how much of the last is valid
+     * @param replayed the existing segments, and the valid length of the last one
      */
     public CommitLog(
             Disk disk,
             int segmentBytes,
             double freeDiskFloor,
             Clock clock,
-            Executor thread,
+            Executor executor,
             Fatal fatal,
             StoreCounters counters,
             LogReplay.Replayed replayed,
@@ -90,82 +92,86 @@ public final class CommitLog {
         this.disk = disk;
         this.segmentBytes = segmentBytes;
         this.clock = clock;
-        this.thread = thread;
+        this.executor = executor;
         this.fatal = fatal;
         this.counters = counters;
-        this.giveBack = callbacks.giveBack();
-        this.oldestNeeded = callbacks.oldestNeeded();
-        this.begun = callbacks.begun();
-        this.deleted = callbacks.deleted();
+        this.onBatchDone = callbacks.onBatchDone();
+        this.oldestNeededSegment = callbacks.oldestNeededSegment();
+        this.onSegmentStarted = callbacks.onSegmentStarted();
+        this.onSegmentsDeleted = callbacks.onSegmentsDeleted();
         this.segments = new ArrayList<>(replayed.segments());
         this.segment = replayed.lastSegment();
-        this.lengthOfFormer = replayed.validLengthOfLast();
+        this.previousSegmentLength = replayed.validLengthOfLast();
         this.promised = replayed.promised();
-        this.floorBytes = (long) (disk.totalBytes() * freeDiskFloor);
+        this.minFreeBytes = (long) (disk.totalBytes() * freeDiskFloor);
     }
 
     /**
-     * What the log tells the store, and asks it; all on the log's thread.
+     * Callbacks into the store, all invoked on the log thread.
      *
-     * @param giveBack takes each batch that is done
-     * @param oldestNeeded the oldest segment that holds writes that are in no table yet; older ones are deleted
-     * @param begun a new segment has been begun
-     * @param deleted takes the oldest segment left after others may have been deleted; greater than any when there is none
+     * @param onBatchDone receives each stored or failed batch
+     * @param oldestNeededSegment supplies the oldest segment with unflushed writes; older segments are deleted
+     * @param onSegmentStarted called when a new segment has started
+     * @param onSegmentsDeleted receives the oldest remaining segment after each cleanup, or {@code Long.MAX_VALUE} if
+     *     there is none
      */
     public record Callbacks(
-            Consumer<LogBatch> giveBack, LongSupplier oldestNeeded, Runnable begun, LongConsumer deleted) {}
+            Consumer<LogBatch> onBatchDone,
+            LongSupplier oldestNeededSegment,
+            Runnable onSegmentStarted,
+            LongConsumer onSegmentsDeleted) {}
 
-    /** Hands a batch over. From a shard's thread; does not block. */
+    /** Queues a batch without blocking. Called on a shard's thread. */
     void append(LogBatch batch) {
-        waiting.add(batch);
+        queue.add(batch);
         if (scheduled.compareAndSet(false, true)) {
-            thread.execute(work);
+            executor.execute(drainQueue);
         }
     }
 
-    /** The segment being written, or the last one before the first append. Any batch appended later lands in it or a later one. */
+    /** Returns the number of the newest segment. Batches appended later go into this segment or a later one. */
     public long segment() {
         return segment;
     }
 
-    private void work() {
+    private void drainQueue() {
         scheduled.set(false);
         List<LogBatch> group = new ArrayList<>();
-        for (LogBatch batch = waiting.poll(); batch != null; batch = waiting.poll()) {
+        for (LogBatch batch = queue.poll(); batch != null; batch = queue.poll()) {
             group.add(batch);
         }
         if (group.isEmpty()) {
             return;
         }
-        if (keep(group)) {
+        if (commit(group)) {
             for (LogBatch batch : group) {
                 batch.storedIn(segment);
             }
         }
-        group.forEach(giveBack);
+        group.forEach(onBatchDone);
         if (appender != null && appender.size() >= segmentBytes) {
             roll();
         }
     }
 
-    private boolean keep(List<LogBatch> group) {
+    private boolean commit(List<LogBatch> group) {
         if (stopped) {
-            return refuse(group, StorageFault.STOPPED, "the commit log has stopped");
+            return reject(group, StorageFault.STOPPED, "the commit log has stopped");
         }
         try {
             long free = disk.freeBytes();
-            if (free < floorBytes) {
-                return refuse(
+            if (free < minFreeBytes) {
+                return reject(
                         group,
                         StorageFault.DISK_FULL,
-                        "only " + (free >> 20) + " MiB of disk are free where " + (floorBytes >> 20)
-                                + " MiB must stay free (storage.free-disk-floor); make room");
+                        "only " + (free >> 20) + " MiB of disk space are free, but " + (minFreeBytes >> 20)
+                                + " MiB must stay free (storage.free-disk-floor); free disk space");
             }
-            Disk.Appender current = appender == null ? begin() : appender;
+            Disk.Appender current = appender == null ? startSegment() : appender;
             write(group, current);
         } catch (IOException e) {
-            abandon();
-            return refuse(
+            abandonSegment();
+            return reject(
                     group,
                     stopped ? StorageFault.STOPPED : StorageFault.DISK_FULL,
                     "the commit log could not be written: " + e.getMessage());
@@ -173,7 +179,7 @@ public final class CommitLog {
         return !anyNeedsSync(group) || sync(group);
     }
 
-    private static boolean refuse(List<LogBatch> group, StorageFault fault, String detail) {
+    private static boolean reject(List<LogBatch> group, StorageFault fault, String detail) {
         for (LogBatch batch : group) {
             batch.fail(fault, detail);
         }
@@ -182,12 +188,13 @@ public final class CommitLog {
 
     private void write(List<LogBatch> group, Disk.Appender current) throws IOException {
         buffer.clear();
-        int all = 0;
+        int totalBytes = 0;
         for (LogBatch batch : group) {
-            all = Math.addExact(all, batch.recordBytes());
+            totalBytes = Math.addExact(totalBytes, batch.recordBytes());
         }
-        if (buffer.capacity() < all) {
-            buffer = ByteBuffer.allocateDirect(Math.max(all, Math.min(KEPT_BUFFER_BYTES, 2 * buffer.capacity())));
+        if (buffer.capacity() < totalBytes) {
+            buffer = ByteBuffer.allocateDirect(
+                    Math.max(totalBytes, Math.min(MAX_RETAINED_BUFFER_BYTES, 2 * buffer.capacity())));
         }
         for (LogBatch batch : group) {
             batch.writeRecord(buffer, segment, syncedLength);
@@ -195,13 +202,13 @@ public final class CommitLog {
         }
         buffer.flip();
         counters.recordLogGroup(buffer.remaining());
-        if (all < SHORT_GROUP_BYTES && anyNeedsSync(group)) {
-            current.expectShortSyncs();
+        if (totalBytes < SMALL_GROUP_BYTES && anyNeedsSync(group)) {
+            current.expectSmallSyncs();
         }
         current.append(buffer);
-        wholeLength = current.size();
-        if (buffer.capacity() > KEPT_BUFFER_BYTES) {
-            buffer = ByteBuffer.allocateDirect(FIRST_BUFFER_BYTES);
+        validLength = current.size();
+        if (buffer.capacity() > MAX_RETAINED_BUFFER_BYTES) {
+            buffer = ByteBuffer.allocateDirect(INITIAL_BUFFER_BYTES);
         }
     }
 
@@ -224,7 +231,7 @@ public final class CommitLog {
             current.sync();
         } catch (IOException e) {
             stop(e);
-            return refuse(group, StorageFault.STOPPED, "fsync of the commit log failed: " + e.getMessage());
+            return reject(group, StorageFault.STOPPED, "fsync of the commit log failed: " + e.getMessage());
         }
         syncedLength = current.size();
         counters.recordLogSync(clock.monotonicNanos() - start);
@@ -232,15 +239,16 @@ public final class CommitLog {
     }
 
     /**
-     * Syncs what was written without, if anything; for caches that are synced at intervals.
+     * Schedules an fsync of any unsynced writes, which come from caches with interval durability.
      *
-     * @param then called on the log's thread once all that was appended before is durable, unless the log has stopped
+     * @param callback called on the log thread once all earlier appends are durable; never called if the log has
+     *     stopped
      */
-    public void syncSoon(Runnable then) {
-        thread.execute(() -> {
+    public void syncSoon(Runnable callback) {
+        executor.execute(() -> {
             boolean isUnsynced = appender != null && appender.size() > syncedLength;
             if (!stopped && (!isUnsynced || sync(List.of()))) {
-                then.run();
+                callback.run();
             }
         });
     }
@@ -248,19 +256,19 @@ public final class CommitLog {
     private void stop(IOException e) {
         stopped = true;
         fatal.stop(
-                "fsync of the commit log failed; what was written since the last one may be lost. Check the disk, then start"
-                        + " the node again: it recovers what it had acknowledged",
+                "fsync of the commit log failed; writes since the last fsync may be lost. Check the disk, then"
+                        + " restart the node, which recovers all synced writes",
                 e);
     }
 
-    private Disk.Appender begin() throws IOException {
+    private Disk.Appender startSegment() throws IOException {
         long next = segment + 1;
         String name = nameOf(next);
-        // One may be left of an earlier attempt that found the disk full.
+        // An earlier attempt on a full disk may have left this file.
         disk.delete(name);
         Disk.Appender fresh = disk.create(name);
         try {
-            fresh.append(LogFormat.header(next, lengthOfFormer, promised));
+            fresh.append(LogFormat.header(next, previousSegmentLength, promised));
         } catch (IOException e) {
             close(fresh);
             throw e;
@@ -269,7 +277,7 @@ public final class CommitLog {
             fresh.sync();
             disk.syncFolder(FOLDER);
         } catch (FileSystemException e) {
-            // The folder could not be opened, for example for lack of file descriptors. No fsync has failed.
+            // The directory could not be opened, for example for lack of file descriptors. No fsync has failed.
             close(fresh);
             throw e;
         } catch (IOException e) {
@@ -280,81 +288,85 @@ public final class CommitLog {
         segment = next;
         segments.add(next);
         syncedLength = fresh.size();
-        wholeLength = syncedLength;
+        validLength = syncedLength;
         counters.updateLogSegments(segments.size());
-        begun.run();
+        onSegmentStarted.run();
         return fresh;
     }
 
-    /** Ends the current segment; the next append begins a new one, whose header tells how long this one is. */
+    /** Closes the current segment. The next append starts a new one, whose header records this one's length. */
     private void roll() {
         Disk.Appender full = appender;
         if (full == null || stopped || !sync(List.of())) {
             return;
         }
-        lengthOfFormer = full.size();
+        previousSegmentLength = full.size();
         close(full);
         appender = null;
         deleteUnneeded();
     }
 
     /**
-     * Begins a new segment.
+     * Starts a new segment asynchronously.
      *
-     * @param then takes the last one before, or nothing when the disk had no room; called on the log's thread, unless the log has stopped
+     * @param callback receives the previous segment's number on the log thread, or empty if the new segment could not
+     *     be created; never called if the log has stopped
      */
-    public void rollSoon(Consumer<OptionalLong> then) {
-        thread.execute(() -> {
+    public void rollSoon(Consumer<OptionalLong> callback) {
+        executor.execute(() -> {
             long last = segment;
             roll();
             if (appender == null && !stopped) {
                 try {
-                    begin();
+                    startSegment();
                 } catch (IOException ignored) {
-                    // Whoever asked may ask again, and the next append tries again.
+                    // The caller or the next append retries.
                 }
             }
             if (!stopped) {
-                then.accept(appender == null ? OptionalLong.empty() : OptionalLong.of(last));
+                callback.accept(appender == null ? OptionalLong.empty() : OptionalLong.of(last));
             }
         });
     }
 
-    /** The append failed halfway: what was written before it stays, the rest was not acknowledged. */
-    private void abandon() {
+    /**
+     * Closes the segment after a partial append. Earlier records remain valid, and the partial one was never
+     * acknowledged.
+     */
+    private void abandonSegment() {
         Disk.Appender broken = appender;
         if (broken != null && !stopped && sync(List.of())) {
-            lengthOfFormer = wholeLength;
+            previousSegmentLength = validLength;
             close(broken);
             appender = null;
         }
     }
 
-    /** Deletes segments whose writes are all in tables. */
+    /** Schedules the deletion of segments whose writes are all in SSTables. */
     public void deleteUnneededSoon() {
-        thread.execute(this::deleteUnneeded);
+        executor.execute(this::deleteUnneeded);
     }
 
     private void deleteUnneeded() {
         if (stopped) {
             return;
         }
-        long oldest = Math.min(oldestNeeded.getAsLong(), segment);
+        long oldest = Math.min(oldestNeededSegment.getAsLong(), segment);
         try {
             while (!segments.isEmpty() && segments.get(0) < oldest) {
                 disk.delete(nameOf(segments.get(0)));
-                // One by one, so that after a crash a gap between segments can only be damage.
+                // Sync each deletion, so that a gap between segments after a crash always means damage.
                 disk.syncFolder(FOLDER);
                 segments.remove(0);
             }
         } catch (IOException ignored) {
-            // A segment that stays is replayed once more, which changes nothing; the next round deletes it.
+            // Replaying a leftover segment is harmless, and the next cleanup deletes it.
         }
         counters.updateLogSegments(segments.size());
-        deleted.accept(segments.isEmpty() ? Long.MAX_VALUE : segments.get(0));
+        onSegmentsDeleted.accept(segments.isEmpty() ? Long.MAX_VALUE : segments.get(0));
     }
 
-    /** Syncs and closes; to be run on the log's thread after the last append. */
+    /** Syncs and closes the log. Call it on the log thread after the last append. */
     public void close() {
         Disk.Appender current = appender;
         if (current != null && !stopped && sync(List.of())) {
@@ -368,7 +380,7 @@ public final class CommitLog {
         try {
             appender.close();
         } catch (IOException ignored) {
-            // What matters has been synced.
+            // All acknowledged data has already been synced.
         }
     }
 

@@ -17,26 +17,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes and promises of one shard that become durable together. Filled by the shard's thread, then handed to the log's, then back; never in the
- * hands of two at once.
+ * Writes and Paxos promises of one shard that become durable together. Not thread-safe: ownership passes from the
+ * shard's thread to the log thread and back.
  */
 public final class LogBatch {
 
-    /** A write that waits. */
-    public record Waiting(Key key, Cell cell, Consumer<WriteOutcome> then) {}
+    /** A write that is waiting for the commit log. */
+    public record QueuedWrite(Key key, Cell cell, Consumer<WriteOutcome> callback) {}
 
-    /** Of memory, about: nothing of it is in the log but the greatest. */
-    private static final int BYTES_OF_A_PROMISE = 64;
+    /** Approximate memory per pending promise. Only the highest timestamp is logged. */
+    private static final int PROMISE_BYTES = 64;
 
-    /** Whose batch it is. */
     private final int shard;
 
-    private final WireWriter bytes = WireWriter.sharing();
-    private final List<Waiting> writes = new ArrayList<>();
-    /** Who waits for the promises. */
+    private final WireWriter bytes = WireWriter.zeroCopy();
+    private final List<QueuedWrite> writes = new ArrayList<>();
+    /** Callbacks of the pending promises. */
     private final List<Consumer<PromiseOutcome>> promises = new ArrayList<>();
-    /** To be run once these writes, and so all before them, have taken effect. */
-    private final List<Runnable> settled = new ArrayList<>();
+    /** Callbacks to run once this batch, and thus every earlier one, has been applied. */
+    private final List<Runnable> appliedCallbacks = new ArrayList<>();
 
     private boolean needsSync;
 
@@ -46,62 +45,68 @@ public final class LogBatch {
     /** Set by the log: the segment that holds this batch. */
     private long segment;
 
-    /** Set by the log when it could not keep the batch. */
+    /** Set by the log if it could not store the batch. */
     private @Nullable StorageFault fault;
 
     private String faultDetail = "";
 
-    /** Those of the first writes. They are noted only when a read asks, and on the shard's thread, whoever has the batch. */
+    /**
+     * Index of the written keys, built lazily for reads. Accessed only on the shard's thread, even while the log owns
+     * the batch.
+     */
     private final Set<Key> keys = new HashSet<>();
 
-    private int notedWrites;
+    private int indexedWrites;
 
     LogBatch(int shard) {
         this.shard = shard;
     }
 
-    void add(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
+    void add(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
         LogFormat.writeEntry(bytes, key, cell);
-        writes.add(new Waiting(key, cell, then));
+        writes.add(new QueuedWrite(key, cell, callback));
         needsSync |= durability == Durability.FSYNC;
     }
 
-    /** Returns whether a write of a key has yet to have its effect. On the shard's thread, at any time: the log does not look at {@link #writes}. */
-    boolean has(Key key) {
-        for (; notedWrites < writes.size(); notedWrites++) {
-            keys.add(writes.get(notedWrites).key());
+    /**
+     * Returns whether the batch has an unapplied write of the key. Always safe on the shard's thread, because the log
+     * does not access {@link #writes}.
+     */
+    boolean hasPendingWrite(Key key) {
+        for (; indexedWrites < writes.size(); indexedWrites++) {
+            keys.add(writes.get(indexedWrites).key());
         }
         return !keys.isEmpty() && keys.contains(key);
     }
 
-    /** Its writes have had their effect: no read is to wait for them. */
-    void forgetKeys() {
+    /** Marks all writes as applied, so that reads no longer wait for them. */
+    void markApplied() {
         keys.clear();
-        notedWrites = writes.size();
+        indexedWrites = writes.size();
     }
 
-    void promise(long timestamp, Consumer<PromiseOutcome> then) {
+    void promise(long timestamp, Consumer<PromiseOutcome> callback) {
         promised = Timestamps.max(promised, timestamp);
-        promises.add(then);
+        promises.add(callback);
         needsSync = true;
     }
 
-    /** What those that wait take, about, without their long values. */
-    int shortBytes() {
-        return bytes.size() + promises.size() * BYTES_OF_A_PROMISE;
+    /** Returns the approximate memory size of the batch, excluding large values. */
+    int bytesWithoutLargeValues() {
+        return bytes.size() + promises.size() * PROMISE_BYTES;
     }
 
-    /** What those that wait take, about. */
+    /** Returns the approximate memory size of the batch. */
     int weightBytes() {
-        return bytes.length() + promises.size() * BYTES_OF_A_PROMISE;
+        return bytes.length() + promises.size() * PROMISE_BYTES;
     }
 
     boolean isEmpty() {
         return writes.isEmpty() && promises.isEmpty();
     }
 
-    void fail(StorageFault why, String detail) {
-        fault = why;
+    void fail(StorageFault cause, String detail) {
+        fault = cause;
         faultDetail = detail;
     }
 
@@ -110,7 +115,7 @@ public final class LogBatch {
     }
 
     /** Returns the writes in the order in which they were added. */
-    public List<Waiting> writes() {
+    public List<QueuedWrite> writes() {
         return writes;
     }
 
@@ -161,26 +166,27 @@ public final class LogBatch {
     }
 
     /** Registers a callback that runs once this batch, and so every earlier one, has been applied. */
-    void whenSettled(Runnable callback) {
-        settled.add(callback);
+    void whenApplied(Runnable callback) {
+        appliedCallbacks.add(callback);
     }
 
     /** Reports the outcome of this batch to the callers of {@link #promise}. */
-    void answerPromises() {
+    void completePromises() {
         for (Consumer<PromiseOutcome> promise : promises) {
-            promise.accept(fault == null ? new PromiseOutcome.Kept() : new PromiseOutcome.Refused(fault, faultDetail));
+            promise.accept(
+                    fault == null ? new PromiseOutcome.Recorded() : new PromiseOutcome.Refused(fault, faultDetail));
         }
     }
 
-    /** Runs the callbacks of {@link #whenSettled}, and empties this batch for reuse. */
-    void settle() {
-        settled.forEach(Runnable::run);
+    /** Runs the callbacks of {@link #whenApplied}, and empties this batch for reuse. */
+    void completeAndReset() {
+        appliedCallbacks.forEach(Runnable::run);
         bytes.clear();
         writes.clear();
-        notedWrites = 0;
+        indexedWrites = 0;
         promises.clear();
         promised = 0;
-        settled.clear();
+        appliedCallbacks.clear();
         needsSync = false;
         fault = null;
         faultDetail = "";

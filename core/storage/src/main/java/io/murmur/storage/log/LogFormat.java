@@ -14,22 +14,22 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log segment in bytes. A segment is a header and then records; a record is a group of writes that became durable together:
+ * Defines the format of a commit log segment: a header followed by records, each a batch of writes. Sizes are in bytes:
  *
  * <pre>
- *   header: magic 8 | segment 8 | length of the valid part of the segment before, or -1 when there is none 8
- *           | greatest timestamp promised in all segments before 8 | CRC32C of these 4
- *   record: magic 4 | length of the writes 4 | segment 8 | synced length 8 | greatest timestamp promised with it, or 0 8
+ *   header: magic 8 | segment 8 | valid length of the previous segment, or -1 if none 8
+ *           | highest timestamp promised in earlier segments 8 | CRC32C of these 4
+ *   record: magic 4 | length of the writes 4 | segment 8 | synced length 8 | highest promised timestamp, or 0 8
  *           | CRC32C of length, segment, synced length, timestamp and writes 4 | writes: (key, cell) ...
  * </pre>
  *
- * <p>What distinguishes a torn tail from damage? A tail that was never synced was never acknowledged, and may be cut; it may also have
- * reached the disk in any order, so that whole records follow a broken one. But each record tells how much of its segment had been synced
- * before it was written, and each segment how long the one before it was. A broken record before that mark had been synced, so it is
- * damage: acknowledged data is lost.
+ * <p>The lengths distinguish a torn tail from damage. An unsynced tail was never acknowledged as durable, and can be
+ * truncated. It may have reached the disk out of order, so valid records can follow a corrupt one. But each record
+ * stores how much of its segment was synced before it, and each header stores the previous segment's length. A corrupt
+ * record below these offsets had been synced, so acknowledged data is lost.
  *
- * <p>Of promises ({@link io.murmur.cluster.Storage#promise}) only the greatest timestamp counts, and it outlives the segment it is in: each
- * segment's header has the greatest of all before.
+ * <p>Only the highest promise ({@link io.murmur.cluster.Storage#promise}) matters. Each header carries it forward, so
+ * it survives the deletion of its segment.
  */
 final class LogFormat {
 
@@ -41,31 +41,34 @@ final class LogFormat {
 
     private LogFormat() {}
 
-    static ByteBuffer header(long segment, long lengthOfFormer, long promised) {
+    static ByteBuffer header(long segment, long previousSegmentLength, long promised) {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
-        header.putLong(SEGMENT_MAGIC).putLong(segment).putLong(lengthOfFormer).putLong(promised);
+        header.putLong(SEGMENT_MAGIC)
+                .putLong(segment)
+                .putLong(previousSegmentLength)
+                .putLong(promised);
         header.putInt(checksum(header.array(), 0, 32));
         return header.flip();
     }
 
     /**
-     * What a segment's header tells.
+     * A decoded segment header.
      *
-     * @param lengthOfFormer of the segment before, or -1
-     * @param promised the greatest timestamp promised in all segments before
+     * @param previousSegmentLength valid length of the previous segment, or -1 if there is none
+     * @param promised highest timestamp promised in earlier segments
      */
-    record Header(long lengthOfFormer, long promised) {}
+    record Header(long previousSegmentLength, long promised) {}
 
-    /** The header of a segment, or null when it is broken. */
+    /** Decodes a segment's header, or returns null if it is corrupt. */
     static @Nullable Header headerOf(byte[] bytes, long segment) {
         if (bytes.length < HEADER_BYTES) {
             return null;
         }
         ByteBuffer header = ByteBuffer.wrap(bytes);
-        boolean whole = header.getLong(0) == SEGMENT_MAGIC
+        boolean isValid = header.getLong(0) == SEGMENT_MAGIC
                 && header.getLong(8) == segment
                 && header.getInt(32) == checksum(bytes, 0, 32);
-        return whole ? new Header(header.getLong(16), header.getLong(24)) : null;
+        return isValid ? new Header(header.getLong(16), header.getLong(24)) : null;
     }
 
     static void writeEntry(WireWriter out, Key key, Cell cell) {
@@ -73,7 +76,9 @@ final class LogFormat {
         CellCodec.writeCell(out, cell);
     }
 
-    /** Puts a record's header in front of writes that begin at {@code from} in the buffer, behind room for the header. */
+    /**
+     * Writes a record header at offset {@code from}. The record's writes must already follow the space reserved for it.
+     */
     static void writeRecordHeader(
             ByteBuffer buffer, int from, int length, long segment, long syncedLength, long promised) {
         buffer.putInt(from, RECORD_MAGIC);
@@ -88,15 +93,15 @@ final class LogFormat {
     }
 
     /**
-     * A record found whole.
+     * A valid, decoded record.
      *
-     * @param end where the next one begins
-     * @param promised the greatest timestamp promised with it, or 0
+     * @param end offset of the next record
+     * @param promised highest timestamp promised in the record, or 0
      */
-    record Found(int end, long syncedLength, long promised, List<Entry> writes) {}
+    record DecodedRecord(int end, long syncedLength, long promised, List<Entry> writes) {}
 
-    /** The record at this position, or null when there is no whole one. */
-    static @Nullable Found recordAt(byte[] bytes, int at, long segment) {
+    /** Decodes the record at an offset, or returns null if it is incomplete or corrupt. */
+    static @Nullable DecodedRecord recordAt(byte[] bytes, int at, long segment) {
         if (at > bytes.length - RECORD_HEADER_BYTES) {
             return null;
         }
@@ -115,7 +120,7 @@ final class LogFormat {
             return null;
         }
         int end = at + RECORD_HEADER_BYTES + length;
-        return new Found(
+        return new DecodedRecord(
                 end, buffer.getLong(at + 16), buffer.getLong(at + 24), writes(bytes, at + RECORD_HEADER_BYTES, end));
     }
 
@@ -129,22 +134,22 @@ final class LogFormat {
         return writes;
     }
 
-    /** The greatest synced length that any whole record behind this position tells of, or 0. */
-    static long syncedLengthToldBehind(byte[] bytes, int from, long segment) {
-        long told = 0;
+    /** Returns the highest synced length in any valid record from this offset on, or 0. */
+    static long maxSyncedLengthAfter(byte[] bytes, int from, long segment) {
+        long max = 0;
         for (int at = from; at <= bytes.length - RECORD_HEADER_BYTES; at++) {
             if (bytes[at] == (byte) (RECORD_MAGIC >>> 24)) {
-                Found found = wholeRecordAt(bytes, at, segment);
+                DecodedRecord found = validRecordAt(bytes, at, segment);
                 if (found != null) {
-                    told = Math.max(told, found.syncedLength());
+                    max = Math.max(max, found.syncedLength());
                     at = found.end() - 1;
                 }
             }
         }
-        return told;
+        return max;
     }
 
-    private static @Nullable Found wholeRecordAt(byte[] bytes, int at, long segment) {
+    private static @Nullable DecodedRecord validRecordAt(byte[] bytes, int at, long segment) {
         try {
             return recordAt(bytes, at, segment);
         } catch (MalformedException e) {

@@ -16,26 +16,26 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Replay of the commit log at start. */
+/** Replays the commit log at startup, and detects damaged or missing segments. */
 public final class LogReplay {
 
     private static final Pattern NAME = Pattern.compile(CommitLog.FOLDER + "/(\\d{12})\\.log");
 
-    /** What to do with each write found. */
+    /** Receives each replayed write. */
     @FunctionalInterface
     public interface Sink {
         void replay(long segment, Entry write) throws IOException;
     }
 
     /**
-     * What was found.
+     * The result of a replay.
      *
-     * @param segments the segments that are there, oldest first
-     * @param lastSegment the number of the last one, 0 when there is none
-     * @param validLengthOfLast how much of the last one counts, -1 when there is none
-     * @param damage what acknowledged data was lost, one line each
-     * @param damaged the segments that are broken
-     * @param promised the greatest timestamp that was promised, as far as can be read
+     * @param segments existing segments, oldest first
+     * @param lastSegment number of the last segment, or 0 if there is none
+     * @param validLengthOfLast valid bytes in the last segment, or -1 if there is none
+     * @param damage one message for each loss of acknowledged data
+     * @param damaged the corrupt segments
+     * @param promised highest promised timestamp that could be read
      */
     public record Replayed(
             List<Long> segments,
@@ -53,7 +53,7 @@ public final class LogReplay {
         this.sink = sink;
     }
 
-    /** Hands every write that is there to the sink, and reports acknowledged data that is lost. */
+    /** Passes every readable write to the sink, and reports any loss of acknowledged data. */
     public static Replayed replay(Disk disk, Sink sink) throws IOException {
         return new LogReplay(sink).replay(disk);
     }
@@ -62,7 +62,8 @@ public final class LogReplay {
         Set<Long> damaged = new HashSet<>();
         List<Long> segments = segments(disk);
         if (!segments.isEmpty()) {
-            // A deletion that a process did not live to sync must not be undone once later ones are durable.
+            // The previous process may have deleted a segment without syncing. It must not reappear after later
+            // deletions.
             disk.syncFolder(CommitLog.FOLDER);
         }
         byte[] next = segments.isEmpty() ? new byte[0] : DiskFiles.readAll(disk, CommitLog.nameOf(segments.get(0)));
@@ -70,28 +71,28 @@ public final class LogReplay {
         for (int i = 0; i < segments.size(); i++) {
             long segment = segments.get(i);
             byte[] bytes = next;
-            @Nullable Long toldByNext = null;
+            @Nullable Long lengthInNextHeader = null;
             if (i + 1 < segments.size()) {
                 long following = segments.get(i + 1);
                 next = DiskFiles.readAll(disk, CommitLog.nameOf(following));
                 if (following == segment + 1) {
                     LogFormat.Header header = LogFormat.headerOf(next, following);
-                    toldByNext = header == null ? null : header.lengthOfFormer();
+                    lengthInNextHeader = header == null ? null : header.previousSegmentLength();
                 } else {
-                    // Segments go oldest first, each one's deletion synced before the next.
+                    // Segments are deleted oldest first, with an fsync after each, so a gap means damage.
                     damage.add("log segments " + (segment + 1) + " to " + (following - 1) + " are missing");
                 }
             }
             int damagesBefore = damage.size();
-            validLengthOfLast = replaySegment(segment, bytes, toldByNext);
-            boolean whole = damage.size() == damagesBefore;
-            if (!whole) {
+            validLengthOfLast = replaySegment(segment, bytes, lengthInNextHeader);
+            boolean isIntact = damage.size() == damagesBefore;
+            if (!isIntact) {
                 damaged.add(segment);
             }
-            if (i + 1 < segments.size() || !whole) {
+            if (i + 1 < segments.size() || !isIntact) {
                 disk.sync(CommitLog.nameOf(segment));
             } else {
-                renew(disk, segment, ByteBuffer.wrap(bytes, 0, (int) validLengthOfLast));
+                rewriteSegment(disk, segment, ByteBuffer.wrap(bytes, 0, (int) validLengthOfLast));
             }
         }
         return new Replayed(
@@ -104,12 +105,11 @@ public final class LogReplay {
     }
 
     /**
-     * What the process wrote without a sync before it died is replayed, hence visible, hence has to be durable now. To sync the file again
-     * is not enough: when the process died of a failed sync, the kernel may have taken what it could not write for written, and then the
-     * next sync has nothing to do (P. Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020). So the bytes are
-     * written once more, into a file of their own.
+     * Rewrites the last segment to a new file, because replay makes its unsynced writes visible and they must now be
+     * durable. Another fsync is not enough: after a failed fsync, the kernel may have marked unwritten pages as clean
+     * (P. Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020).
      */
-    private static void renew(Disk disk, long segment, ByteBuffer valid) throws IOException {
+    private static void rewriteSegment(Disk disk, long segment, ByteBuffer valid) throws IOException {
         String name = CommitLog.nameOf(segment);
         String temporary = name + ".tmp";
         disk.delete(temporary);
@@ -121,10 +121,11 @@ public final class LogReplay {
     }
 
     /**
-     * Lets go of all segments, once all that could be read of them is in tables and what could not is known durably to be lost. The broken
-     * ones are kept for the operator. The oldest first, each durably, so that after a crash on the way no gap is taken for damage.
+     * Quarantines the damaged segments and deletes the others. Call it once all readable writes are in SSTables and the
+     * loss is durably recorded. Segments are removed oldest first, with an fsync after each, so that a crash leaves no
+     * gap.
      */
-    public static Replayed setAside(Disk disk, Replayed replayed) throws IOException {
+    public static Replayed discardSegments(Disk disk, Replayed replayed) throws IOException {
         for (long segment : replayed.segments) {
             if (replayed.damaged.contains(segment)) {
                 Quarantine.move(disk, CommitLog.FOLDER, CommitLog.nameOf(segment));
@@ -141,34 +142,36 @@ public final class LogReplay {
                 replayed.promised);
     }
 
-    /** Replays the whole records from the start and returns where they end. */
-    private int replaySegment(long segment, byte[] bytes, @Nullable Long toldByNext) throws IOException {
+    /** Replays a segment, and returns the length of its valid prefix. */
+    private int replaySegment(long segment, byte[] bytes, @Nullable Long lengthInNextHeader) throws IOException {
         int at = LogFormat.HEADER_BYTES;
         LogFormat.Header header = LogFormat.headerOf(bytes, segment);
         if (header == null) {
             at = 0;
         } else {
             promised = Timestamps.max(promised, header.promised());
-            for (LogFormat.Found found = next(bytes, at, segment); found != null; found = next(bytes, at, segment)) {
+            for (LogFormat.DecodedRecord found = next(bytes, at, segment);
+                    found != null;
+                    found = next(bytes, at, segment)) {
                 replayRecord(segment, found);
                 at = found.end();
             }
         }
-        long mustBeWhole = toldByNext == null ? 0 : toldByNext;
-        mustBeWhole = Math.max(mustBeWhole, LogFormat.syncedLengthToldBehind(bytes, at, segment));
-        if (at < mustBeWhole) {
-            damage.add("log segment " + segment + " is damaged at byte " + at + ", of " + mustBeWhole
-                    + " bytes that had been made durable");
-            replayBehind(segment, bytes, at);
+        long durableLength = lengthInNextHeader == null ? 0 : lengthInNextHeader;
+        durableLength = Math.max(durableLength, LogFormat.maxSyncedLengthAfter(bytes, at, segment));
+        if (at < durableLength) {
+            damage.add(
+                    "log segment " + segment + " is damaged at byte " + at + " of " + durableLength + " synced bytes");
+            replayAfterDamage(segment, bytes, at);
         }
         return at;
     }
 
-    /** What is whole behind the damage is as good as ever. */
-    private void replayBehind(long segment, byte[] bytes, int from) throws IOException {
+    /** Replays the valid records that follow a damaged region. */
+    private void replayAfterDamage(long segment, byte[] bytes, int from) throws IOException {
         int at = from;
         while (at < bytes.length) {
-            LogFormat.Found found = next(bytes, at, segment);
+            LogFormat.DecodedRecord found = next(bytes, at, segment);
             if (found == null) {
                 at++;
             } else {
@@ -178,19 +181,18 @@ public final class LogReplay {
         }
     }
 
-    private void replayRecord(long segment, LogFormat.Found record) throws IOException {
+    private void replayRecord(long segment, LogFormat.DecodedRecord record) throws IOException {
         promised = Timestamps.max(promised, record.promised());
         for (Entry write : record.writes()) {
             sink.replay(segment, write);
         }
     }
 
-    private static LogFormat.@Nullable Found next(byte[] bytes, int at, long segment) {
+    private static LogFormat.@Nullable DecodedRecord next(byte[] bytes, int at, long segment) {
         try {
             return LogFormat.recordAt(bytes, at, segment);
         } catch (MalformedException e) {
-            // The checksum is right and the content is not: written by another version of this code. As good as
-            // damaged.
+            // A malformed record with a valid checksum was written by another version. Treat it as damaged.
             return null;
         }
     }

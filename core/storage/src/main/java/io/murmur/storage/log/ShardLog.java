@@ -14,17 +14,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and promises of one shard on their way through the commit log, in batches: one is in the log while the next fills. On the shard's thread
- * alone, but for what it hands to the log.
+ * Batches one shard's writes and promises for the commit log. One batch fills while the previous one is being logged.
+ * Confined to the shard's thread.
  */
 public final class ShardLog {
 
     private final int index;
     private final StoreThreads threads;
     private final long maxPendingBytes;
-    private final Runnable delivered;
-    private final Runnable handOver = this::handOver;
-    /** The batch of the last mark that is in the log and does not hide anything yet: reads of all keys wait for it. */
+    private final Runnable onSubmitted;
+    private final Runnable submitBatch = this::submitBatch;
+    /** The batch with the latest unapplied clear mark, or null. Reads of all keys wait for it. */
     private @Nullable LogBatch clearing;
 
     private @Nullable CommitLog log;
@@ -32,141 +32,147 @@ public final class ShardLog {
     private @Nullable LogBatch inFlight;
     private @Nullable LogBatch applying;
 
-    /** With their buffers, which have grown to what is needed. There are three batches at most: one that fills, one in the log, one that is applied. */
+    /**
+     * Idle batches, pooled to reuse their buffers. At most three batches exist: one filling, one being logged and one
+     * being applied.
+     */
     private final Deque<LogBatch> spares = new ArrayDeque<>();
 
     private long inFlightSegment = Long.MAX_VALUE;
-    /** Of the batch that is in the log and not yet, or not wholly, in memory. */
+    /** Segment of the batch that is being applied to the memtable. */
     private long appliedSegment = Long.MAX_VALUE;
 
-    private boolean handOverIsDue;
+    private boolean isSubmitScheduled;
 
-    /** @param delivered told after {@link #oldestUnapplied} has changed */
-    public ShardLog(int index, StoreThreads threads, long maxPendingBytes, Runnable delivered) {
+    /** @param onSubmitted called after {@link #oldestUnapplied} has changed */
+    public ShardLog(int index, StoreThreads threads, long maxPendingBytes, Runnable onSubmitted) {
         this.index = index;
         this.threads = threads;
         this.maxPendingBytes = maxPendingBytes;
-        this.delivered = delivered;
+        this.onSubmitted = onSubmitted;
         this.filling = new LogBatch(index);
     }
 
-    public void begin(CommitLog commitLog) {
+    public void start(CommitLog commitLog) {
         log = commitLog;
     }
 
-    /** Has all that is in the log by now written for good, soon. */
-    public void syncSoon(Runnable then) {
-        Objects.requireNonNull(log).syncSoon(then);
+    /** Schedules an fsync of the commit log, and calls back on the log thread when it is done. */
+    public void syncSoon(Runnable callback) {
+        Objects.requireNonNull(log).syncSoon(callback);
     }
 
-    /** Returns whether too much waits already; less may for long cells, so that short ones still find room. */
-    public boolean isFull(boolean isLong) {
-        return (isLong ? filling.weightBytes() : filling.shortBytes()) >= maxPendingBytes;
+    /**
+     * Returns whether the backlog is too large for another write. Queued large values count only against large writes,
+     * which leaves capacity for small ones.
+     */
+    public boolean isFull(boolean isLarge) {
+        return (isLarge ? filling.weightBytes() : filling.bytesWithoutLargeValues()) >= maxPendingBytes;
     }
 
-    /** Returns what waits, for people. */
-    public String waiting() {
-        return filling.weightBytes() + " bytes wait for the commit log";
+    /** Describes the backlog, for the error message of a rejected write. */
+    public String backlog() {
+        return filling.weightBytes() + " bytes are queued for the commit log";
     }
 
-    public void add(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
-        filling.add(key, cell, durability, then);
+    public void add(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+        filling.add(key, cell, durability, callback);
         if (ClearMark.isKey(key)) {
             clearing = filling;
         }
-        handOverSoon();
+        scheduleSubmit();
     }
 
-    public void promise(long timestamp, Consumer<PromiseOutcome> then) {
-        filling.promise(timestamp, then);
-        handOverSoon();
+    public void promise(long timestamp, Consumer<PromiseOutcome> callback) {
+        filling.promise(timestamp, callback);
+        scheduleSubmit();
     }
 
-    private void handOverSoon() {
-        if (inFlight == null && !handOverIsDue) {
-            // Not at once: what else is ready in this turn of the shard's loop goes into the same batch.
-            handOverIsDue = true;
-            threads.toShard(index, handOver);
+    private void scheduleSubmit() {
+        if (inFlight == null && !isSubmitScheduled) {
+            // Defer, so that other writes of this event-loop iteration join the batch.
+            isSubmitScheduled = true;
+            threads.runOnShard(index, submitBatch);
         }
     }
 
-    private void handOver() {
-        handOverIsDue = false;
+    private void submitBatch() {
+        isSubmitScheduled = false;
         if (inFlight != null || filling.isEmpty() || log == null) {
             return;
         }
         inFlight = filling;
         filling = spares.isEmpty() ? new LogBatch(index) : spares.pop();
         inFlightSegment = log.segment();
-        delivered.run();
+        onSubmitted.run();
         log.append(inFlight);
     }
 
-    /** Returns whether a read of the key has to wait. */
-    public boolean isUnderWay(Key key) {
-        return clearing != null || lastWith(key) != null;
+    /** Returns whether a read of the key must wait for a pending write or clear. */
+    public boolean isInFlight(Key key) {
+        return clearing != null || lastBatchWith(key) != null;
     }
 
-    /** Returns the batch of a key's last write that is not applied yet; null when there is none. */
-    private @Nullable LogBatch lastWith(Key key) {
-        if (filling.has(key)) {
+    /** Returns the batch with the key's latest unapplied write, or null if there is none. */
+    private @Nullable LogBatch lastBatchWith(Key key) {
+        if (filling.hasPendingWrite(key)) {
             return filling;
         }
-        if (inFlight != null && inFlight.has(key)) {
+        if (inFlight != null && inFlight.hasPendingWrite(key)) {
             return inFlight;
         }
-        return applying != null && applying.has(key) ? applying : null;
+        return applying != null && applying.hasPendingWrite(key) ? applying : null;
     }
 
-    /** Calls back when all that is under way for a key has its effect; at once when nothing is. */
-    public void whenApplied(Key key, Runnable then) {
-        LogBatch last = lastWith(key);
+    /** Calls back once all pending writes that affect the key are applied, or immediately if there are none. */
+    public void whenApplied(Key key, Runnable callback) {
+        LogBatch last = lastBatchWith(key);
         if (clearing != null) {
-            whenAllApplied(then);
+            whenAllApplied(callback);
         } else if (last == null) {
-            then.run();
+            callback.run();
         } else {
-            last.whenSettled(then);
+            last.whenApplied(callback);
         }
     }
 
-    /** Calls back when all that is under way has its effect; at once when nothing is. */
-    public void whenAllApplied(Runnable then) {
+    /** Calls back once all pending writes are applied, or immediately if there are none. */
+    public void whenAllApplied(Runnable callback) {
         if (!filling.isEmpty()) {
-            filling.whenSettled(then);
+            filling.whenApplied(callback);
         } else if (inFlight != null) {
-            inFlight.whenSettled(then);
+            inFlight.whenApplied(callback);
         } else if (applying != null) {
-            applying.whenSettled(then);
+            applying.whenApplied(callback);
         } else {
-            then.run();
+            callback.run();
         }
     }
 
     /**
-     * Takes back a batch that the log is done with.
+     * Completes a batch that the commit log has handed back.
      *
-     * @param apply gives its writes their effect
+     * @param apply applies the batch's writes
      */
-    public void done(LogBatch batch, Runnable apply) {
+    public void onBatchDone(LogBatch batch, Runnable apply) {
         inFlight = null;
         applying = batch;
         appliedSegment = batch.segment();
-        // First of all, so that the log is at work while this batch is applied.
-        handOver();
+        // Submit the next batch first, so that the log works while this one is applied.
+        submitBatch();
         apply.run();
-        batch.forgetKeys();
+        batch.markApplied();
         if (batch.equals(clearing)) {
             clearing = null;
         }
-        batch.answerPromises();
+        batch.completePromises();
         appliedSegment = Long.MAX_VALUE;
         applying = null;
-        batch.settle();
+        batch.completeAndReset();
         spares.push(batch);
     }
 
-    /** Returns the oldest log segment of which not all is in memory. */
+    /** Returns the oldest log segment that may contain writes not yet applied to the memtable. */
     public long oldestUnapplied() {
         return Math.min(appliedSegment, inFlight == null ? Long.MAX_VALUE : inFlightSegment);
     }

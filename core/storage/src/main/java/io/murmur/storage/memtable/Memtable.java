@@ -14,14 +14,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes of a shard since its last flush, in key order. Changed by the shard's thread alone; once frozen it is not changed any more and
- * its entries may be read by others.
+ * Holds a shard's writes since its last flush, and iterates them in key order. Only the shard's thread modifies it.
+ * Once frozen, it is immutable and other threads may read it.
  *
- * <p>Each cell is one record ({@link PackedCells}), and so one object for a collection to copy.
+ * <p>Each cell is one {@link PackedCells} record, and thus one object for the garbage collector.
  */
 public final class Memtable {
 
-    /** Of a record's place and hash, about. */
+    /** Approximate index overhead per record. */
     private static final int OVERHEAD_BYTES = 12;
 
     private final PackedCells records;
@@ -30,7 +30,7 @@ public final class Memtable {
     private long bytes;
     private int largestCellBytes;
     private long oldestSegment = Long.MAX_VALUE;
-    private long oldestDeath = TombstoneTimes.NEVER;
+    private long minDeletionTime = TombstoneTimes.NEVER;
 
     Memtable(PackedCells records) {
         this.records = records;
@@ -44,28 +44,28 @@ public final class Memtable {
     }
 
     /** Prefetches the records of these keys into the CPU cache. */
-    void expect(List<Key> keys) {
-        index.expect(keys);
+    void prefetch(List<Key> keys) {
+        index.prefetch(keys);
     }
 
-    /** Merges a cell into a key and returns what is held now. */
+    /** Stores a cell unless the key has a newer one, and returns the resulting cell. */
     Cell write(Key key, Cell cell, long segment) {
-        Object held = index.get(key);
-        if (held == null) {
+        Object existing = index.get(key);
+        if (existing == null) {
             Object record = records.of(key, cell);
             index.add(key, record);
             size++;
             bytes += weight(record);
-        } else if (records.compare(held, cell) >= 0) {
-            return records.cell(held);
-        } else if (!records.overwrite(held, key, cell)) {
+        } else if (records.compare(existing, cell) >= 0) {
+            return records.cell(existing);
+        } else if (!records.overwrite(existing, key, cell)) {
             Object record = records.of(key, cell);
             index.replace(key, record);
-            bytes += weight(record) - weight(held);
+            bytes += weight(record) - weight(existing);
         }
         largestCellBytes = Math.max(largestCellBytes, cell.weightBytes());
         oldestSegment = Math.min(oldestSegment, segment);
-        oldestDeath = Math.min(oldestDeath, TombstoneTimes.momentOf(cell));
+        minDeletionTime = Math.min(minDeletionTime, TombstoneTimes.deletionTimeOf(cell));
         return cell;
     }
 
@@ -77,27 +77,27 @@ public final class Memtable {
         return size;
     }
 
-    /** Of memory, about. */
+    /** Returns the approximate memory size. */
     long bytes() {
         return bytes;
     }
 
-    /** No cell in here is larger. */
+    /** Returns an upper bound on the size of any cell. */
     public int largestCellBytes() {
         return largestCellBytes;
     }
 
-    /** The oldest log segment that holds a write that is in here; greater than any when empty. */
+    /** Returns the oldest log segment with a write in this memtable, or {@code Long.MAX_VALUE} if it is empty. */
     long oldestSegment() {
         return oldestSegment;
     }
 
-    /** No cell in here is past a purge boundary that is not greater. */
-    long oldestDeath() {
-        return oldestDeath;
+    /** Returns a lower bound on the deletion times of all tombstones and expiring cells. */
+    long minDeletionTime() {
+        return minDeletionTime;
     }
 
-    /** All entries in key order. */
+    /** Returns all entries in key order. */
     public Iterator<Entry> entries() {
         Iterator<Iterator<Object>> slots = IntStream.range(0, Slots.COUNT)
                 .mapToObj(slot -> index.inOrder(slot, null))
@@ -106,19 +106,21 @@ public final class Memtable {
                 Iterators.concat(slots), record -> new Entry(records.key(record), records.cell(record)));
     }
 
-    /** Merges the first entries of a range of slots, behind a key if there is one, into a page: at most so many. */
-    void joinFirst(SortedMap<Key, Cell> page, int firstSlot, int lastSlot, @Nullable Key after, int limit) {
+    /**
+     * Merges up to {@code limit} entries of a slot range into a page, starting after the given key if it is not null.
+     */
+    void scanInto(SortedMap<Key, Cell> page, int firstSlot, int lastSlot, @Nullable Key after, int limit) {
         int first = after == null ? firstSlot : Math.max(firstSlot, after.slot());
-        int taken = 0;
+        int count = 0;
         for (int number = first; number <= lastSlot; number++) {
             Iterator<Object> rest = index.inOrder(number, after == null || after.slot() < number ? null : after);
             while (rest.hasNext()) {
-                if (taken == limit) {
+                if (count == limit) {
                     return;
                 }
                 Object record = rest.next();
                 page.merge(records.key(record), records.cell(record), Cell::mergePresent);
-                taken++;
+                count++;
             }
         }
     }

@@ -13,31 +13,32 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of a {@link Memtable}, by slot. Changed by one thread; others may go through it when it does not change any more.
+ * Indexes the records of a {@link Memtable} by slot. One thread modifies it, and others may iterate once it is frozen.
  *
- * <p>A slot's newest records are in the order of their arrival, beside the hashes of their keys: so a look-up sees no record but its own, where a binary search would miss the
- * processor's cache with each step. They are sorted when somebody goes through them. Only a slot with more than {@link #MAX_UNSORTED} has {@link SortedRecords} as well.
+ * <p>A slot's newest records are stored in arrival order, next to their key hashes. A lookup thus reads only the
+ * matching record, whereas a binary search would miss the CPU cache at every step. These records are sorted on
+ * iteration. A slot with more than {@link #MAX_UNSORTED} records also has {@link SortedRecords}.
  */
 final class MemtableIndex {
-    /** So many hashes a look-up compares at most. A memtable of the usual size has fewer records in a slot. */
+    /** Maximum hashes that a lookup compares. A memtable of the default size has fewer records per slot. */
     static final int MAX_UNSORTED = 63;
 
-    private static final int FIRST_LENGTH = 8;
+    private static final int INITIAL_CAPACITY = 8;
     private static final int[] NO_HASHES = {0};
     private static final Object[] NO_RECORDS = new Object[1];
 
     private final PackedCells records;
 
-    /** Of each slot: how many records are unsorted, and from place 1 on their hashes. */
+    /** Per slot: the number of unsorted records at index 0, followed by their hashes. */
     private final int[][] hashes = new int[Slots.COUNT][];
 
-    /** Of each slot: those records, in the places of their hashes. */
+    /** Per slot: the unsorted records, at the same indexes as their hashes. */
     private final Object[][] unsorted = new Object[Slots.COUNT][];
 
     private final @Nullable SortedRecords[] sorted = new SortedRecords[Slots.COUNT];
 
-    /** What was touched, by any thread: else the compiler would see that it is not needed. */
-    long touched;
+    /** Accumulates prefetch results, so that the JIT compiler cannot eliminate the loads. Races are harmless. */
+    long prefetchSink;
 
     MemtableIndex(PackedCells records) {
         this.records = records;
@@ -48,29 +49,29 @@ final class MemtableIndex {
     /** Returns the record of a key; null when there is none. */
     @Nullable
     Object get(Key key) {
-        int place = placeOf(key);
-        if (place > 0) {
-            return unsorted[key.slot()][place];
+        int index = indexOf(key);
+        if (index > 0) {
+            return unsorted[key.slot()][index];
         }
         SortedRecords older = sorted[key.slot()];
         return older == null ? null : older.seek(key);
     }
 
-    /** Returns the place of a key among the unsorted, or 0. */
-    private int placeOf(Key key) {
-        int place = nextAlike(key, 0);
-        while (place > 0 && !records.isOf(unsorted[key.slot()][place], key)) {
-            place = nextAlike(key, place);
+    /** Returns the index of a key among the unsorted records, or 0 if it is absent. */
+    private int indexOf(Key key) {
+        int index = nextHashMatch(key, 0);
+        while (index > 0 && !records.hasKey(unsorted[key.slot()][index], key)) {
+            index = nextHashMatch(key, index);
         }
-        return place;
+        return index;
     }
 
-    /** Returns the first place behind another that has the hash of a key, or 0. */
-    private int nextAlike(Key key, int behind) {
-        int[] own = hashes[key.slot()];
-        for (int place = behind + 1; place <= own[0]; place++) {
-            if (own[place] == key.hashCode()) {
-                return place;
+    /** Returns the next index whose hash matches the key, or 0 if there is none. */
+    private int nextHashMatch(Key key, int after) {
+        int[] slotHashes = hashes[key.slot()];
+        for (int index = after + 1; index <= slotHashes[0]; index++) {
+            if (slotHashes[index] == key.hashCode()) {
+                return index;
             }
         }
         return 0;
@@ -82,15 +83,15 @@ final class MemtableIndex {
         if (hashes[slot][0] == MAX_UNSORTED) {
             sort(slot);
         }
-        int place = hashes[slot][0] + 1;
-        if (place == hashes[slot].length) {
-            int length = Math.max(FIRST_LENGTH, 2 * place);
+        int index = hashes[slot][0] + 1;
+        if (index == hashes[slot].length) {
+            int length = Math.max(INITIAL_CAPACITY, 2 * index);
             hashes[slot] = Arrays.copyOf(hashes[slot], length);
             unsorted[slot] = Arrays.copyOf(unsorted[slot], length);
         }
-        hashes[slot][0] = place;
-        hashes[slot][place] = key.hashCode();
-        unsorted[slot][place] = record;
+        hashes[slot][0] = index;
+        hashes[slot][index] = key.hashCode();
+        unsorted[slot][index] = record;
     }
 
     private void sort(int slot) {
@@ -111,11 +112,11 @@ final class MemtableIndex {
         return Arrays.asList(unsorted[slot]).subList(1, hashes[slot][0] + 1);
     }
 
-    /** Puts another record in the place of the one that a key has. */
+    /** Replaces the existing record of a key. */
     void replace(Key key, Object record) {
-        int place = placeOf(key);
-        if (place > 0) {
-            unsorted[key.slot()][place] = record;
+        int index = indexOf(key);
+        if (index > 0) {
+            unsorted[key.slot()][index] = record;
         } else {
             SortedRecords older = Objects.requireNonNull(sorted[key.slot()]);
             older.seek(key);
@@ -124,7 +125,7 @@ final class MemtableIndex {
     }
 
     /** Prefetches the records of these keys into the CPU cache. */
-    void expect(List<Key> keys) {
+    void prefetch(List<Key> keys) {
         int[] slots = new int[keys.size()];
         for (int i = 0; i < slots.length; i++) {
             slots[i] = keys.get(i).slot();
@@ -133,17 +134,17 @@ final class MemtableIndex {
         for (int slot : slots) {
             sum += hashes[slot][0] + unsorted[slot].length;
         }
-        Object[] alike = new Object[slots.length];
+        Object[] matches = new Object[slots.length];
         for (int i = 0; i < slots.length; i++) {
-            alike[i] = unsorted[slots[i]][nextAlike(keys.get(i), 0)];
+            matches[i] = unsorted[slots[i]][nextHashMatch(keys.get(i), 0)];
         }
-        for (Object record : alike) {
-            sum += PackedCells.touch(record);
+        for (Object record : matches) {
+            sum += PackedCells.prefetch(record);
         }
-        touched += sum;
+        prefetchSink += sum;
     }
 
-    /** Returns the records of a slot in the order of their keys: all, or those behind a key of that slot. */
+    /** Returns a slot's records in key order, starting after the given key of that slot if it is not null. */
     Iterator<Object> inOrder(int slot, @Nullable Key after) {
         SortedRecords older = sorted[slot];
         if (older == null && hashes[slot][0] == 0) {
@@ -151,7 +152,7 @@ final class MemtableIndex {
         }
         List<Object> newer = new ArrayList<>(unsortedOf(slot));
         for (Object record : newer) {
-            touched += PackedCells.touch(record);
+            prefetchSink += PackedCells.prefetch(record);
         }
         if (after != null) {
             newer.removeIf(record -> records.compareKeys(record, after) <= 0);
@@ -160,7 +161,7 @@ final class MemtableIndex {
         return older == null
                 ? newer.iterator()
                 : Iterators.mergeSorted(
-                        List.of(newer.iterator(), after == null ? older.all() : older.behind(after)),
+                        List.of(newer.iterator(), after == null ? older.all() : older.after(after)),
                         records::compareRecords);
     }
 }

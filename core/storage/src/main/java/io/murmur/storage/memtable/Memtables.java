@@ -9,58 +9,60 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** A shard's memtables: the active one, which is written into, and the frozen ones, which wait to become tables. On its thread. */
+/**
+ * Holds a shard's active memtable, and the frozen ones that are waiting to be flushed. Confined to the shard's thread.
+ */
 public final class Memtables {
 
     private final PackedCells records;
     private Memtable active;
     private final Deque<Memtable> frozen = new ArrayDeque<>();
-    private long drops;
+    private long flushCount;
 
     public Memtables(PackedCells records) {
         this.records = records;
         this.active = new Memtable(records);
     }
 
-    /** The merge of what they hold for a key. */
+    /** Returns the key's newest cell in any memtable, or null. */
     public @Nullable Cell get(Key key) {
         Cell cell = active.get(key);
-        for (Memtable table : frozen) {
-            cell = Cell.merge(cell, table.get(key));
+        for (Memtable memtable : frozen) {
+            cell = Cell.merge(cell, memtable.get(key));
         }
         return cell;
     }
 
     /** Prefetches the records of keys that are about to be written into the CPU cache. */
-    public void expect(List<Key> keys) {
-        active.expect(keys);
-        frozen.forEach(table -> table.expect(keys));
+    public void prefetch(List<Key> keys) {
+        active.prefetch(keys);
+        frozen.forEach(memtable -> memtable.prefetch(keys));
     }
 
-    /** Merges a cell into the active one, and returns its merge with what all hold. */
+    /** Writes a cell to the active memtable, and returns the key's newest cell in any memtable. */
     public Cell write(Key key, Cell cell, long segment) {
         Cell merged = active.write(key, cell, segment);
         if (frozen.isEmpty()) {
             return merged;
         }
-        for (Memtable table : frozen) {
-            Cell older = table.get(key);
+        for (Memtable memtable : frozen) {
+            Cell older = memtable.get(key);
             merged = older == null ? merged : Cell.mergePresent(merged, older);
         }
         return merged;
     }
 
-    /** The first entries of a range are enough: a page takes no more than its limit from any source. */
-    public void joinFirst(SortedMap<Key, Cell> page, int firstSlot, int lastSlot, @Nullable Key after, int limit) {
-        active.joinFirst(page, firstSlot, lastSlot, after, limit);
-        frozen.forEach(table -> table.joinFirst(page, firstSlot, lastSlot, after, limit));
+    /** Merges the first {@code limit} entries of the slot range from each memtable into a page. */
+    public void scanInto(SortedMap<Key, Cell> page, int firstSlot, int lastSlot, @Nullable Key after, int limit) {
+        active.scanInto(page, firstSlot, lastSlot, after, limit);
+        frozen.forEach(memtable -> memtable.scanInto(page, firstSlot, lastSlot, after, limit));
     }
 
     public long activeBytes() {
         return active.bytes();
     }
 
-    /** Whether the active one holds a write from a log segment older than this. */
+    /** Returns whether the active memtable has a write from a log segment older than the given one. */
     public boolean activeIsOlderThan(long segment) {
         return active.oldestSegment() < segment;
     }
@@ -78,39 +80,41 @@ public final class Memtables {
         return frozen.peekFirst();
     }
 
-    /** Lets go of a frozen one that has become a table. */
-    public void drop(Memtable table) {
-        frozen.remove(table);
-        drops++;
+    /** Removes a frozen memtable that has been flushed. */
+    public void drop(Memtable memtable) {
+        frozen.remove(memtable);
+        flushCount++;
     }
 
-    /** Grows when a memtable has become a table: whoever looked into the tables before has to look again. */
-    public long drops() {
-        return drops;
+    /**
+     * Returns the number of flushed memtables. An SSTable read that overlaps a change of this number must be repeated.
+     */
+    public long flushCount() {
+        return flushCount;
     }
 
-    /** The oldest log segment that holds a write that is in no table yet; greater than any when there is none. */
+    /** Returns the oldest log segment with an unflushed write, or {@code Long.MAX_VALUE} if there is none. */
     public long oldestSegment() {
         long oldest = active.oldestSegment();
-        for (Memtable table : frozen) {
-            oldest = Math.min(oldest, table.oldestSegment());
+        for (Memtable memtable : frozen) {
+            oldest = Math.min(oldest, memtable.oldestSegment());
         }
         return oldest;
     }
 
-    /** No cell is past a purge boundary that is not greater. */
-    public long oldestDeath() {
-        long oldest = active.oldestDeath();
-        for (Memtable table : frozen) {
-            oldest = Math.min(oldest, table.oldestDeath());
+    /** Returns a lower bound on the deletion times of all tombstones and expiring cells. */
+    public long minDeletionTime() {
+        long oldest = active.minDeletionTime();
+        for (Memtable memtable : frozen) {
+            oldest = Math.min(oldest, memtable.minDeletionTime());
         }
         return oldest;
     }
 
     public long bytes() {
         long bytes = active.bytes();
-        for (Memtable table : frozen) {
-            bytes += table.bytes();
+        for (Memtable memtable : frozen) {
+            bytes += memtable.bytes();
         }
         return bytes;
     }

@@ -8,23 +8,23 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one slot in the order of their keys. In chunks, so that no insertion moves many, however many keys somebody puts into one
- * slot. Sought and changed by one thread; others may go through it when it does not change any more.
+ * Stores one slot's records in key order. They are split into chunks, so that insertion stays cheap however many keys
+ * share the slot. One thread seeks and modifies, and others may iterate once it is frozen.
  */
 final class SortedRecords {
 
-    private static final int FIRST_LENGTH = 4;
-    private static final int MAX_IN_CHUNK = 256;
+    private static final int INITIAL_CAPACITY = 4;
+    private static final int MAX_CHUNK_SIZE = 256;
 
     private final PackedCells records;
 
-    /** None is empty but the only one. */
-    private @Nullable Object[][] chunks = {new Object[FIRST_LENGTH]};
+    /** A chunk is never empty unless it is the only one. */
+    private @Nullable Object[][] chunks = {new Object[INITIAL_CAPACITY]};
 
     private int[] lengths = {0};
-    private int used = 1;
+    private int chunkCount = 1;
 
-    /** Where the last key that was sought is, or would be. */
+    /** Position of the key of the last {@link #seek}, or its insertion point. */
     private int chunk;
 
     private int index;
@@ -34,7 +34,7 @@ final class SortedRecords {
         this.records = records;
     }
 
-    /** The record of a key; null when there is none. */
+    /** Moves the cursor to a key, and returns its record or null. */
     @Nullable
     Object seek(Key key) {
         chunk = chunkOf(key);
@@ -57,10 +57,10 @@ final class SortedRecords {
         return null;
     }
 
-    /** The last one whose first key is not greater; the first one when there is none. */
+    /** Returns the last chunk whose first key is not greater than {@code key}, or else the first chunk. */
     private int chunkOf(Key key) {
         int low = 0;
-        int high = used - 1;
+        int high = chunkCount - 1;
         while (low < high) {
             int middle = (low + high + 1) >>> 1;
             if (records.compareKeys(at(middle, 0), key) <= 0) {
@@ -72,15 +72,15 @@ final class SortedRecords {
         return low;
     }
 
-    private Object at(int inChunk, int place) {
-        Object record = chunks[inChunk][place];
+    private Object at(int chunkIndex, int position) {
+        Object record = chunks[chunkIndex][position];
         if (record == null) {
-            throw new IllegalStateException("no record where one must be");
+            throw new IllegalStateException("memtable chunk is missing a record");
         }
         return record;
     }
 
-    /** Puts another record in the place of that which was found by the last {@link #seek}. */
+    /** Replaces the record found by the last {@link #seek}. */
     void replace(Object record) {
         chunks[chunk][index] = record;
     }
@@ -88,7 +88,7 @@ final class SortedRecords {
     /** Inserts the record of a key which the last {@link #seek} has not found. */
     void insert(Object record) {
         if (lengths[chunk] == chunks[chunk].length) {
-            makeRoom();
+            growOrSplit();
         }
         @Nullable Object[] into = chunks[chunk];
         System.arraycopy(into, index, into, index + 1, lengths[chunk] - index);
@@ -96,21 +96,21 @@ final class SortedRecords {
         lengths[chunk]++;
     }
 
-    private void makeRoom() {
+    private void growOrSplit() {
         int length = lengths[chunk];
-        if (length < MAX_IN_CHUNK) {
+        if (length < MAX_CHUNK_SIZE) {
             chunks[chunk] = Arrays.copyOf(chunks[chunk], 2 * length);
             return;
         }
-        if (used == chunks.length) {
-            chunks = Arrays.copyOf(chunks, 2 * used);
-            lengths = Arrays.copyOf(lengths, 2 * used);
+        if (chunkCount == chunks.length) {
+            chunks = Arrays.copyOf(chunks, 2 * chunkCount);
+            lengths = Arrays.copyOf(lengths, 2 * chunkCount);
         }
-        System.arraycopy(chunks, chunk + 1, chunks, chunk + 2, used - chunk - 1);
-        System.arraycopy(lengths, chunk + 1, lengths, chunk + 2, used - chunk - 1);
-        used++;
+        System.arraycopy(chunks, chunk + 1, chunks, chunk + 2, chunkCount - chunk - 1);
+        System.arraycopy(lengths, chunk + 1, lengths, chunk + 2, chunkCount - chunk - 1);
+        chunkCount++;
         int kept = length / 2;
-        @Nullable Object[] upper = new Object[MAX_IN_CHUNK];
+        @Nullable Object[] upper = new Object[MAX_CHUNK_SIZE];
         System.arraycopy(chunks[chunk], kept, upper, 0, length - kept);
         Arrays.fill(chunks[chunk], kept, length, null);
         chunks[chunk + 1] = upper;
@@ -122,33 +122,33 @@ final class SortedRecords {
         }
     }
 
-    /** All from the first on. */
+    /** Returns all records in key order. */
     Iterator<Object> all() {
-        return new Onward(0, 0);
+        return new RecordIterator(0, 0);
     }
 
-    /** All behind a key. */
-    Iterator<Object> behind(Key key) {
-        boolean isHere = seek(key) != null;
-        return new Onward(chunk, isHere ? index + 1 : index);
+    /** Returns the records whose keys are greater than {@code key}. */
+    Iterator<Object> after(Key key) {
+        boolean isPresent = seek(key) != null;
+        return new RecordIterator(chunk, isPresent ? index + 1 : index);
     }
 
-    private final class Onward implements Iterator<Object> {
-        private int inChunk;
-        private int place;
+    private final class RecordIterator implements Iterator<Object> {
+        private int chunkIndex;
+        private int position;
 
-        Onward(int inChunk, int place) {
-            this.inChunk = inChunk;
-            this.place = place;
+        RecordIterator(int chunkIndex, int position) {
+            this.chunkIndex = chunkIndex;
+            this.position = position;
         }
 
         @Override
         public boolean hasNext() {
-            while (inChunk < used && place == lengths[inChunk]) {
-                inChunk++;
-                place = 0;
+            while (chunkIndex < chunkCount && position == lengths[chunkIndex]) {
+                chunkIndex++;
+                position = 0;
             }
-            return inChunk < used;
+            return chunkIndex < chunkCount;
         }
 
         @Override
@@ -156,7 +156,7 @@ final class SortedRecords {
             if (!hasNext()) {
                 throw new NoSuchElementException();
             }
-            return at(inChunk, place++);
+            return at(chunkIndex, position++);
         }
     }
 }

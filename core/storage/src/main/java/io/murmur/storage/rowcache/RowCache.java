@@ -1,6 +1,6 @@
 package io.murmur.storage.rowcache;
 
-import io.murmur.cluster.Uses;
+import io.murmur.cluster.AccessCounters;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.storage.cell.PackedCells;
@@ -10,19 +10,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cells a shard answers from memory, within so many bytes. On the shard's thread alone.
+ * A shard's size-bounded cache of cells. Confined to the shard's thread.
  *
- * <p>Which stay is decided by S3-FIFO (Yang, Zhang, Qiu, Yue, Vigfusson: FIFO queues are all you need for cache eviction, SOSP 2023): a
- * new cell waits in a small queue and comes into the main one only if it was used meanwhile, or had left not long ago; at the head of the
- * main queue a use buys another round. A read so moves nothing, and what is read once, by a scan for instance, pushes nothing out.
+ * <p>Evicts by S3-FIFO (Yang, Zhang, Qiu, Yue, Vigfusson: FIFO queues are all you need for cache eviction, SOSP 2023).
+ * A new cell enters the small queue, and reaches the main queue only if it is used there or was recently evicted. At
+ * the head of the main queue, each use earns one reinsertion. Reads therefore move nothing, and cells read only once,
+ * as in a scan, do not displace hot ones.
  */
 public final class RowCache {
 
-    /** Of all bytes, as the paper has it. */
-    private static final double SMALL_SHARE = 0.1;
+    /** Size of the small queue as a fraction of the cache, as in the paper. */
+    private static final double SMALL_QUEUE_SHARE = 0.1;
 
-    /** At most so many go another round when there has to be room: when all have been used that must not take longer than 0.2 ms. */
-    private static final int MAX_ROUNDS = 1000;
+    /** Maximum reinsertions per eviction pass, which bounds it to 0.2 ms even if all rows have been used. */
+    private static final int MAX_REINSERTIONS = 1000;
 
     private final long maxBytes;
     private final PackedCells records;
@@ -32,10 +33,10 @@ public final class RowCache {
     private final Rows.Queue main;
     private Ghosts ghosts = new Ghosts(1 << 10);
 
-    /** What was touched: else the compiler would see that it is not needed. */
-    long touched;
+    /** Accumulates prefetch results, so that the JIT compiler cannot eliminate the loads. */
+    long prefetchSink;
 
-    /** @param maxBytes of memory for all that is held, about; a cell that would take more than a tenth of it is not held */
+    /** @param maxBytes approximate memory limit; a cell larger than a tenth of it is not cached */
     public RowCache(long maxBytes, PackedCells records) {
         this.maxBytes = Math.min(maxBytes, Slabs.MAX_BYTES);
         this.records = records;
@@ -45,99 +46,99 @@ public final class RowCache {
         this.index = new RowCacheIndex(rows);
     }
 
-    /** Which keys have left the small queue not long ago: the newest that fits into each place, by 16 bits of its hash. */
+    /** Remembers keys recently evicted from the small queue, in a direct-mapped table of 16-bit fingerprints. */
     private static final class Ghosts {
 
-        private final short[] places;
+        private final short[] fingerprints;
 
         Ghosts(int size) {
-            places = new short[size];
+            fingerprints = new short[size];
         }
 
         int size() {
-            return places.length;
+            return fingerprints.length;
         }
 
         void add(long spread) {
-            places[place(spread)] = mark(spread);
+            fingerprints[position(spread)] = fingerprint(spread);
         }
 
         boolean remove(long spread) {
-            int place = place(spread);
-            boolean isIn = places[place] == mark(spread);
-            if (isIn) {
-                places[place] = 0;
+            int position = position(spread);
+            boolean isPresent = fingerprints[position] == fingerprint(spread);
+            if (isPresent) {
+                fingerprints[position] = 0;
             }
-            return isIn;
+            return isPresent;
         }
 
-        private int place(long spread) {
-            return (int) (spread >>> 16) & (places.length - 1);
+        private int position(long spread) {
+            return (int) (spread >>> 16) & (fingerprints.length - 1);
         }
 
-        /** Not 0, which is nobody's. */
-        private static short mark(long spread) {
+        /** Returns a non-zero fingerprint, since zero marks an empty entry. */
+        private static short fingerprint(long spread) {
             return (short) ((spread >>> 48) | 1);
         }
     }
 
-    /** What is held for a key, which counts as a use. */
+    /** Returns a key's cell and counts a use, or returns null if it is not cached. */
     public @Nullable Cell get(Key key) {
         int row = index.find(key);
         if (row == Slabs.NONE) {
             return null;
         }
-        rows.use(row);
+        rows.recordUse(row);
         return records.cell(rows.record(row));
     }
 
-    /** Holds a cell, or nothing, in place of what was held for its key. */
+    /** Caches a cell. The key's previous cell is removed even if the new one is too large to cache. */
     public void put(Key key, Cell cell) {
-        int former = index.find(key);
+        int previous = index.find(key);
         int hash = key.hashCode();
-        if (former == Slabs.NONE) {
+        if (previous == Slabs.NONE) {
             int row = add(key, cell, ghosts.remove(RowCacheIndex.spread(hash)), 0);
             if (row != Slabs.NONE) {
                 index.add(row, hash);
             }
-        } else if (!rows.overwrite(former, key, cell)) {
-            int row = add(key, cell, rows.has(former, Rows.IN_MAIN), Rows.PROMOTED);
+        } else if (!rows.overwrite(previous, key, cell)) {
+            int row = add(key, cell, rows.hasFlag(previous, Rows.IN_MAIN), Rows.PROMOTED);
             if (row == Slabs.NONE) {
-                index.remove(former, hash);
+                index.remove(previous, hash);
             } else {
-                index.replace(former, row, hash);
+                index.replace(previous, row, hash);
             }
         }
-        makeRoom();
+        evictToFit();
     }
 
     private int add(Key key, Cell cell, boolean inMain, int flags) {
-        long largest = (long) (maxBytes * SMALL_SHARE);
+        long largest = (long) (maxBytes * SMALL_QUEUE_SHARE);
         return inMain ? main.add(key, cell, flags | Rows.IN_MAIN, largest) : small.add(key, cell, flags, largest);
     }
 
-    private void makeRoom() {
-        int rounds = 0;
+    private void evictToFit() {
+        int reinsertions = 0;
         while (bytes() > maxBytes) {
-            boolean fromSmall = small.bytes() > maxBytes * SMALL_SHARE || main.bytes() == 0;
+            boolean fromSmall = small.bytes() > maxBytes * SMALL_QUEUE_SHARE || main.bytes() == 0;
             Rows.Queue queue = fromSmall ? small : main;
             int oldest = queue.first();
             int hash = rows.hash(oldest);
-            if (rows.uses(oldest) > 0 && rounds < MAX_ROUNDS && index.has(oldest, hash)) {
-                rounds++;
-                int again = main.addCopy(oldest, Rows.IN_MAIN);
+            if (rows.uses(oldest) > 0 && reinsertions < MAX_REINSERTIONS && index.contains(oldest, hash)) {
+                reinsertions++;
+                int reinserted = main.addCopy(oldest, Rows.IN_MAIN);
                 // A saturated counter keeps one use on promotion: with none, a bounded cache could evict the hot value.
                 int uses = rows.uses(oldest);
-                rows.setUses(again, fromSmall ? uses / Uses.MAX_USES : uses - 1, true);
-                index.replace(oldest, again, hash);
+                rows.setUses(reinserted, fromSmall ? uses / AccessCounters.MAX_USES : uses - 1, true);
+                index.replace(oldest, reinserted, hash);
             } else if (index.remove(oldest, hash) && fromSmall) {
-                remember(hash);
+                addGhost(hash);
             }
             queue.removeFirst();
         }
     }
 
-    private void remember(int hash) {
+    private void addGhost(int hash) {
         if (index.size() > ghosts.size()) {
             ghosts = new Ghosts(2 * ghosts.size());
         }
@@ -145,19 +146,23 @@ public final class RowCache {
     }
 
     /**
-     * Adds the values of a cache that have been used, as far as they are in one part of the index.
+     * Adds a cache's used values in one index segment to {@code found}.
      *
-     * @param from where the part begins: 0 at first, then what the call before returned
-     * @return where the next part begins, 0 when there is none
+     * @param from 0 for the first segment, then the result of the previous call
+     * @return the cursor of the next segment, or 0 at the end
      */
     public long findUsed(
-            long from, String cache, long upToTimestamp, BiPredicate<Key, Cell> isCleared, List<Uses.Used> found) {
-        return index.showSegment(from, row -> {
+            long from,
+            String cache,
+            long upToTimestamp,
+            BiPredicate<Key, Cell> isCleared,
+            List<AccessCounters.AccessCount> found) {
+        return index.visitSegment(from, row -> {
             if (rows.uses(row) > 0 && records.isValue(rows.record(row), cache, upToTimestamp)) {
                 Key key = records.key(rows.record(row));
                 Cell cell = records.cell(rows.record(row));
                 if (Cell.isGhost(cell) || isCleared.test(key, cell)) {
-                    // So that the next search passes it by.
+                    // Reset the count so that the next search skips this row.
                     rows.setUses(row, 0, true);
                 } else {
                     found.add(used(key, row));
@@ -166,17 +171,17 @@ public final class RowCache {
         });
     }
 
-    /** Returns the uses of a key's cell, and counts none. */
-    public Uses.Used uses(Key key) {
+    /** Returns a key's use count without incrementing it. */
+    public AccessCounters.AccessCount uses(Key key) {
         int row = index.find(key);
-        return row == Slabs.NONE ? Uses.Used.never(key) : used(key, row);
+        return row == Slabs.NONE ? AccessCounters.AccessCount.never(key) : used(key, row);
     }
 
-    private Uses.Used used(Key key, int row) {
-        return new Uses.Used(key, rows.uses(row), rows.has(row, Rows.PROMOTED));
+    private AccessCounters.AccessCount used(Key key, int row) {
+        return new AccessCounters.AccessCount(key, rows.uses(row), rows.hasFlag(row, Rows.PROMOTED));
     }
 
-    public void setUses(Uses.Used used) {
+    public void setUses(AccessCounters.AccessCount used) {
         int row = index.find(used.key());
         if (row != Slabs.NONE) {
             rows.setUses(row, used.uses(), used.isPromoted());
@@ -184,27 +189,27 @@ public final class RowCache {
     }
 
     /**
-     * Has the processor's cache take in what these keys are going to need. A loop for each step of the way: within a loop no miss has to
-     * wait for another.
+     * Prefetches the index entries and rows of these keys into the CPU cache. Each level of indirection has its own
+     * loop, so that cache misses overlap.
      *
-     * @param absent is shown most of the keys that are not held
+     * @param absent receives most of the keys that are not cached
      */
-    public void expect(List<Key> keys, Consumer<Key> absent) {
+    public void prefetch(List<Key> keys, Consumer<Key> absent) {
         int[] guessed = index.guess(keys);
-        touched += rows.touch(guessed);
-        for (int place = 0; place < guessed.length; place++) {
-            if (guessed[place] == Slabs.NONE) {
-                absent.accept(keys.get(place));
+        prefetchSink += rows.prefetch(guessed);
+        for (int position = 0; position < guessed.length; position++) {
+            if (guessed[position] == Slabs.NONE) {
+                absent.accept(keys.get(position));
             }
         }
     }
 
-    /** Of memory, about, what is in the queues for keys that have another record by now included. */
+    /** Returns the approximate memory size, including superseded rows that are still queued. */
     long bytes() {
         return small.bytes() + main.bytes();
     }
 
-    /** How many cells are held. */
+    /** Returns the number of cached cells. */
     int size() {
         return index.size();
     }

@@ -6,39 +6,39 @@ import java.util.List;
 import java.util.function.IntConsumer;
 
 /**
- * Index of records by their keys: extendible hashing (Fagin, Nievergelt, Pippenger, Strong 1979), so that no growth ever takes more than the
- * splitting of one segment. A segment is a table of buckets of eight; a record is in the emptier of two buckets at the time it came. Eight
- * tags of one byte are compared at once, so a look-up nearly always sees no record but its own.
+ * Maps keys to row addresses by extendible hashing (Fagin, Nievergelt, Pippenger, Strong 1979), so that growth rehashes
+ * only one segment at a time. A segment consists of eight-entry buckets, and a record goes into the emptier of two. A
+ * bucket's eight one-byte tags are compared in parallel, so a lookup rarely reads a non-matching record.
  */
 final class RowCacheIndex {
 
     private static final int BUCKETS = 256;
-    private static final int IN_BUCKET = 8;
+    private static final int BUCKET_SIZE = 8;
 
-    /** So many doublings of the directory at most: some 600 million records. */
-    private static final int DEEPEST = 19;
+    /** Maximum directory depth, enough for about 600 million records. */
+    private static final int MAX_DEPTH = 19;
 
     private static final long ONES = 0x0101010101010101L;
-    private static final long TOPS = 0x8080808080808080L;
+    private static final long HIGH_BITS = 0x8080808080808080L;
 
     private final Keys records;
     private Segment[] directory = {new Segment(0)};
     private int depth;
     private int size;
 
-    /** What was touched: else the compiler would see that it is not needed. */
-    long touched;
+    /** Accumulates prefetch results, so that the JIT compiler cannot eliminate the loads. */
+    long prefetchSink;
 
-    /** Keys of the records, which are known by their addresses. */
+    /** Gives access to a record's key by the record's address. */
     interface Keys {
 
-        boolean isOf(int record, Key key);
+        boolean hasKey(int record, Key key);
 
         /** Returns the {@link Key#hashCode} of a record's key. */
         int hash(int record);
 
-        /** Returns something that depends on a record's key, so that the processor has it. */
-        default int touchKey(int record) {
+        /** Prefetches a record's key into the CPU cache. The result has no meaning. */
+        default int prefetchKey(int record) {
             return 0;
         }
     }
@@ -48,34 +48,34 @@ final class RowCacheIndex {
     }
 
     private static final class Segment {
-        /** So many of a hash's first bits are the same for all records in here. */
+        /** Number of leading hash bits that all records in this segment share. */
         final int depth;
 
-        /** A byte for each place, 0 for an empty one. */
+        /** One tag byte per entry, or 0 if the entry is empty. */
         final long[] tags = new long[BUCKETS];
 
-        final int[] places = new int[BUCKETS * IN_BUCKET];
+        final int[] addresses = new int[BUCKETS * BUCKET_SIZE];
         int size;
 
         Segment(int depth) {
             this.depth = depth;
         }
 
-        /** A place in a bucket that holds this very record; -1 when none does. */
-        int placeOf(int record, int bucket) {
-            for (int place = bucket * IN_BUCKET; place < (bucket + 1) * IN_BUCKET; place++) {
-                if (places[place] == record) {
-                    return place;
+        /** Returns the position of a record in the given bucket, or -1 if it is absent. */
+        int positionOf(int record, int bucket) {
+            for (int position = bucket * BUCKET_SIZE; position < (bucket + 1) * BUCKET_SIZE; position++) {
+                if (addresses[position] == record) {
+                    return position;
                 }
             }
             return -1;
         }
 
-        void set(int place, int tag, int record) {
-            int bucket = place / IN_BUCKET;
-            int shift = place % IN_BUCKET * Byte.SIZE;
+        void set(int position, int tag, int record) {
+            int bucket = position / BUCKET_SIZE;
+            int shift = position % BUCKET_SIZE * Byte.SIZE;
             tags[bucket] = (tags[bucket] & ~(0xFFL << shift)) | ((long) tag << shift);
-            places[place] = record;
+            addresses[position] = record;
         }
     }
 
@@ -89,7 +89,7 @@ final class RowCacheIndex {
         return size;
     }
 
-    /** How often the directory has been doubled. */
+    /** Returns how many times the directory has doubled. */
     int depth() {
         return depth;
     }
@@ -105,8 +105,8 @@ final class RowCacheIndex {
 
     private int find(Segment segment, int bucket, int tag, Key key) {
         for (long equal = zeros(segment.tags[bucket] ^ tag * ONES); equal != 0; equal &= equal - 1) {
-            int record = segment.places[bucket * IN_BUCKET + (Long.numberOfTrailingZeros(equal) >>> 3)];
-            if (record != Slabs.NONE && records.isOf(record, key)) {
+            int record = segment.addresses[bucket * BUCKET_SIZE + (Long.numberOfTrailingZeros(equal) >>> 3)];
+            if (record != Slabs.NONE && records.hasKey(record, key)) {
                 return record;
             }
         }
@@ -114,8 +114,8 @@ final class RowCacheIndex {
     }
 
     /**
-     * Returns the record that is most likely each key's, or {@link Slabs#NONE}; none is looked at. The loop that waits for memory does nothing else, so that the processor has
-     * many of its rounds under way.
+     * Returns the likely record of each key, or {@link Slabs#NONE}, by comparing tags only. The prefetch loop does
+     * nothing else, so that the CPU overlaps its cache misses.
      */
     int[] guess(List<Key> keys) {
         long[] spreads = new long[keys.size()];
@@ -129,10 +129,10 @@ final class RowCacheIndex {
             int other = otherBucket(spread);
             sum += segment.tags[one]
                     + segment.tags[other]
-                    + segment.places[one * IN_BUCKET]
-                    + segment.places[other * IN_BUCKET];
+                    + segment.addresses[one * BUCKET_SIZE]
+                    + segment.addresses[other * BUCKET_SIZE];
         }
-        touched += sum;
+        prefetchSink += sum;
         int[] guessed = new int[spreads.length];
         for (int i = 0; i < spreads.length; i++) {
             guessed[i] = guess(spreads[i]);
@@ -145,32 +145,34 @@ final class RowCacheIndex {
         long tags = tag(spread) * ONES;
         int bucket = zeros(segment.tags[bucket(spread)] ^ tags) != 0 ? bucket(spread) : otherBucket(spread);
         long equal = zeros(segment.tags[bucket] ^ tags);
-        return equal == 0 ? Slabs.NONE : segment.places[bucket * IN_BUCKET + (Long.numberOfTrailingZeros(equal) >>> 3)];
+        return equal == 0
+                ? Slabs.NONE
+                : segment.addresses[bucket * BUCKET_SIZE + (Long.numberOfTrailingZeros(equal) >>> 3)];
     }
 
     /**
-     * Adds a record of a key that has none. Whose buckets are full and whose segment is not takes the place of another: their hashes are
-     * alike, which somebody may have seen to.
+     * Adds the record of an absent key. If both buckets are full although the segment is mostly empty, it replaces a
+     * colliding record, so that hash flooding cannot grow the index.
      */
     void add(int record, int hash) {
         long spread = spread(hash);
         Segment segment = segment(spread);
-        int place = emptyPlace(segment, spread);
-        while (place < 0 && segment.size >= BUCKETS * IN_BUCKET / 2 && segment.depth < DEEPEST) {
+        int position = freePosition(segment, spread);
+        while (position < 0 && segment.size >= BUCKETS * BUCKET_SIZE / 2 && segment.depth < MAX_DEPTH) {
             split(segment, spread);
             segment = segment(spread);
-            place = emptyPlace(segment, spread);
+            position = freePosition(segment, spread);
         }
-        if (place < 0) {
-            place = bucket(spread) * IN_BUCKET;
+        if (position < 0) {
+            position = bucket(spread) * BUCKET_SIZE;
         } else {
             segment.size++;
             size++;
         }
-        segment.set(place, tag(spread), record);
+        segment.set(position, tag(spread), record);
     }
 
-    private static int emptyPlace(Segment segment, long spread) {
+    private static int freePosition(Segment segment, long spread) {
         int one = bucket(spread);
         int other = otherBucket(spread);
         long emptyInOne = zeros(segment.tags[one]);
@@ -179,8 +181,8 @@ final class RowCacheIndex {
             return -1;
         }
         return Long.bitCount(emptyInOne) >= Long.bitCount(emptyInOther)
-                ? one * IN_BUCKET + (Long.numberOfTrailingZeros(emptyInOne) >>> 3)
-                : other * IN_BUCKET + (Long.numberOfTrailingZeros(emptyInOther) >>> 3);
+                ? one * BUCKET_SIZE + (Long.numberOfTrailingZeros(emptyInOne) >>> 3)
+                : other * BUCKET_SIZE + (Long.numberOfTrailingZeros(emptyInOther) >>> 3);
     }
 
     private void split(Segment segment, long spread) {
@@ -192,18 +194,18 @@ final class RowCacheIndex {
             directory = doubled;
             depth++;
         }
-        for (int record : segment.places) {
-            touched += record == Slabs.NONE ? 0 : records.touchKey(record);
+        for (int record : segment.addresses) {
+            prefetchSink += record == Slabs.NONE ? 0 : records.prefetchKey(record);
         }
         Segment zeros = new Segment(segment.depth + 1);
         Segment ones = new Segment(segment.depth + 1);
-        for (int place = 0; place < segment.places.length; place++) {
-            int record = segment.places[place];
+        for (int position = 0; position < segment.addresses.length; position++) {
+            int record = segment.addresses[position];
             if (record != Slabs.NONE) {
-                long its = spread(records.hash(record));
-                Segment half = (its << segment.depth) < 0 ? ones : zeros;
-                // In the same place of its half, where there is room for sure.
-                half.set(place, tag(its), record);
+                long recordSpread = spread(records.hash(record));
+                Segment half = (recordSpread << segment.depth) < 0 ? ones : zeros;
+                // The same position is certain to be free in the new segment.
+                half.set(position, tag(recordSpread), record);
                 half.size++;
             }
         }
@@ -213,57 +215,57 @@ final class RowCacheIndex {
         Arrays.fill(directory, first + (1 << (shared - 1)), first + (1 << shared), ones);
     }
 
-    /** Puts another record of the same key in the place of one that is in here. */
-    void replace(int former, int record, int hash) {
+    /** Replaces an indexed record with another record of the same key. */
+    void replace(int previous, int record, int hash) {
         long spread = spread(hash);
         Segment segment = segment(spread);
-        segment.places[place(segment, former, spread)] = record;
+        segment.addresses[position(segment, previous, spread)] = record;
     }
 
-    /** False when it is not in here: another has taken its place. */
+    /** Removes a record. Returns false if it has already been replaced. */
     boolean remove(int record, int hash) {
         long spread = spread(hash);
         Segment segment = segment(spread);
-        int place = place(segment, record, spread);
-        if (place < 0) {
+        int position = position(segment, record, spread);
+        if (position < 0) {
             return false;
         }
-        segment.set(place, 0, Slabs.NONE);
+        segment.set(position, 0, Slabs.NONE);
         segment.size--;
         size--;
         return true;
     }
 
     /**
-     * Shows all records of one segment.
+     * Visits all records of one segment.
      *
-     * @param spread the first spread hash that is asked for, unsigned
-     * @return the first one of the next segment; 0 when there is none
+     * @param spread an unsigned spread hash that selects the segment
+     * @return the first spread hash of the next segment, or 0 at the end
      */
-    long showSegment(long spread, IntConsumer viewer) {
+    long visitSegment(long spread, IntConsumer visitor) {
         Segment segment = segment(spread);
-        for (int record : segment.places) {
+        for (int record : segment.addresses) {
             if (record != Slabs.NONE) {
-                viewer.accept(record);
+                visitor.accept(record);
             }
         }
         int shift = Long.SIZE - segment.depth;
         return segment.depth == 0 ? 0 : ((spread >>> shift) + 1) << shift;
     }
 
-    boolean has(int record, int hash) {
+    boolean contains(int record, int hash) {
         long spread = spread(hash);
-        return place(segment(spread), record, spread) >= 0;
+        return position(segment(spread), record, spread) >= 0;
     }
 
-    private static int place(Segment segment, int record, long spread) {
-        int place = segment.placeOf(record, bucket(spread));
-        return place >= 0 ? place : segment.placeOf(record, otherBucket(spread));
+    private static int position(Segment segment, int record, long spread) {
+        int position = segment.positionOf(record, bucket(spread));
+        return position >= 0 ? position : segment.positionOf(record, otherBucket(spread));
     }
 
-    /** The highest bit of each byte that is zero. */
+    /** Returns a mask with the high bit set in each byte that is zero. */
     private static long zeros(long bytes) {
-        return ~(((bytes & ~TOPS) + ~TOPS) | bytes | ~TOPS);
+        return ~(((bytes & ~HIGH_BITS) + ~HIGH_BITS) | bytes | ~HIGH_BITS);
     }
 
     private Segment segment(long spread) {
@@ -278,7 +280,7 @@ final class RowCacheIndex {
         return (int) (spread >>> 8) & (BUCKETS - 1);
     }
 
-    /** 1 to 255. */
+    /** Returns the tag of a hash, from 1 to 255. */
     private static int tag(long spread) {
         return Math.max(1, (int) (spread >>> 16) & 0xFF);
     }

@@ -1,6 +1,6 @@
 package io.murmur.storage.rowcache;
 
-import io.murmur.cluster.Uses;
+import io.murmur.cluster.AccessCounters;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.storage.cell.PackedCells;
@@ -9,68 +9,68 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Records of a {@link RowCache} ({@link PackedCells}), each with its uses, known by their addresses in {@link Slabs}. A record that is too long for a row stays on the heap, and
- * its row keeps its place in the queue. On the shard's thread.
+ * Stores the {@link PackedCells} records of a {@link RowCache} and their use counts as rows in {@link Slabs}. A record
+ * too large for a row stays on the heap, with a placeholder row in the queue. Confined to the shard's thread.
  */
 final class Rows implements RowCacheIndex.Keys {
 
     /** Flag of a row that is in the main queue. */
     static final int IN_MAIN = 1 << 3;
 
-    /** Flag of a row that is {@linkplain Uses.Used#isPromoted promoted}. */
+    /** Flag of a row that is {@linkplain AccessCounters.AccessCount#isPromoted promoted}. */
     static final int PROMOTED = 1 << 4;
 
     private static final int USES_MASK = 7;
     private static final int ON_HEAP = 1 << 5;
 
-    /** Of a row in the index, about. */
+    /** Approximate index overhead per row. */
     private static final int INDEX_BYTES = 8;
 
-    /** Of an entry in {@link #onHeap}, about. */
+    /** Approximate overhead per entry of {@link #onHeap}. */
     private static final int ENTRY_BYTES = 56;
 
     private final PackedCells records;
     private final Slabs slabs = new Slabs();
     private final Map<Integer, Object> onHeap = new HashMap<>();
 
-    /** The record that is being read or written. */
-    private final byte[] copy = new byte[Slabs.MAX_CONTENT_BYTES];
+    /** Buffer for the record being read or written. */
+    private final byte[] buffer = new byte[Slabs.MAX_CONTENT_BYTES];
 
-    /** Whose record that is: a row is read once to be found and to be answered with. */
-    private int copied = Slabs.NONE;
+    /** The row currently in the buffer, so that matching its key and decoding it need only one copy. */
+    private int bufferedRow = Slabs.NONE;
 
     Rows(PackedCells records) {
         this.records = records;
     }
 
-    /** Rows in the order in which they came, those included whose key has another row by now. */
+    /** A FIFO queue of rows, including superseded ones. */
     final class Queue {
 
         private final Slabs.Fifo fifo = slabs.new Fifo();
         private long bytes;
 
-        /** Returns a new last row; {@link Slabs#NONE} when it would take more than so many bytes. */
+        /** Appends a row and returns its address, or {@link Slabs#NONE} if it would exceed {@code maxBytes}. */
         int add(Key key, Cell cell, int flags, long maxBytes) {
             int length = PackedCells.packedLength(key, cell);
-            if (length >= 0 && length <= copy.length && pack(key, cell)) {
-                return INDEX_BYTES + Slabs.bytesFor(length) > maxBytes ? Slabs.NONE : add(copy, length, flags);
+            if (length >= 0 && length <= buffer.length && pack(key, cell)) {
+                return INDEX_BYTES + Slabs.bytesFor(length) > maxBytes ? Slabs.NONE : add(buffer, length, flags);
             }
             Object record = records.of(key, cell);
             return weightOnHeap(record) > maxBytes ? Slabs.NONE : add(record, 0, flags | ON_HEAP);
         }
 
-        /** Returns a new last row with the record of another row. */
+        /** Appends a copy of a row and returns its address. */
         int addCopy(int row, int flags) {
-            return add(record(row), slabs.room(row), flags | (slabs.flags(row) & ON_HEAP));
+            return add(record(row), slabs.capacity(row), flags | (slabs.flags(row) & ON_HEAP));
         }
 
         private int add(Object record, int length, int flags) {
             int row = fifo.add(length, flags);
-            if (has(row, ON_HEAP)) {
+            if (hasFlag(row, ON_HEAP)) {
                 onHeap.put(row, record);
             } else {
-                slabs.write(row, copy);
-                copied = row;
+                slabs.write(row, buffer);
+                bufferedRow = row;
             }
             bytes += weight(row);
             return row;
@@ -83,7 +83,7 @@ final class Rows implements RowCacheIndex.Keys {
         void removeFirst() {
             int row = first();
             bytes -= weight(row);
-            if (has(row, ON_HEAP)) {
+            if (hasFlag(row, ON_HEAP)) {
                 onHeap.remove(row);
             }
             fifo.removeFirst();
@@ -95,7 +95,7 @@ final class Rows implements RowCacheIndex.Keys {
     }
 
     private long weight(int row) {
-        return has(row, ON_HEAP) ? weightOnHeap(record(row)) : INDEX_BYTES + slabs.bytes(row);
+        return hasFlag(row, ON_HEAP) ? weightOnHeap(record(row)) : INDEX_BYTES + slabs.bytes(row);
     }
 
     private static long weightOnHeap(Object record) {
@@ -103,65 +103,65 @@ final class Rows implements RowCacheIndex.Keys {
     }
 
     private boolean pack(Key key, Cell cell) {
-        copied = Slabs.NONE;
-        return records.pack(copy, key, cell);
+        bufferedRow = Slabs.NONE;
+        return records.pack(buffer, key, cell);
     }
 
-    /** Returns a row's record, which holds until another row is read or written. */
+    /** Returns a row's record, which is valid until another row is read or written. */
     Object record(int row) {
-        if (has(row, ON_HEAP)) {
+        if (hasFlag(row, ON_HEAP)) {
             return Objects.requireNonNull(onHeap.get(row));
         }
-        if (copied != row) {
-            slabs.read(row, copy);
-            copied = row;
+        if (bufferedRow != row) {
+            slabs.read(row, buffer);
+            bufferedRow = row;
         }
-        return copy;
+        return buffer;
     }
 
-    /** Returns something that depends on short rows, so that the processor has them; see {@link Slabs#touch}. */
-    int touch(int[] rows) {
-        return slabs.touch(rows);
+    /** Prefetches rows into the CPU cache. See {@link Slabs#prefetch}. */
+    int prefetch(int[] rows) {
+        return slabs.prefetch(rows);
     }
 
     @Override
-    public int touchKey(int row) {
-        return slabs.touchHead(row);
+    public int prefetchKey(int row) {
+        return slabs.prefetchHead(row);
     }
 
-    /** Writes another cell of its key over a row, when it has just about the right length. */
+    /** Overwrites a row in place if the key's new cell has a similar length, and returns whether it did. */
     boolean overwrite(int row, Key key, Cell cell) {
-        if (has(row, ON_HEAP) || !PackedCells.fits(PackedCells.packedLength(key, cell), slabs.room(row))) {
+        if (hasFlag(row, ON_HEAP) || !PackedCells.fits(PackedCells.packedLength(key, cell), slabs.capacity(row))) {
             return false;
         }
-        // A value that is written anew, to outlive an eviction, has not been used by that.
+        // Renewing an unchanged value so that it survives eviction does not count as a use.
         int uses = PackedCells.hasValue((byte[]) record(row), cell) ? 0 : uses(row);
         if (!pack(key, cell)) {
             return false;
         }
-        slabs.write(row, copy);
+        slabs.write(row, buffer);
         setUses(row, uses, true);
         return true;
     }
 
     @Override
-    public boolean isOf(int row, Key key) {
-        return records.isOf(record(row), key);
+    public boolean hasKey(int row, Key key) {
+        return records.hasKey(record(row), key);
     }
 
     @Override
     public int hash(int row) {
-        if (has(row, ON_HEAP)) {
+        if (hasFlag(row, ON_HEAP)) {
             return records.hash(record(row));
         }
-        // Without the value, most of which the processor then need not fetch.
-        copied = Slabs.NONE;
-        slabs.read(row, copy, PackedCells.BODY_AT);
-        slabs.read(row, copy, PackedCells.keyEnd(copy));
-        return records.hash(copy);
+        // Copy only the header and the key, so that the CPU need not fetch the value.
+        bufferedRow = Slabs.NONE;
+        slabs.read(row, buffer, PackedCells.BODY_AT);
+        slabs.read(row, buffer, PackedCells.keyEnd(buffer));
+        return records.hash(buffer);
     }
 
-    boolean has(int row, int flag) {
+    boolean hasFlag(int row, int flag) {
         return (slabs.flags(row) & flag) != 0;
     }
 
@@ -169,9 +169,9 @@ final class Rows implements RowCacheIndex.Keys {
         return slabs.flags(row) & USES_MASK;
     }
 
-    /** Counts a use, up to {@link Uses#MAX_USES}. */
-    void use(int row) {
-        if (uses(row) < Uses.MAX_USES) {
+    /** Counts a use, up to {@link AccessCounters#MAX_USES}. */
+    void recordUse(int row) {
+        if (uses(row) < AccessCounters.MAX_USES) {
             slabs.setFlags(row, slabs.flags(row) + 1);
         }
     }

@@ -7,22 +7,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Memory outside the heap for the rows of a {@link RowCache}, in queues: rows lie one behind the other in slabs, and a slab is used again when all its rows have left. So
- * a row has no object header and no pointer in a queue, and the garbage collector neither copies it nor keeps a reserve for it. On the shard's thread.
+ * Allocates off-heap FIFO queues for the rows of a {@link RowCache}. Rows are contiguous within a slab, which is reused
+ * once all its rows are removed. A row thus needs no object header or queue pointer, and adds no garbage collection
+ * cost. Confined to the shard's thread.
  *
- * <p>A row is known by its address, which is never {@link #NONE}. It is two bytes, for its length and for six flags of its user, and its content.
+ * <p>A row is identified by its address, which is never {@link #NONE}. It consists of a two-byte header, with the
+ * length and six caller-defined flags, and the content.
  */
 final class Slabs {
 
-    /** Address of no row. */
+    /** The null address. */
     static final int NONE = 0;
 
-    /** Of all rows together: addresses reach 16 GiB, and the end of each slab lies idle. */
+    /** Maximum total size of all rows. Addresses cover 16 GiB, but the end of each slab is unused. */
     static final long MAX_BYTES = 14L << 30;
 
     private static final int HEADER_BYTES = 2;
 
-    /** Rows begin at multiples of this. */
+    /** Alignment of rows. */
     private static final int UNIT_BYTES = 4;
 
     private static final int CACHE_LINE_BYTES = 64;
@@ -31,43 +33,43 @@ final class Slabs {
     private static final int OFFSET_BITS = 14;
     private static final int SLAB_BYTES = UNIT_BYTES << OFFSET_BITS;
 
-    /** Of one row. */
+    /** Maximum content size of one row. */
     static final int MAX_CONTENT_BYTES = (Character.MAX_VALUE >>> FLAG_BITS) * UNIT_BYTES - HEADER_BYTES;
 
-    /** By number; the first is empty, so that no address is 0. The position of each is the end of its rows. */
+    /** Slabs by number. Slab 0 is empty, so that no address is 0. Each buffer's position marks the end of its rows. */
     private final List<ByteBuffer> slabs = new ArrayList<>(List.of(ByteBuffer.allocate(0)));
 
     private final ArrayDeque<Integer> free = new ArrayDeque<>();
 
-    /** Rows in the order in which they came. */
+    /** A queue of rows in insertion order. */
     final class Fifo {
 
-        private final ArrayDeque<Integer> numbers = new ArrayDeque<>();
+        private final ArrayDeque<Integer> slabNumbers = new ArrayDeque<>();
         private int firstOffset;
 
-        /** Returns the address of a new last row, with room for at least so many bytes. */
+        /** Appends a row with a capacity of at least {@code contentBytes}, and returns its address. */
         int add(int contentBytes, int flags) {
             int bytes = bytesFor(contentBytes);
-            if (numbers.isEmpty() || slabs.get(numbers.getLast()).remaining() < bytes) {
-                numbers.addLast(emptySlab());
+            if (slabNumbers.isEmpty() || slabs.get(slabNumbers.getLast()).remaining() < bytes) {
+                slabNumbers.addLast(emptySlab());
             }
-            ByteBuffer slab = slabs.get(numbers.getLast());
+            ByteBuffer slab = slabs.get(slabNumbers.getLast());
             int offset = slab.position();
             slab.putChar(offset, (char) ((bytes / UNIT_BYTES) << FLAG_BITS | flags))
                     .position(offset + bytes);
-            return address(numbers.getLast(), offset);
+            return address(slabNumbers.getLast(), offset);
         }
 
         /** Returns the address of the first row; there must be one. */
         int first() {
-            return address(numbers.getFirst(), firstOffset);
+            return address(slabNumbers.getFirst(), firstOffset);
         }
 
-        /** Lets go of the first row: its address may become another's. */
+        /** Removes the first row, whose address may then be reused. */
         void removeFirst() {
             firstOffset += bytes(first());
-            if (firstOffset == slabs.get(numbers.getFirst()).position()) {
-                free.addLast(numbers.removeFirst());
+            if (firstOffset == slabs.get(slabNumbers.getFirst()).position()) {
+                free.addLast(slabNumbers.removeFirst());
                 firstOffset = 0;
             }
         }
@@ -83,18 +85,18 @@ final class Slabs {
         return number;
     }
 
-    /** Returns the bytes of a row for such a content. */
+    /** Returns the row size needed for the given content, including header and padding. */
     static int bytesFor(int contentBytes) {
         return Math.ceilDiv(HEADER_BYTES + contentBytes, UNIT_BYTES) * UNIT_BYTES;
     }
 
-    /** Returns the bytes that a row takes. */
+    /** Returns a row's size, including header and padding. */
     int bytes(int row) {
         return (header(row) >>> FLAG_BITS) * UNIT_BYTES;
     }
 
-    /** Returns the bytes that a row has for its content. */
-    int room(int row) {
+    /** Returns a row's content capacity in bytes. */
+    int capacity(int row) {
         return bytes(row) - HEADER_BYTES;
     }
 
@@ -106,15 +108,18 @@ final class Slabs {
         slab(row).putChar(offset(row), (char) ((header(row) & ~FLAG_MASK) | flags));
     }
 
-    /** Returns something that depends on the first bytes of rows, so that the processor has them. Their lengths would have to be waited for. Some may be {@link #NONE}. */
-    int touch(int[] rows) {
+    /**
+     * Prefetches the first three cache lines of each row, since reading its actual length would stall. Skips
+     * {@link #NONE}. The result has no meaning.
+     */
+    int prefetch(int[] rows) {
         int sum = 0;
-        // The slabs' own fields first, which are far apart as well.
+        // Prefetch the buffer objects first, which are also scattered in memory.
         for (int row : rows) {
             sum += slab(row).limit();
         }
         for (int row : rows) {
-            sum += row == NONE ? 0 : touchHead(row);
+            sum += row == NONE ? 0 : prefetchHead(row);
         }
         for (int row : rows) {
             if (row != NONE) {
@@ -126,24 +131,24 @@ final class Slabs {
         return sum;
     }
 
-    /** Returns something that depends on the first byte of a row, so that the processor has it and what is right behind it. */
-    int touchHead(int row) {
+    /** Prefetches the first cache line of a row. The result has no meaning. */
+    int prefetchHead(int row) {
         return slab(row).get(offset(row));
     }
 
-    /** Copies the first bytes of a row's room to the beginning of an array. */
+    /** Copies the first bytes of a row's content to the start of an array. */
     void read(int row, byte[] into, int bytes) {
         slab(row).get(offset(row) + HEADER_BYTES, into, 0, bytes);
     }
 
-    /** Copies all of a row's room to the beginning of an array. */
+    /** Copies a row's whole content to the start of an array. */
     void read(int row, byte[] into) {
-        read(row, into, room(row));
+        read(row, into, capacity(row));
     }
 
-    /** Fills a row's room from the beginning of an array. */
+    /** Fills a row's content from the start of an array. */
     void write(int row, byte[] from) {
-        slab(row).put(offset(row) + HEADER_BYTES, from, 0, room(row));
+        slab(row).put(offset(row) + HEADER_BYTES, from, 0, capacity(row));
     }
 
     /** Returns the bytes of all slabs, used or not. */

@@ -2,27 +2,30 @@ package io.murmur.storage.runtime;
 
 import java.util.concurrent.Semaphore;
 
-/** Count of what is under way in the background, so that closing can wait for its end and nothing begins after it. From any thread. */
+/** Counts running background jobs, so that closing the store can wait for them and prevent new ones. Thread-safe. */
 public final class BackgroundJobs {
 
     private final Semaphore permits = new Semaphore(Integer.MAX_VALUE);
     private volatile boolean closing;
 
-    /** Takes part until {@link #end}; false when the store is closing: then the job must not begin. */
-    public boolean begin() {
+    /**
+     * Registers a job, which must call {@link #finish}. Returns false if the store is closing and the job must not
+     * start.
+     */
+    public boolean tryStart() {
         return !closing && permits.tryAcquire();
     }
 
-    public void end() {
+    public void finish() {
         permits.release();
     }
 
-    /** Long jobs ask now and then, and give up. */
-    public boolean areClosing() {
+    /** Returns whether the store is closing. Long jobs poll this and abort. */
+    public boolean isClosing() {
         return closing;
     }
 
-    /** Returns when the last one has ended. */
+    /** Rejects new jobs, and blocks until all running jobs have finished. */
     public void close() {
         closing = true;
         permits.acquireUninterruptibly(Integer.MAX_VALUE);

@@ -9,7 +9,7 @@ public final class StoreCounters {
     private final LongAdder writes = new LongAdder();
     private final LongAdder logGroups = new LongAdder();
     private final LongAdder logBytes = new LongAdder();
-    private final Durations logSyncs = new Durations();
+    private final DurationHistogram logSyncs = new DurationHistogram();
     private final LongAdder rowCacheHits = new LongAdder();
     private final LongAdder memtableHits = new LongAdder();
     private final LongAdder sstableReads = new LongAdder();
@@ -17,7 +17,7 @@ public final class StoreCounters {
     private final LongAdder flushes = new LongAdder();
     private final LongAdder compactions = new LongAdder();
     private final LongAdder purged = new LongAdder();
-    private final LongAdder refusedWrites = new LongAdder();
+    private final LongAdder rejectedWrites = new LongAdder();
     private final LongAdder tablesScrubbed = new LongAdder();
     private final LongAdder sstableFaults = new LongAdder();
     private final AtomicLong memtableBytes = new AtomicLong();
@@ -31,8 +31,8 @@ public final class StoreCounters {
     }
 
     /** Returns the number of writes that were rejected. */
-    public long refusedWrites() {
-        return refusedWrites.sum();
+    public long rejectedWrites() {
+        return rejectedWrites.sum();
     }
 
     /** Returns the number of reads answered by the row cache. */
@@ -91,7 +91,7 @@ public final class StoreCounters {
     }
 
     /** Returns the durations of the commit log's fsyncs. */
-    public Durations logSyncs() {
+    public DurationHistogram logSyncs() {
         return logSyncs;
     }
 
@@ -119,8 +119,8 @@ public final class StoreCounters {
         writes.increment();
     }
 
-    public void recordRefusedWrite() {
-        refusedWrites.increment();
+    public void recordRejectedWrite() {
+        rejectedWrites.increment();
     }
 
     public void recordRowCacheHit() {
@@ -165,7 +165,7 @@ public final class StoreCounters {
     }
 
     public void recordLogSync(long nanos) {
-        logSyncs.note(nanos);
+        logSyncs.record(nanos);
     }
 
     public void updateLogSegments(int count) {

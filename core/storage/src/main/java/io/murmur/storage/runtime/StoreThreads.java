@@ -6,28 +6,28 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Threads that a store's work runs on; it starts no thread of its own, so that the simulator can run all of it on one. None of these threads may
- * be interrupted while it has work: an interrupt closes the file channel it hits for good.
+ * The executors of a store. The store starts no threads, so that the simulator can run it on one. Never interrupt these
+ * threads while they have work: an interrupt permanently closes the file channel in use.
  *
- * @param log one thread at a time: appends and syncs
- * @param reads of tables, for which somebody waits; several threads do
- * @param background flushes and compactions; several threads do
- * @param shards each shard's own thread
- * @param timers of shard 0, on its thread
+ * @param log runs commit log appends and fsyncs, one at a time
+ * @param reads runs SSTable reads for requests; may have several threads
+ * @param background runs flushes and compactions; may have several threads
+ * @param shards the event loop of each shard
+ * @param timers the timers of shard 0, used on its thread
  */
 public record StoreThreads(Executor log, Executor reads, Executor background, List<Executor> shards, Timers timers) {
 
-    /** Reads run where flushes and compactions do. */
+    /** Uses the background executor for SSTable reads as well. */
     public StoreThreads(Executor log, Executor background, List<Executor> shards, Timers timers) {
         this(log, background, background, shards, timers);
     }
 
-    /** Runs a task on a shard's thread. When that has ended, as it has when a node stops, nobody is left to be told. */
-    public void toShard(int shard, Runnable task) {
+    /** Runs a task on a shard's thread, or drops it if that thread has shut down. */
+    public void runOnShard(int shard, Runnable task) {
         try {
             shards.get(shard).execute(task);
         } catch (RejectedExecutionException ignored) {
-            // The process is stopping; what matters is on disk.
+            // The process is stopping, and acknowledged data is on disk.
         }
     }
 }

@@ -3,8 +3,9 @@
  * run it.
  *
  * <ul>
- *   <li>{@code StoreThreads} holds the executors, and {@code BackgroundJobs} counts the jobs that closing must wait for.
- *   <li>{@code StoreCounters} and {@code Durations} hold the metrics.
+ *   <li>{@code StoreThreads} holds the executors, and {@code BackgroundJobs} counts the jobs that closing must wait
+ *       for.
+ *   <li>{@code StoreCounters} and {@code DurationHistogram} hold the metrics.
  * </ul>
  */
 @NullMarked

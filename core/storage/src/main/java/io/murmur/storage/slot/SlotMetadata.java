@@ -4,7 +4,7 @@ import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.model.Slots;
-import io.murmur.storage.file.CheckedFile;
+import io.murmur.storage.file.ChecksummedFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -18,67 +18,67 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Metadata of each slot that must outlive restarts: its purge boundary (invariant 5), and whether a damaged file has taken cells of it that
- * are not yet rebuilt (invariant 8). One {@link CheckedFile}:
+ * Persists each slot's purge boundary (invariant 5), and whether the slot has lost data and awaits a rebuild (invariant
+ * 8). The body of its {@link ChecksummedFile} is, in bytes:
  *
  * <pre>
- *   runs of slots that are alike, up to the last: slots 4, purge boundary 8, whether damaged 1
- *           | losses 4 | each loss: first slot 4, last slot 4, what was found (modified UTF-8)
+ *   for each run of equal slots: slot count 4, purge boundary 8, damaged flag 1
+ *   loss count 4
+ *   for each loss: first slot 4, last slot 4, description (modified UTF-8)
  * </pre>
  *
- * <p>A change is asked for, then written; several that were asked for meanwhile are written together. Only damage counts at once, since to
- * refuse too early does no harm. Safe from any thread; {@link #write} blocks.
+ * <p>Changes are batched, and take effect once written. Only damage takes effect immediately, since rejecting requests
+ * early is safe. Thread-safe. {@link #write} performs blocking I/O.
  */
 public final class SlotMetadata {
 
     private static final String NAME = "slots/slotMetadata";
     private static final long MAGIC = 0x4D75_726D_536C_6F31L;
-    private static final String REMEDY =
-            ", so it is not known which deletions have been forgotten and what is still to be rebuilt;" + " restore "
-                    + NAME + " from a copy, or start this node with an empty data folder";
+    private static final String REMEDY = ", so the purge boundaries and pending rebuilds are unknown;" + " restore "
+            + NAME + " from a copy, or start this node with an empty data directory";
 
-    /** Its lock is held by who writes it; taken before that of {@code this}. */
-    private final CheckedFile file;
+    /** Also the lock for writing. Acquire it before the lock on {@code this}. */
+    private final ChecksummedFile file;
 
-    /** As asked for, and as the file has it. */
+    /** The requested boundaries, which may not be durable yet. */
     private final long[] purgeBoundaries = new long[Slots.COUNT];
 
     private final long[] durablePurgeBoundaries = new long[Slots.COUNT];
     private final BitSet damaged = new BitSet();
-    /** Damaged since somebody may have begun to rebuild them, if only their neighbours: that rebuilding is not the last. */
+    /** Slots damaged after a rebuild of them or their neighbours may have started. They need another rebuild. */
     private final BitSet damagedAgain = new BitSet();
 
-    /** Of how many damaged tables that still count these slots are, or of whose leaving their shard has not been told. */
-    private final int[] leaving = new int[Slots.COUNT];
+    /** Per slot, the number of damaged SSTables that are still live, or whose removal the shard has not processed. */
+    private final int[] pendingQuarantines = new int[Slots.COUNT];
 
-    private final AtomicIntegerArray refused = new AtomicIntegerArray(Slots.COUNT);
-    /** Whether any slot has ever been refused: until then no call has to wait for memory to tell it. */
-    private volatile boolean wasAnyRefused;
+    private final AtomicIntegerArray rejected = new AtomicIntegerArray(Slots.COUNT);
+    /** Whether any slot was ever damaged. While false, requests skip the array lookup and its CPU cache miss. */
+    private volatile boolean wasAnyRejected;
 
     private List<Loss> losses = List.of();
     private List<Runnable> whenWritten = new ArrayList<>();
     private long changes;
     private long writtenChanges;
 
-    /** What has damaged some slots. */
-    private record Loss(int firstSlot, int lastSlot, String what) {}
+    /** A data loss in a range of slots, and its cause. */
+    private record Loss(int firstSlot, int lastSlot, String cause) {}
 
     private SlotMetadata(Disk disk, Fatal fatal) {
-        this.file = new CheckedFile(disk, fatal, NAME, "the metadata of the slots");
+        this.file = new ChecksummedFile(disk, fatal, NAME, "the slot metadata file");
     }
 
     /**
-     * Reads it, or begins an empty one.
+     * Reads the metadata file, or creates it.
      *
-     * @param mustExist whether there was one before: then a missing one is not taken for an empty one
-     * @throws IOException also when it is damaged, or missing though there was one
+     * @param mustExist whether the store has been opened before, so that a missing file is an error
+     * @throws IOException if the file is unreadable, damaged or unexpectedly missing
      */
     public static SlotMetadata open(Disk disk, Fatal fatal, boolean mustExist) throws IOException {
         SlotMetadata slotMetadata = new SlotMetadata(disk, fatal);
         if (slotMetadata.file.exists()) {
             slotMetadata.read();
         } else if (mustExist) {
-            throw new IOException("the metadata of the slots is missing" + REMEDY);
+            throw new IOException("the slot metadata file is missing" + REMEDY);
         } else {
             slotMetadata.changes++;
             slotMetadata.write();
@@ -87,7 +87,7 @@ public final class SlotMetadata {
     }
 
     private void read() throws IOException {
-        CheckedFile.Content content = file.read(REMEDY);
+        ChecksummedFile.Content content = file.read(REMEDY);
         if (content.magic() != MAGIC) {
             throw file.damaged(REMEDY);
         }
@@ -103,7 +103,7 @@ public final class SlotMetadata {
                 durablePurgeBoundaries[slot] = purgeBoundary;
                 if (isDamaged) {
                     damaged.set(slot);
-                    refuse(slot);
+                    reject(slot);
                 }
             }
         }
@@ -117,7 +117,7 @@ public final class SlotMetadata {
     private synchronized byte[] body() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
-        // In runs of slots that are alike, since partitions are.
+        // Run-length encoded, since the slots of a partition usually have the same state.
         int end;
         for (int slot = 0; slot < Slots.COUNT; slot = end) {
             end = slot + 1;
@@ -134,27 +134,25 @@ public final class SlotMetadata {
         for (Loss loss : losses) {
             out.writeInt(loss.firstSlot);
             out.writeInt(loss.lastSlot);
-            out.writeUTF(loss.what);
+            out.writeUTF(loss.cause);
         }
         return bytes.toByteArray();
     }
 
     // ---- writing
 
-    /**
-     * Makes durable what was asked for before, and tells who asked. When it throws, nothing has changed, and the next call tries again.
-     */
+    /** Makes all pending changes durable, and runs their callbacks. After an exception, the next call retries them. */
     public void write() throws IOException {
         synchronized (file) {
             byte @Nullable [] body;
             long[] written;
             long upTo;
-            List<Runnable> asked;
+            List<Runnable> callbacks;
             synchronized (this) {
                 body = changes == writtenChanges ? null : body();
                 written = purgeBoundaries.clone();
                 upTo = changes;
-                asked = whenWritten;
+                callbacks = whenWritten;
                 whenWritten = new ArrayList<>();
             }
             if (body != null) {
@@ -162,7 +160,7 @@ public final class SlotMetadata {
                     file.prepare(MAGIC, body);
                 } catch (IOException e) {
                     synchronized (this) {
-                        whenWritten.addAll(0, asked);
+                        whenWritten.addAll(0, callbacks);
                     }
                     throw e;
                 }
@@ -172,94 +170,94 @@ public final class SlotMetadata {
                 System.arraycopy(written, 0, durablePurgeBoundaries, 0, written.length);
                 writtenChanges = upTo;
             }
-            asked.forEach(Runnable::run);
+            callbacks.forEach(Runnable::run);
         }
     }
 
     // ---- purge boundaries
 
-    /** A slot's purge boundary that is durable, and has not been taken back by damage. */
+    /** Returns a slot's durable purge boundary, unless damage has reset it. */
     public synchronized long purgeBoundary(int slot) {
         return Math.min(purgeBoundaries[slot], durablePurgeBoundaries[slot]);
     }
 
-    /** Asks for higher purge boundaries; a damaged slot has none. */
+    /** Requests higher purge boundaries, which take effect at the next {@link #write}. Skips damaged slots. */
     public synchronized void raise(
-            int firstSlot, int lastSlot, IntPredicate wanted, long wallMillis, Runnable durable) {
+            int firstSlot, int lastSlot, IntPredicate slotFilter, long wallMillis, Runnable onDurable) {
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
-            if (wanted.test(slot) && purgeBoundaries[slot] < wallMillis && !damaged.get(slot)) {
+            if (slotFilter.test(slot) && purgeBoundaries[slot] < wallMillis && !damaged.get(slot)) {
                 purgeBoundaries[slot] = wallMillis;
                 changes++;
             }
         }
-        whenWritten.add(durable);
+        whenWritten.add(onDurable);
     }
 
     // ---- damage
 
-    /** Whether the slot is to be refused. */
+    /** Returns whether requests for the slot must be rejected. */
     public boolean isDamaged(int slot) {
-        return wasAnyRefused && refused.get(slot) != 0;
+        return wasAnyRejected && rejected.get(slot) != 0;
     }
 
-    private void refuse(int slot) {
-        wasAnyRefused = true;
-        refused.set(slot, 1);
+    private void reject(int slot) {
+        wasAnyRejected = true;
+        rejected.set(slot, 1);
     }
 
-    /** Counts these slots as damaged at once, and asks for it to be made durable. */
-    public synchronized void lose(int firstSlot, int lastSlot, String what) {
+    /** Marks slots as damaged immediately. The next {@link #write} makes this durable. */
+    public synchronized void markDamaged(int firstSlot, int lastSlot, String cause) {
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
             damagedAgain.set(slot);
             damaged.set(slot);
-            refuse(slot);
-            // Rebuilding brings what the other owners hold, however old.
+            reject(slot);
+            // A rebuild must accept cells of any age from the other replicas.
             purgeBoundaries[slot] = PurgeBoundaries.NONE;
         }
-        List<Loss> more = new ArrayList<>(losses);
-        more.add(new Loss(firstSlot, lastSlot, what));
-        losses = List.copyOf(more);
+        List<Loss> copy = new ArrayList<>(losses);
+        copy.add(new Loss(firstSlot, lastSlot, cause));
+        losses = List.copyOf(copy);
         changes++;
     }
 
     /**
-     * The same for a table that still counts: until it has left, what can be read of it may be taken for held, and no rebuilding of these
-     * slots can be the last.
+     * Like {@link #markDamaged}, for an SSTable that is still live. No rebuild can complete until it is removed,
+     * because its readable cells would be mistaken for safely stored data.
      */
-    public synchronized void loseLeaving(int firstSlot, int lastSlot, String what) {
+    public synchronized void markDamagedByLiveSsTable(int firstSlot, int lastSlot, String cause) {
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
-            leaving[slot]++;
+            pendingQuarantines[slot]++;
         }
-        lose(firstSlot, lastSlot, what);
+        markDamaged(firstSlot, lastSlot, cause);
     }
 
-    /** That table counts no more, and who rebuilds these slots is about to be told. */
-    public synchronized void hasLeft(int firstSlot, int lastSlot, IntPredicate wanted) {
+    /** Records that a damaged SSTable has been removed. The caller then requests a rebuild. */
+    public synchronized void onQuarantined(int firstSlot, int lastSlot, IntPredicate slotFilter) {
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
-            if (wanted.test(slot)) {
-                leaving[slot]--;
+            if (slotFilter.test(slot)) {
+                pendingQuarantines[slot]--;
             }
         }
     }
 
-    /** Nobody has begun to rebuild anything yet, so one rebuilding is enough for all that was lost before. */
-    public synchronized void beginAnew() {
+    /** Records that no rebuild has started yet, so that one rebuild covers all earlier losses. */
+    public synchronized void resetRebuildState() {
         damagedAgain.clear();
     }
 
     /**
-     * Asks for these slots to be whole again, but for those that have been damaged since somebody may have begun to rebuild them.
+     * Marks slots as rebuilt, except those damaged after the rebuild may have started.
      *
-     * @return false while a damaged table of theirs still counts: then nothing is asked for
+     * @return false, without changing anything, if a damaged SSTable of these slots is still live
      */
-    public synchronized boolean mend(int firstSlot, int lastSlot, IntPredicate wanted, Runnable durable) {
+    public synchronized boolean markRebuilt(int firstSlot, int lastSlot, IntPredicate slotFilter, Runnable onDurable) {
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
-            if (wanted.test(slot) && leaving[slot] > 0) {
+            if (slotFilter.test(slot) && pendingQuarantines[slot] > 0) {
                 return false;
             }
         }
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
-            if (wanted.test(slot) && damaged.get(slot)) {
+            if (slotFilter.test(slot) && damaged.get(slot)) {
                 if (damagedAgain.get(slot)) {
                     damagedAgain.clear(slot);
                 } else {
@@ -268,51 +266,51 @@ public final class SlotMetadata {
                 }
             }
         }
-        losses = losses.stream().filter(loss -> isLeft(loss)).toList();
-        whenWritten.add(durable);
+        losses = losses.stream().filter(loss -> isUnresolved(loss)).toList();
+        whenWritten.add(onDurable);
         return true;
     }
 
-    private boolean isLeft(Loss loss) {
+    private boolean isUnresolved(Loss loss) {
         int next = damaged.nextSetBit(loss.firstSlot);
         return next >= 0 && next <= loss.lastSlot;
     }
 
     /**
-     * Refuses those of these slots no longer that are whole, which is durable.
+     * Resumes serving the rebuilt slots in the range. Call it once their state is durable.
      *
-     * @return whether there are others
+     * @return whether any selected slot is still damaged
      */
-    public synchronized boolean serve(int firstSlot, int lastSlot, IntPredicate wanted) {
-        boolean others = false;
+    public synchronized boolean resumeServing(int firstSlot, int lastSlot, IntPredicate slotFilter) {
+        boolean hasDamagedSlots = false;
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
-            if (wanted.test(slot) && !damaged.get(slot)) {
-                refused.set(slot, 0);
-            } else if (wanted.test(slot)) {
-                others = true;
+            if (slotFilter.test(slot) && !damaged.get(slot)) {
+                rejected.set(slot, 0);
+            } else if (slotFilter.test(slot)) {
+                hasDamagedSlots = true;
             }
         }
-        return others;
+        return hasDamagedSlots;
     }
 
-    /** What was found and is not yet rebuilt, one line each. */
-    public synchronized List<String> lines() {
-        return losses.stream().map(SlotMetadata::line).toList();
+    /** Returns one message for each data loss that has not been rebuilt yet. */
+    public synchronized List<String> damageMessages() {
+        return losses.stream().map(SlotMetadata::describe).toList();
     }
 
-    /** What has damaged a slot. */
-    public synchronized String lineOf(int slot) {
+    /** Returns a message that explains why a slot is damaged. */
+    public synchronized String damageMessage(int slot) {
         return losses.stream()
                 .filter(loss -> loss.firstSlot <= slot && slot <= loss.lastSlot)
-                .map(SlotMetadata::line)
+                .map(SlotMetadata::describe)
                 .findFirst()
                 .orElse("slot " + slot + " is damaged");
     }
 
-    private static String line(Loss loss) {
+    private static String describe(Loss loss) {
         String slots = loss.firstSlot == 0 && loss.lastSlot == Slots.COUNT - 1
                 ? "all slots are"
                 : "slots " + loss.firstSlot + " to " + loss.lastSlot + " are";
-        return loss.what + "; " + slots + " being rebuilt from the other owners";
+        return loss.cause + "; " + slots + " being rebuilt from the other replicas";
     }
 }

@@ -9,18 +9,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writer of the slots' metadata in the background: what is asked for while it is being written goes with the next time. On a full disk it tries again,
- * until there is room. From any thread.
+ * Writes {@link SlotMetadata} in the background. Changes made during a write go into the next one. Retries every second
+ * after a failure such as a full disk. Thread-safe.
  */
 public final class SlotMetadataWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(SlotMetadataWriter.class);
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final SlotMetadata slotMetadata;
     private final StoreThreads threads;
     private final BackgroundJobs jobs;
-    private final AtomicBoolean due = new AtomicBoolean();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     public SlotMetadataWriter(SlotMetadata slotMetadata, StoreThreads threads, BackgroundJobs jobs) {
         this.slotMetadata = slotMetadata;
@@ -29,28 +29,28 @@ public final class SlotMetadataWriter {
     }
 
     public void writeSoon() {
-        if (due.compareAndSet(false, true)) {
-            begin();
+        if (isScheduled.compareAndSet(false, true)) {
+            start();
         }
     }
 
-    private void begin() {
-        if (jobs.begin()) {
+    private void start() {
+        if (jobs.tryStart()) {
             threads.background().execute(this::write);
         }
     }
 
     private void write() {
-        due.set(false);
+        isScheduled.set(false);
         try {
             slotMetadata.write();
         } catch (IOException e) {
-            LOG.warn("the metadata of the slots could not be written, and will be again: {}", e.toString());
-            if (due.compareAndSet(false, true)) {
-                threads.toShard(0, () -> threads.timers().after(PAUSE, this::begin));
+            LOG.warn("could not write the slot metadata file; retrying in 1 s: {}", e.toString());
+            if (isScheduled.compareAndSet(false, true)) {
+                threads.runOnShard(0, () -> threads.timers().after(RETRY_DELAY, this::start));
             }
         } finally {
-            jobs.end();
+            jobs.finish();
         }
     }
 }

@@ -7,17 +7,18 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Bloom filter in which all bits of a key lie in one block of 32 bytes, so that a key costs one miss of the processor's cache (Putze, Sanders and Singler 2007). A key has one bit in each of
- * its block's eight words. Filled by one thread, and then read by any.
+ * A Bloom filter that puts all bits of a key in one 32-byte block, so that a lookup costs one CPU cache miss (Putze,
+ * Sanders and Singler 2007). A key sets one bit in each of the block's eight words. One thread fills it, after which
+ * any thread may read it.
  */
 final class BlockedBloomFilter {
 
-    /** For less than one false positive in a hundred. */
+    /** Gives a false positive rate below 1 %. */
     private static final int BITS_PER_KEY = 11;
 
     private static final int WORDS_PER_BLOCK = 8;
 
-    /** So many bits of a hash choose one of a word's 32. */
+    /** Number of hash bits that select one of a word's 32 bits. */
     private static final int CHOICE_BITS = 5;
 
     private final int[] words;
@@ -26,13 +27,13 @@ final class BlockedBloomFilter {
         this.words = words;
     }
 
-    /** Returns an empty one for so many keys. More fit, with more false positives. */
+    /** Returns an empty filter sized for {@code count} keys. Adding more raises the false positive rate. */
     static BlockedBloomFilter forKeys(long count) {
         long blocks = count * BITS_PER_KEY / (WORDS_PER_BLOCK * Integer.SIZE) + 1;
         return new BlockedBloomFilter(new int[Math.toIntExact(blocks * WORDS_PER_BLOCK)]);
     }
 
-    /** Reads what {@link #write} has written, which is all that remains. */
+    /** Reads a filter serialized by {@link #write} from the rest of the buffer. */
     static BlockedBloomFilter read(ByteBuffer in) {
         int[] words = new int[in.remaining() / Integer.BYTES];
         in.asIntBuffer().get(words);
@@ -58,10 +59,10 @@ final class BlockedBloomFilter {
      *
      * @param hash the key's {@link KeyHash}, which the caller computes once for all tables
      */
-    boolean mayHold(long hash) {
+    boolean mightContain(long hash) {
         int first = firstWord(hash);
         int missing = 0;
-        // Without a branch the processor fetches the blocks of several tables at once.
+        // Branch-free, so that the CPU can fetch the blocks of several SSTables in parallel.
         for (int word = 0; word < WORDS_PER_BLOCK; word++) {
             missing |= ~words[first + word] & bit(hash, word);
         }
@@ -69,12 +70,12 @@ final class BlockedBloomFilter {
     }
 
     /** Prefetches the block of a {@link KeyHash} into the CPU cache. The result has no meaning. */
-    int touch(long hash) {
+    int prefetch(long hash) {
         int first = firstWord(hash);
         return words[first] + words[first + WORDS_PER_BLOCK - 1];
     }
 
-    /** The highest bits of a hash choose its block, and the lowest 40 its bits. */
+    /** Selects the block by the hash's high bits. The low 40 bits select the bits within it. */
     private int firstWord(long hash) {
         return (int) Math.unsignedMultiplyHigh(hash, words.length / WORDS_PER_BLOCK) * WORDS_PER_BLOCK;
     }

@@ -12,16 +12,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handler of damage: what follows when a table turns out to be damaged while the store serves. What it may have held is refused at once; that it is lost is
- * made durable; then the table is set aside, and each shard is told. On a full disk all but the first waits until there is room: after a
- * crash before that, the table is found damaged again.
+ * Handles an SSTable found damaged at run time. Immediately rejects requests for its slots, then durably records the
+ * loss, quarantines the SSTable and notifies the shards. On a full disk, the later steps are retried until there is
+ * space. After a crash before then, the damage is detected again.
  *
- * <p>Called on background threads; blocks.
+ * <p>Performs blocking I/O. Called on background threads.
  */
 public final class DamageHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(DamageHandler.class);
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final SsTableSet tables;
     private final SlotMetadata slotMetadata;
@@ -29,12 +29,12 @@ public final class DamageHandler {
     private final BackgroundJobs jobs;
     private final StoreCounters counters;
     private final Listener listener;
-    private final Set<Long> found = new HashSet<>();
+    private final Set<Long> reported = new HashSet<>();
 
-    /** Is notified, on a background thread, after a damaged table has been removed from the live set. */
+    /** Notified on a background thread after a damaged SSTable has been removed from the live set. */
     @FunctionalInterface
     public interface Listener {
-        /** Reports the range of slots, inclusive, in which the table may have held cells. */
+        /** Reports the range of slots, inclusive, in which the SSTable may have had cells. */
         void tableLost(int firstSlot, int lastSlot);
     }
 
@@ -53,46 +53,46 @@ public final class DamageHandler {
         this.listener = listener;
     }
 
-    /** A table has been found damaged. Only the first time, and only while it counts, something follows. */
-    public void found(long number, String what) {
+    /** Reports a damaged SSTable. Ignores repeated reports, and SSTables that are no longer live. */
+    public void report(long number, String message) {
         for (SsTable table : tables.tables()) {
-            if (table.number() == number && isFirst(number)) {
+            if (table.number() == number && isFirstReport(number)) {
                 counters.recordDamagedTable();
-                LOG.error("{}", what);
-                slotMetadata.loseLeaving(
-                        table.facts().firstSlot(), table.facts().lastSlot(), what);
-                setAside(table);
+                LOG.error("{}", message);
+                slotMetadata.markDamagedByLiveSsTable(
+                        table.stats().firstSlot(), table.stats().lastSlot(), message);
+                quarantine(table);
             }
         }
     }
 
-    private synchronized boolean isFirst(long number) {
-        return found.add(number);
+    private synchronized boolean isFirstReport(long number) {
+        return reported.add(number);
     }
 
-    private void setAside(SsTable table) {
+    private void quarantine(SsTable table) {
         try {
             slotMetadata.write();
-            tables.setAside(table);
+            tables.quarantine(table);
         } catch (IOException e) {
-            LOG.warn("table {} could not be set aside, and will be: {}", table.number(), e.toString());
-            threads.toShard(
+            LOG.warn("could not quarantine SSTable {}; retrying in 1 s: {}", table.number(), e.toString());
+            threads.runOnShard(
                     0,
-                    () -> threads.timers().after(PAUSE, () -> {
-                        if (jobs.begin()) {
-                            threads.background().execute(() -> setAsideLater(table));
+                    () -> threads.timers().after(RETRY_DELAY, () -> {
+                        if (jobs.tryStart()) {
+                            threads.background().execute(() -> retryQuarantine(table));
                         }
                     }));
             return;
         }
-        listener.tableLost(table.facts().firstSlot(), table.facts().lastSlot());
+        listener.tableLost(table.stats().firstSlot(), table.stats().lastSlot());
     }
 
-    private void setAsideLater(SsTable table) {
+    private void retryQuarantine(SsTable table) {
         try {
-            setAside(table);
+            quarantine(table);
         } finally {
-            jobs.end();
+            jobs.finish();
         }
     }
 }

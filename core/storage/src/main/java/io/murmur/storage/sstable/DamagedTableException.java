@@ -7,7 +7,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
-/** A table's file is not what was written. */
+/** Signals that an SSTable file is corrupt. */
 public final class DamagedTableException extends IOException {
 
     private static final long serialVersionUID = 1L;
@@ -23,18 +23,18 @@ public final class DamagedTableException extends IOException {
         return number;
     }
 
-    /** What a call is refused with that needed a table which could not be read. */
+    /** Returns the fault with which to reject a request whose SSTable read failed. */
     static StorageFault faultOf(IOException failure) {
         return failure instanceof DamagedTableException ? StorageFault.DAMAGED : StorageFault.OVERLOADED;
     }
 
     /**
-     * Whether the machine has refused to open or map a file, for want of handles, memory or permission. The file is as good as it was: to
-     * give it up would lose what it holds, and perhaps at all owners at once, since they are set up alike.
+     * Returns whether a failure is due to a lack of file descriptors, memory or permissions. The file is then intact.
+     * Quarantining it would lose data, possibly on all replicas, since they are configured alike.
      */
-    static boolean isOfTheMachine(Throwable failure) {
+    static boolean isEnvironmentFailure(Throwable failure) {
         for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            boolean isRefusal = switch (cause) {
+            boolean isEnvironmental = switch (cause) {
                 case OutOfMemoryError ignored -> true;
                 case NoSuchFileException ignored -> false;
                 case FileSystemException ignored -> true;
@@ -43,7 +43,7 @@ public final class DamagedTableException extends IOException {
                             || String.valueOf(e.getMessage()).contains("Permission denied");
                 default -> false;
             };
-            if (isRefusal) {
+            if (isEnvironmental) {
                 return true;
             }
         }

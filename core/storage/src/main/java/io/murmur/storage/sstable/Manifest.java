@@ -2,7 +2,7 @@ package io.murmur.storage.sstable;
 
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
-import io.murmur.storage.file.CheckedFile;
+import io.murmur.storage.file.ChecksummedFile;
 import io.murmur.storage.file.DiskFiles;
 import io.murmur.storage.log.CommitLog;
 import java.io.IOException;
@@ -11,29 +11,29 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The {@link CheckedFile file} that lists the live SSTables: {@code count 4 | table numbers 8 each}.
+ * The {@link ChecksummedFile file} that lists the live SSTables: {@code count 4 | table numbers 8 each}.
  *
  * <p>It is written at the first start, so that a lost manifest is not mistaken for an empty store. The last byte of its
- * magic is the format version of all the store's files. A data folder of any other version is rejected, because its
+ * magic is the format version of all the store's files. A data directory of any other version is rejected, because its
  * files would otherwise be treated as damaged.
  */
 public final class Manifest {
 
     private static final String NAME = "manifest/manifest";
     private static final long MAGIC = 0x4D75_726D_4D61_6E34L;
-    private static final String REMEDY = ", so it is not known which tables count; restore " + NAME
-            + " from a copy, or start this node with an empty data folder";
+    private static final String REMEDY = ", so the live SSTables are unknown; restore " + NAME
+            + " from a copy, or start this node with an empty data directory";
 
     private final Disk disk;
-    private final CheckedFile file;
+    private final ChecksummedFile file;
 
     public Manifest(Disk disk, Fatal fatal) {
         this.disk = disk;
-        this.file = new CheckedFile(disk, fatal, NAME, "the manifest");
+        this.file = new ChecksummedFile(disk, fatal, NAME, "the manifest");
     }
 
     /**
-     * Checks the format version of the data folder. Must be called before any other file of the store is read.
+     * Checks the format version of the data directory. Must be called before any other file of the store is read.
      *
      * @return whether there is a manifest, which is false before the first start
      * @throws IOException if the manifest is damaged or has another format version
@@ -46,8 +46,8 @@ public final class Manifest {
         return true;
     }
 
-    /** Returns the numbers of the live tables. At the first start, writes an empty manifest. */
-    List<Long> readOrBegin() throws IOException {
+    /** Returns the numbers of the live SSTables. At the first start, writes an empty manifest. */
+    List<Long> readOrCreate() throws IOException {
         if (file.exists()) {
             return numbers(read());
         }
@@ -59,8 +59,8 @@ public final class Manifest {
         return List.of();
     }
 
-    private CheckedFile.Content read() throws IOException {
-        CheckedFile.Content content = file.read(REMEDY);
+    private ChecksummedFile.Content read() throws IOException {
+        ChecksummedFile.Content content = file.read(REMEDY);
         DiskFiles.checkVersion(NAME, content.magic(), MAGIC);
         if (content.magic() != MAGIC) {
             throw file.damaged(REMEDY);
@@ -68,7 +68,7 @@ public final class Manifest {
         return content;
     }
 
-    private List<Long> numbers(CheckedFile.Content content) throws IOException {
+    private List<Long> numbers(ChecksummedFile.Content content) throws IOException {
         ByteBuffer in = content.body();
         if (in.remaining() < 4 || in.remaining() != 4 + 8L * in.getInt()) {
             throw file.damaged(REMEDY);
@@ -80,14 +80,17 @@ public final class Manifest {
         return numbers;
     }
 
-    /** Writes the next manifest beside the current one. When it throws, nothing has changed. */
+    /** Writes the next manifest to a temporary file. A failure leaves the current one unchanged. */
     void prepare(List<Long> numbers) throws IOException {
         ByteBuffer body = ByteBuffer.allocate(4 + 8 * numbers.size()).putInt(numbers.size());
         numbers.forEach(body::putLong);
         file.prepare(MAGIC, body.array());
     }
 
-    /** Puts the prepared one in the place of the current one, durably. When that fails, nobody knows which one counts: the node stops. */
+    /**
+     * Durably replaces the manifest with the prepared one. A failure stops the node, because it is unknown which would
+     * survive a crash.
+     */
     void commit() throws IOException {
         file.commit();
     }

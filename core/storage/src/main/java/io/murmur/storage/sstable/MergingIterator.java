@@ -12,26 +12,26 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterator over all entries of several tables behind a table key, in order, each key once with the merge of its cells. A cell is read when its entry is
- * taken, not before. Throws {@link java.io.UncheckedIOException} on the way when a table is broken.
+ * Iterates over several SSTables in key order, and returns each key once with its newest cell. Cells are loaded lazily.
+ * Throws {@link java.io.UncheckedIOException} if an SSTable cannot be read.
  */
 public final class MergingIterator implements Iterator<Entry> {
 
-    private final PriorityQueue<Head> heads = new PriorityQueue<>(Comparator.comparing(head -> head.place.key()));
+    private final PriorityQueue<Head> heads = new PriorityQueue<>(Comparator.comparing(head -> head.entry.key()));
 
-    /** The next entry of a table, and where the one behind it comes from. */
-    private record Head(SsTable.Place place, Iterator<SsTable.Place> source) {}
+    /** The next entry of an SSTable, and the iterator over its remaining entries. */
+    private record Head(SsTable.LazyEntry entry, Iterator<SsTable.LazyEntry> source) {}
 
     public MergingIterator(List<SsTable> tables, byte[] from, boolean inclusive) {
-        this(tables.stream().map(table -> table.from(from, inclusive)).toList());
+        this(tables.stream().map(table -> table.iterateFrom(from, inclusive)).toList());
     }
 
     /** @param sources entries of each table, in order */
-    public MergingIterator(List<Iterator<SsTable.Place>> sources) {
+    public MergingIterator(List<Iterator<SsTable.LazyEntry>> sources) {
         sources.forEach(this::push);
     }
 
-    private void push(Iterator<SsTable.Place> source) {
+    private void push(Iterator<SsTable.LazyEntry> source) {
         if (source.hasNext()) {
             heads.add(new Head(source.next(), source));
         }
@@ -41,10 +41,10 @@ public final class MergingIterator implements Iterator<Entry> {
     @Nullable
     Key nextKey() {
         Head head = heads.peek();
-        return head == null ? null : head.place.key();
+        return head == null ? null : head.entry.key();
     }
 
-    /** Passes the next entry by. */
+    /** Skips the next entry without loading its cell. */
     void skip() {
         Key key = nextKey();
         while (key != null && Objects.equals(key, nextKey())) {
@@ -66,7 +66,7 @@ public final class MergingIterator implements Iterator<Entry> {
         Cell merged = null;
         while (Objects.equals(key, nextKey())) {
             Head head = heads.remove();
-            merged = Cell.merge(merged, head.place.cell().get());
+            merged = Cell.merge(merged, head.entry.cell().get());
             push(head.source);
         }
         return new Entry(key, Objects.requireNonNull(merged));

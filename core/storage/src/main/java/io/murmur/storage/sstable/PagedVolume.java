@@ -14,8 +14,9 @@ import org.mapdb.DataInput2;
 import org.mapdb.volume.Volume;
 
 /**
- * New file that MapDB fills, through a few pages in memory. MapDB's own volume on a channel makes a system call for each number that it reads or
- * writes (docs/decisions/0003). What fails throws {@link DBException.VolumeIOError}. For one thread at a time.
+ * A MapDB volume that writes a new file through a small page cache. MapDB's own channel volume makes a system call for
+ * every number that it reads or writes (docs/decisions/0003). I/O failures throw {@link DBException.VolumeIOError}. Not
+ * thread-safe.
  */
 final class PagedVolume extends Volume {
     static final int PAGE_BYTES = 32 << 10;
@@ -26,46 +27,46 @@ final class PagedVolume extends Volume {
     private final Path path;
     private final FileChannel channel;
 
-    /** By their numbers, the one used longest ago first. Each is written when it leaves. */
+    /** Cached pages by number, in LRU order. A page is written when it is evicted. */
     private final Map<Long, byte[]> pages = new LinkedHashMap<>(2 * MAX_PAGES, 1, true);
 
     private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
     private long length;
 
-    /** Nothing has been written to the file from here on. */
+    /** End offset of the data written to the file so far. */
     private long writtenLength;
 
     private boolean isAbandoned;
 
-    /** Makes the file, which must not be there. */
+    /** Creates the file, which must not exist. */
     PagedVolume(Path path) throws IOException {
         this.path = path;
         this.channel = FileChannel.open(
                 path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
-    /** Does something with the part of a stretch that is in one page. */
-    private interface Part {
-        void of(byte[] page, int from, int done, int count);
+    /** Processes the part of a byte range that lies in one page. */
+    private interface PageVisitor {
+        void visit(byte[] page, int from, int done, int count);
     }
 
-    private void forEachPart(long offset, int bytes, Part part) {
+    private void forEachPart(long offset, int bytes, PageVisitor visitor) {
         for (int done = 0; done < bytes; ) {
             int from = (int) ((offset + done) % PAGE_BYTES);
             int count = Math.min(bytes - done, PAGE_BYTES - from);
-            part.of(page((offset + done) / PAGE_BYTES), from, done, count);
+            visitor.visit(page((offset + done) / PAGE_BYTES), from, done, count);
             done += count;
         }
     }
 
-    private byte[] page(long wanted) {
-        byte[] page = pages.get(wanted);
+    private byte[] page(long pageNumber) {
+        byte[] page = pages.get(pageNumber);
         if (page != null) {
             return page;
         }
         try {
             page = pages.size() < MAX_PAGES ? new byte[PAGE_BYTES] : evict();
-            long offset = wanted * PAGE_BYTES;
+            long offset = pageNumber * PAGE_BYTES;
             ByteBuffer into = ByteBuffer.wrap(page);
             while (offset < writtenLength && into.hasRemaining()) {
                 if (channel.read(into, offset + into.position()) < 0) {
@@ -75,11 +76,11 @@ final class PagedVolume extends Volume {
         } catch (IOException e) {
             throw new DBException.VolumeIOError(e);
         }
-        pages.put(wanted, page);
+        pages.put(pageNumber, page);
         return page;
     }
 
-    /** Writes the page that was used longest ago, and returns it empty. */
+    /** Writes the least recently used page, and returns its zeroed buffer. */
     private byte[] evict() throws IOException {
         Map.Entry<Long, byte[]> oldest = pages.entrySet().iterator().next();
         byte[] page = oldest.getValue();
@@ -98,12 +99,12 @@ final class PagedVolume extends Volume {
         }
     }
 
-    /** Has nothing more be written, so that it can be closed on a full disk. */
+    /** Discards all further writes, so that the volume can be closed on a full disk. */
     void abandon() {
         isAbandoned = true;
     }
 
-    /** Writes all to the file, and leaves making it durable to whoever has it made. */
+    /** Writes all cached pages to the file. The caller is responsible for the fsync. */
     @Override
     public void sync() {
         try {
@@ -206,10 +207,10 @@ final class PagedVolume extends Volume {
         return length;
     }
 
-    /** MapDB does that only to a store that it compacts. */
+    /** Unsupported. MapDB truncates only during its own compaction, which is never used. */
     @Override
     public void truncate(long size) {
-        throw new UnsupportedOperationException("a table only grows");
+        throw new UnsupportedOperationException("an SSTable cannot be truncated");
     }
 
     @Override

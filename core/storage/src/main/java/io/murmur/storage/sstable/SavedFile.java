@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * File of a table, as a backup keeps it.
+ * Describes an SSTable file in a backup.
  *
- * @param checksum CRC32C over all of it
+ * @param checksum CRC32C of the whole file
  */
 public record SavedFile(String name, long bytes, int checksum) {
 
-    /** Returns whether a file is this one, byte for byte. Blocks. */
-    public boolean isAt(Path file) throws IOException {
+    /** Returns whether the given file has the expected length and checksum. Performs blocking I/O. */
+    public boolean matches(Path file) throws IOException {
         if (!Files.exists(file) || Files.size(file) != bytes) {
             return false;
         }

@@ -14,16 +14,16 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Comparison of the tables' files with their checksums, slowly: first those that opening had no time for, then all of them, once a day. A disk
- * that forgets quietly is found while the other owners still have the data.
+ * Verifies SSTable checksums in the background: first those skipped at startup, then all of them once a day. This
+ * detects silent corruption while other replicas still have the data.
  *
- * <p>One step at a time, each on a background thread after a pause.
+ * <p>Throttled by a pause before each step.
  */
 public final class Scrub {
 
-    private static final Duration ROUND = Duration.ofDays(1);
-    /** With the step, about 20 MiB/s. */
-    private static final Duration PAUSE = Duration.ofMillis(50);
+    private static final Duration SCRUB_INTERVAL = Duration.ofDays(1);
+    /** Limits scrubbing to about 20 MiB/s. */
+    private static final Duration STEP_DELAY = Duration.ofMillis(50);
 
     private static final int STEP_BYTES = 1 << 20;
 
@@ -31,37 +31,37 @@ public final class Scrub {
     private final StoreThreads threads;
     private final BackgroundJobs jobs;
     private final StoreCounters counters;
-    private final DamageHandler losses;
-    private final Deque<SsTable> due = new ArrayDeque<>();
-    private @Nullable UnderWay underWay;
+    private final DamageHandler damageHandler;
+    private final Deque<SsTable> queue = new ArrayDeque<>();
+    private @Nullable Progress progress;
 
-    /** A table read in part. */
-    private record UnderWay(SsTable table, Disk.Source source, CRC32C crc, long[] read) {}
+    /** Progress through the SSTable being verified. */
+    private record Progress(SsTable table, Disk.Source source, CRC32C crc, long[] read) {}
 
     public Scrub(
             SsTableSet tables,
             StoreThreads threads,
             BackgroundJobs jobs,
             StoreCounters counters,
-            DamageHandler losses) {
+            DamageHandler damageHandler) {
         this.tables = tables;
         this.threads = threads;
         this.jobs = jobs;
         this.counters = counters;
-        this.losses = losses;
+        this.damageHandler = damageHandler;
     }
 
-    /** Begins with the tables that have not been verified. */
-    public void begin() {
-        tables.tables().stream().filter(table -> !table.isVerified()).forEach(due::add);
-        stepAfter(due.isEmpty() ? ROUND : PAUSE);
+    /** Starts scrubbing, first the SSTables that were not verified at startup. */
+    public void start() {
+        tables.tables().stream().filter(table -> !table.isVerified()).forEach(queue::add);
+        stepAfter(queue.isEmpty() ? SCRUB_INTERVAL : STEP_DELAY);
     }
 
     private void stepAfter(Duration pause) {
-        threads.toShard(
+        threads.runOnShard(
                 0,
                 () -> threads.timers().after(pause, () -> {
-                    if (jobs.begin()) {
+                    if (jobs.tryStart()) {
                         threads.background().execute(this::step);
                     }
                 }));
@@ -69,18 +69,18 @@ public final class Scrub {
 
     private void step() {
         try {
-            if (underWay == null && due.isEmpty()) {
-                due.addAll(tables.tables());
+            if (progress == null && queue.isEmpty()) {
+                queue.addAll(tables.tables());
             }
-            verifySome();
+            verifyNextChunk();
         } finally {
-            jobs.end();
+            jobs.finish();
         }
-        stepAfter(underWay == null && due.isEmpty() ? ROUND : PAUSE);
+        stepAfter(progress == null && queue.isEmpty() ? SCRUB_INTERVAL : STEP_DELAY);
     }
 
-    private void verifySome() {
-        UnderWay current = underWay == null ? next() : underWay;
+    private void verifyNextChunk() {
+        Progress current = progress == null ? next() : progress;
         if (current == null) {
             return;
         }
@@ -93,31 +93,31 @@ public final class Scrub {
             if (read == STEP_BYTES) {
                 return;
             }
-            underWay = null;
+            progress = null;
             current.source().close();
-            SsTable.FileSum sum =
-                    new SsTable.FileSum(current.read()[0], (int) current.crc().getValue());
-            if (!sum.matches(table.facts())) {
+            SsTable.FileChecksum sum = new SsTable.FileChecksum(
+                    current.read()[0], (int) current.crc().getValue());
+            if (!sum.matches(table.stats())) {
                 throw new IOException("wrong checksum or length");
             }
             counters.recordTableScrubbed();
         } catch (IOException e) {
-            underWay = null;
-            losses.found(table.number(), "table " + table.number() + " is damaged: " + e.getMessage());
+            progress = null;
+            damageHandler.report(table.number(), "SSTable " + table.number() + " is damaged: " + e.getMessage());
         }
     }
 
-    /** The next table that still counts, or null. */
-    private @Nullable UnderWay next() {
+    /** Opens the next queued SSTable that still exists, or returns null. */
+    private @Nullable Progress next() {
         List<SsTable> current = tables.tables();
-        for (SsTable table = due.poll(); table != null; table = due.poll()) {
+        for (SsTable table = queue.poll(); table != null; table = queue.poll()) {
             try {
-                underWay = new UnderWay(
+                progress = new Progress(
                         table, tables.disk().open(SsTable.fileOf(table.number())), new CRC32C(), new long[1]);
-                return underWay;
+                return progress;
             } catch (IOException e) {
-                if (current.contains(table) && !DamagedTableException.isOfTheMachine(e)) {
-                    losses.found(table.number(), "table " + table.number() + " cannot be read: " + e);
+                if (current.contains(table) && !DamagedTableException.isEnvironmentFailure(e)) {
+                    damageHandler.report(table.number(), "SSTable " + table.number() + " cannot be read: " + e);
                 }
             }
         }

@@ -24,8 +24,8 @@ import org.mapdb.DBException;
 import org.mapdb.Serializer;
 
 /**
- * A write-once MapDB file, and beside it a {@link SsTableMetadata small file} of what must be known without looking into it. Readable by
- * several threads; closed when it has been replaced and the last reader is done.
+ * An immutable, sorted MapDB file with its {@link SsTableMetadata metadata file}. Thread-safe and reference-counted: it
+ * closes once it has been replaced and the last reader has released it.
  */
 public final class SsTable {
 
@@ -33,22 +33,22 @@ public final class SsTable {
     static final String MAP = "cells";
 
     private final long number;
-    private final Facts facts;
+    private final Stats stats;
     private final boolean verified;
     private final DB db;
     private final BTreeMap<byte[], byte[]> cells;
     private final BlockedBloomFilter filter;
-    private final AtomicInteger readers = new AtomicInteger(1);
+    private final AtomicInteger references = new AtomicInteger(1);
 
     private SsTable(
             long number,
-            Facts facts,
+            Stats stats,
             boolean verified,
             DB db,
             BTreeMap<byte[], byte[]> cells,
             BlockedBloomFilter filter) {
         this.number = number;
-        this.facts = facts;
+        this.stats = stats;
         this.verified = verified;
         this.db = db;
         this.cells = cells;
@@ -56,13 +56,13 @@ public final class SsTable {
     }
 
     /**
-     * What is known of a table without opening it.
+     * Statistics of an SSTable that are available without reading its data file.
      *
-     * @param greatestTimestamp of all versions in it: a newer cell than that needs no look into it
-     * @param largestCellBytes no cell in it is larger
-     * @param fileChecksum CRC32C over the whole MapDB file
+     * @param greatestTimestamp highest version timestamp; a lookup that has found a newer cell skips the SSTable
+     * @param largestCellBytes size of the largest cell
+     * @param fileChecksum CRC32C of the whole MapDB file
      */
-    public record Facts(
+    public record Stats(
             long entries,
             int firstSlot,
             int lastSlot,
@@ -70,48 +70,48 @@ public final class SsTable {
             int largestCellBytes,
             long fileBytes,
             int fileChecksum,
-            TombstoneTimes deaths,
+            TombstoneTimes tombstoneTimes,
             SsTableCaches caches) {}
 
     public static String fileOf(long number) {
         return String.format(Locale.ROOT, "%s/%012d.mapdb", FOLDER, number);
     }
 
-    public static String factsFileOf(long number) {
+    public static String metadataFileOf(long number) {
         return String.format(Locale.ROOT, "%s/%012d.facts", FOLDER, number);
     }
 
     static void delete(Disk disk, long number) throws IOException {
         disk.delete(fileOf(number));
-        disk.delete(factsFileOf(number));
+        disk.delete(metadataFileOf(number));
     }
 
     /**
-     * Opens a table after its checksum has been compared: that MapDB can open a file proves nothing.
+     * Verifies an SSTable's checksum and opens it. MapDB alone would also open a corrupt file.
      *
-     * @param mostBytesToVerify a larger file is left to the scrub
-     * @throws IOException when it is damaged or missing
+     * @param maxBytesToVerify larger files are verified later by {@link Scrub}
+     * @throws IOException if the SSTable is damaged or missing
      */
-    public static SsTable open(Disk disk, long number, long mostBytesToVerify) throws IOException {
-        SsTableMetadata read = SsTableMetadata.read(disk, factsFileOf(number));
-        Facts facts = read.facts();
-        boolean verify = facts.fileBytes() <= mostBytesToVerify;
-        if (verify && !FileSum.of(disk, fileOf(number)).matches(facts)) {
+    public static SsTable open(Disk disk, long number, long maxBytesToVerify) throws IOException {
+        SsTableMetadata read = SsTableMetadata.read(disk, metadataFileOf(number));
+        Stats stats = read.stats();
+        boolean verify = stats.fileBytes() <= maxBytesToVerify;
+        if (verify && !FileChecksum.of(disk, fileOf(number)).matches(stats)) {
             throw new IOException(fileOf(number) + " is damaged: wrong checksum or length");
         }
         try {
-            DB db = SsTableImage.open(disk, fileOf(number), LongCells.mayBeIn(facts.largestCellBytes()));
+            DB db = SsTableImage.open(disk, fileOf(number), LargeCells.mayBeSplit(stats.largestCellBytes()));
             BTreeMap<byte[], byte[]> cells = db.treeMap(MAP, Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY)
                     .open();
-            return new SsTable(number, facts, verify, db, cells, read.filter());
+            return new SsTable(number, stats, verify, db, cells, read.filter());
         } catch (RuntimeException e) {
-            throw broken(number, e);
+            throw toIoException(number, e);
         }
     }
 
     /** A file's length and the CRC32C over it. */
-    record FileSum(long bytes, int checksum) {
-        static FileSum of(Disk disk, String name) throws IOException {
+    record FileChecksum(long bytes, int checksum) {
+        static FileChecksum of(Disk disk, String name) throws IOException {
             CRC32C crc = new CRC32C();
             long bytes = 0;
             try (Disk.Source source = disk.open(name)) {
@@ -122,11 +122,11 @@ public final class SsTable {
                     chunk.clear();
                 }
             }
-            return new FileSum(bytes, (int) crc.getValue());
+            return new FileChecksum(bytes, (int) crc.getValue());
         }
 
-        boolean matches(Facts facts) {
-            return bytes == facts.fileBytes() && checksum == facts.fileChecksum();
+        boolean matches(Stats stats) {
+            return bytes == stats.fileBytes() && checksum == stats.fileChecksum();
         }
     }
 
@@ -134,67 +134,75 @@ public final class SsTable {
         return number;
     }
 
-    public Facts facts() {
-        return facts;
+    public Stats stats() {
+        return stats;
     }
 
-    /** Whether the checksum was compared when it was opened. */
+    /** Returns whether the checksum was verified when the SSTable was opened. */
     boolean isVerified() {
         return verified;
     }
 
-    /** Whether a cell in here may have a timestamp of at least this. */
-    public boolean reaches(long timestamp) {
-        return Long.compareUnsigned(facts.greatestTimestamp(), timestamp) >= 0;
+    /** Returns whether any cell has this timestamp or a higher one. */
+    public boolean hasTimestampAtLeast(long timestamp) {
+        return Long.compareUnsigned(stats.greatestTimestamp(), timestamp) >= 0;
     }
 
     /**
-     * False means surely not in here.
+     * Returns false only if the SSTable certainly does not contain the key.
      *
      * @param hash the key's {@link KeyHash}
      */
-    public boolean mayHold(Key key, long hash) {
-        return key.slot() >= facts.firstSlot() && key.slot() <= facts.lastSlot() && filter.mayHold(hash);
+    public boolean mightContain(Key key, long hash) {
+        return key.slot() >= stats.firstSlot() && key.slot() <= stats.lastSlot() && filter.mightContain(hash);
     }
 
-    /** As {@link BlockedBloomFilter#touch}. */
-    int touchFilter(long hash) {
-        return filter.touch(hash);
+    /** Prefetches the Bloom filter block of a hash. See {@link BlockedBloomFilter#prefetch}. */
+    int prefetchFilter(long hash) {
+        return filter.prefetch(hash);
     }
 
-    /** The cell held for a key; throws when the file is broken, which MapDB tells by any exception whatever. */
+    /**
+     * Returns a key's cell, or null. Converts all runtime exceptions, since MapDB may throw any of them for a corrupt
+     * file.
+     */
     public @Nullable Cell get(Key key) throws IOException {
         try {
             byte[] cell = cells.get(SsTableKey.of(key));
             return cell == null ? null : cell(cell);
         } catch (RuntimeException e) {
-            throw broken(number, e);
+            throw toIoException(number, e);
         }
     }
 
-    /** An entry whose cell is read when it is asked for; that throws {@link UncheckedIOException} when the file is broken. */
-    public record Place(Key key, Supplier<Cell> cell) {}
+    /** An entry whose cell is loaded on demand. Loading throws {@link UncheckedIOException} if the file is corrupt. */
+    public record LazyEntry(Key key, Supplier<Cell> cell) {}
 
-    /** Entries from this table key on, in order; throws {@link UncheckedIOException} on the way when the file is broken. */
-    public Iterator<Place> from(byte[] tableKey, boolean inclusive) {
-        ConcurrentNavigableMap<byte[], byte[]> behind = cells.tailMap(tableKey, inclusive);
-        // Long cells lie outside the tree: whoever passes them by need not have read them.
-        return facts.largestCellBytes() > SsTableWriter.LARGE_CELL_BYTES
-                ? places(() -> behind.keySet().iterator(), key -> new Place(SsTableKey.keyOf(key), () -> held(key)))
-                : places(() -> behind.entrySet().iterator(), this::place);
+    /**
+     * Iterates in key order from an encoded key. The iterator throws {@link UncheckedIOException} if the file is
+     * corrupt.
+     */
+    public Iterator<LazyEntry> iterateFrom(byte[] tableKey, boolean inclusive) {
+        ConcurrentNavigableMap<byte[], byte[]> tail = cells.tailMap(tableKey, inclusive);
+        // Large cells are stored outside the B-tree nodes, so skipped entries need not be read.
+        return stats.largestCellBytes() > SsTableWriter.LARGE_CELL_BYTES
+                ? lazyEntries(
+                        () -> tail.keySet().iterator(),
+                        key -> new LazyEntry(SsTableKey.keyOf(key), () -> loadCell(key)))
+                : lazyEntries(() -> tail.entrySet().iterator(), this::toEntry);
     }
 
-    private Place place(Map.Entry<byte[], byte[]> entry) {
+    private LazyEntry toEntry(Map.Entry<byte[], byte[]> entry) {
         Cell cell = cell(entry.getValue());
-        return new Place(SsTableKey.keyOf(entry.getKey()), () -> cell);
+        return new LazyEntry(SsTableKey.keyOf(entry.getKey()), () -> cell);
     }
 
-    private Cell held(byte[] tableKey) {
-        return orBroken(() -> cell(Objects.requireNonNull(cells.get(tableKey), "a key without a cell")));
+    private Cell loadCell(byte[] tableKey) {
+        return readUnchecked(() -> cell(Objects.requireNonNull(cells.get(tableKey), "SSTable key has no cell")));
     }
 
-    private <T> Iterator<Place> places(Supplier<Iterator<T>> start, Function<T, Place> place) {
-        Iterator<T> raw = orBroken(start);
+    private <T> Iterator<LazyEntry> lazyEntries(Supplier<Iterator<T>> start, Function<T, LazyEntry> toEntry) {
+        Iterator<T> raw = readUnchecked(start);
         return new Iterator<>() {
             @Override
             public boolean hasNext() {
@@ -202,43 +210,43 @@ public final class SsTable {
             }
 
             @Override
-            public Place next() {
-                return orBroken(() -> place.apply(raw.next()));
+            public LazyEntry next() {
+                return readUnchecked(() -> toEntry.apply(raw.next()));
             }
         };
     }
 
-    private <T> T orBroken(Supplier<T> read) {
+    private <T> T readUnchecked(Supplier<T> read) {
         try {
             return read.get();
         } catch (RuntimeException e) {
-            throw new UncheckedIOException(broken(number, e));
+            throw new UncheckedIOException(toIoException(number, e));
         }
     }
 
     private Cell cell(byte[] row) {
-        return LongCells.read(row, db.getStore());
+        return LargeCells.read(row, db.getStore());
     }
 
-    static IOException broken(long number, RuntimeException e) {
+    static IOException toIoException(long number, RuntimeException e) {
         if (e instanceof DBException.OutOfMemory && e.getCause() instanceof Error error) {
-            // The file is as good as it was, and the replica in it need not be rebuilt.
+            // Running out of memory does not mean that the file is damaged, so no rebuild is needed.
             throw error;
         }
-        if (DamagedTableException.isOfTheMachine(e)) {
+        if (DamagedTableException.isEnvironmentFailure(e)) {
             return new IOException(fileOf(number) + " cannot be read: " + e, e);
         }
         return new DamagedTableException(number, fileOf(number) + " is damaged: " + e, e);
     }
 
-    /** Keeps the table open until {@link #release}; false when it has been closed already. */
+    /** Keeps the SSTable open until {@link #release}. Returns false if it is already closed. */
     public boolean acquire() {
-        return readers.getAndUpdate(n -> n == 0 ? 0 : n + 1) != 0;
+        return references.getAndUpdate(n -> n == 0 ? 0 : n + 1) != 0;
     }
 
-    /** To be called once for each {@link #acquire}, and once for all by whoever opened it. */
+    /** Releases a reference. Call it once per {@link #acquire}, and once for opening the SSTable. */
     public void release() {
-        if (readers.decrementAndGet() == 0) {
+        if (references.decrementAndGet() == 0) {
             db.close();
         }
     }

@@ -14,19 +14,19 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Caches that a table has cells of, and the {@link ClearMark}s among its cells: so that a start knows what is cleared without a look into the
- * tables, and that a table is known to be worth rewriting when its cells are cleared.
+ * Per-cache statistics and the {@link ClearMark}s of an SSTable. They let startup load clear marks without reading data
+ * files, and let compaction find SSTables with many cleared cells.
  */
-public record SsTableCaches(List<Share> shares, List<Entry> marks) {
+public record SsTableCaches(List<CacheSummary> summaries, List<Entry> marks) {
 
     /**
-     * Cells of one cache.
+     * Statistics on the cells of one cache.
      *
-     * @param greatestTimestamp of all their versions
+     * @param greatestTimestamp highest version timestamp of these cells
      */
-    public record Share(String cache, long entries, long greatestTimestamp) {
-        private Share with(Cell cell) {
-            return new Share(
+    public record CacheSummary(String cache, long entries, long greatestTimestamp) {
+        private CacheSummary with(Cell cell) {
+            return new CacheSummary(
                     cache,
                     entries + 1,
                     Timestamps.max(greatestTimestamp, cell.version().timestamp()));
@@ -35,12 +35,12 @@ public record SsTableCaches(List<Share> shares, List<Entry> marks) {
 
     byte[] toBytes() {
         WireWriter out = new WireWriter();
-        out.writeInt(shares.size());
-        for (Share share : shares) {
-            // A cache's name as keys have it.
-            CellCodec.writeKey(out, Key.of(share.cache, ""));
-            out.writeLong(share.entries);
-            out.writeLong(share.greatestTimestamp);
+        out.writeInt(summaries.size());
+        for (CacheSummary summary : summaries) {
+            // The cache name is encoded as an empty key.
+            CellCodec.writeKey(out, Key.of(summary.cache, ""));
+            out.writeLong(summary.entries);
+            out.writeLong(summary.greatestTimestamp);
         }
         out.writeInt(marks.size());
         for (Entry mark : marks) {
@@ -54,30 +54,30 @@ public record SsTableCaches(List<Share> shares, List<Entry> marks) {
 
     static SsTableCaches of(byte[] bytes) {
         WireReader in = new WireReader(bytes, 0, bytes.length);
-        List<Share> shares = new ArrayList<>();
+        List<CacheSummary> summaries = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
-            shares.add(new Share(CellCodec.readKey(in).cache(), in.readLong(), in.readLong()));
+            summaries.add(new CacheSummary(CellCodec.readKey(in).cache(), in.readLong(), in.readLong()));
         }
         List<Entry> marks = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             Key key = CellCodec.readKey(in);
             marks.add(new Entry(key, CellCodec.readCell(in)));
         }
-        return new SsTableCaches(List.copyOf(shares), List.copyOf(marks));
+        return new SsTableCaches(List.copyOf(summaries), List.copyOf(marks));
     }
 
-    /** Counts as a table is written. */
-    static final class Census {
-        private final Map<String, Share> shares = new TreeMap<>();
+    /** Collects the statistics while an SSTable is written. */
+    static final class Builder {
+        private final Map<String, CacheSummary> summaries = new TreeMap<>();
         private final List<Entry> marks = new ArrayList<>();
-        private Share last = new Share("", 0, 0);
+        private CacheSummary last = new CacheSummary("", 0, 0);
 
         void add(Entry entry) {
             String cache = entry.key().cache();
-            // Keys come in order, so it is mostly the cache of the one before.
+            // Keys are sorted, so consecutive entries usually belong to the same cache.
             if (!cache.equals(last.cache)) {
-                shares.put(last.cache, last);
-                last = shares.getOrDefault(cache, new Share(cache, 0, 0));
+                summaries.put(last.cache, last);
+                last = summaries.getOrDefault(cache, new CacheSummary(cache, 0, 0));
             }
             last = last.with(entry.cell());
             if (ClearMark.isKey(entry.key())) {
@@ -85,10 +85,10 @@ public record SsTableCaches(List<Share> shares, List<Entry> marks) {
             }
         }
 
-        SsTableCaches caches() {
-            shares.put(last.cache, last);
-            shares.remove("");
-            return new SsTableCaches(List.copyOf(shares.values()), List.copyOf(marks));
+        SsTableCaches build() {
+            summaries.put(last.cache, last);
+            summaries.remove("");
+            return new SsTableCaches(List.copyOf(summaries.values()), List.copyOf(marks));
         }
     }
 }

@@ -13,11 +13,11 @@ import org.mapdb.volume.ByteArrayVol;
 import org.mapdb.volume.Volume;
 
 /**
- * A MapDB store being filled: a file where the disk has real files, otherwise an image in memory that is written through the {@link Disk}
- * seam, so that the simulator tears and loses tables like any file.
+ * The MapDB store of an SSTable being written. On a real disk it is a file. Otherwise it is an in-memory image written
+ * through {@link Disk}, so that the simulator can tear and lose SSTables like any other file.
  *
- * <p>The file is written through a channel and mapped only to be read: a full disk then fails a write, which can be handled, where it
- * would be a fault of memory under a mapping ({@link PagedVolume}, docs/decisions/0003).
+ * <p>Files are written through a channel, and memory-mapped only for reading. A full disk then causes an I/O error that
+ * can be handled, instead of a memory fault ({@link PagedVolume}, docs/decisions/0003).
  */
 final class SsTableImage {
 
@@ -34,14 +34,14 @@ final class SsTableImage {
         this.db = DBMaker.volumeDB(volume, false).concurrencyDisable().make();
     }
 
-    /** An empty store that will be a file of this name. */
-    static SsTableImage begin(Disk disk, String name) throws IOException {
+    /** Creates an empty store for the named file. */
+    static SsTableImage create(Disk disk, String name) throws IOException {
         disk.delete(name);
         Optional<Path> path = disk.path(name);
         if (path.isEmpty()) {
             return new SsTableImage(disk, name, ByteArrayVol.FACTORY.makeVolume(null, false));
         }
-        // The disk makes a folder with the first file in it.
+        // Creating a file also creates its directory.
         disk.create(name).close();
         disk.delete(name);
         PagedVolume file = new PagedVolume(path.get());
@@ -59,8 +59,8 @@ final class SsTableImage {
         return db;
     }
 
-    /** So many bytes have been put into the store. Has them written now and then, so that there is little left to {@link #finish}. */
-    void filled(int bytes) throws IOException {
+    /** Counts written bytes and syncs periodically, so that {@link #finish} has little left to sync. */
+    void onWritten(int bytes) throws IOException {
         unsyncedBytes += bytes;
         if (unsyncedBytes >= Disk.MAX_UNSYNCED_BYTES && volume instanceof PagedVolume) {
             unsyncedBytes = 0;
@@ -68,7 +68,7 @@ final class SsTableImage {
         }
     }
 
-    /** Makes the content durable; the name is not yet. */
+    /** Syncs the file's content, but not its directory entry. */
     void finish() throws IOException {
         db.commit();
         if (volume instanceof PagedVolume) {
@@ -80,7 +80,7 @@ final class SsTableImage {
         }
     }
 
-    /** Lets go of it, whatever state it is in. */
+    /** Closes and deletes the store, in any state. */
     void abandon() throws IOException {
         if (volume instanceof PagedVolume file) {
             file.abandon();
@@ -104,15 +104,16 @@ final class SsTableImage {
     }
 
     /**
-     * Opens a finished file to read.
+     * Opens a finished file for reading.
      *
-     * @param isOfLongCells whether it has some: to map their pages, each of which is read once or twice, costs three times what reading them does
+     * @param hasLargeCells whether it has large cells, whose pages are read only once or twice; mapping them costs
+     *     three times as much as reading them
      */
-    static DB open(Disk disk, String name, boolean isOfLongCells) throws IOException {
+    static DB open(Disk disk, String name, boolean hasLargeCells) throws IOException {
         Optional<Path> path = disk.path(name);
         if (path.isPresent()) {
             DBMaker.Maker file = DBMaker.fileDB(path.get().toFile());
-            return (isOfLongCells ? file.fileChannelEnable() : file.fileMmapEnable())
+            return (hasLargeCells ? file.fileChannelEnable() : file.fileMmapEnable())
                     .fileLockDisable()
                     .readOnly()
                     .make();

@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A key as a table has it: slot (2 bytes), the cache's name, a zero byte, the key's bytes. Compared as unsigned bytes it has the order of
- * {@link Key}, since no cache's name has a zero byte or any but ASCII characters.
+ * Encodes a key for an SSTable: slot (2 bytes), cache name, a zero byte, key bytes. Unsigned byte order matches the
+ * order of {@link Key}, because cache names are ASCII without zero bytes.
  */
 public final class SsTableKey {
 
@@ -15,25 +15,25 @@ public final class SsTableKey {
     static byte[] of(Key key) {
         byte[] cache = key.cache().getBytes(StandardCharsets.US_ASCII);
         byte[] bytes = key.bytes();
-        byte[] table = new byte[2 + cache.length + 1 + bytes.length];
-        table[0] = (byte) (key.slot() >>> 8);
-        table[1] = (byte) key.slot();
-        System.arraycopy(cache, 0, table, 2, cache.length);
-        System.arraycopy(bytes, 0, table, 2 + cache.length + 1, bytes.length);
-        return table;
+        byte[] encoded = new byte[2 + cache.length + 1 + bytes.length];
+        encoded[0] = (byte) (key.slot() >>> 8);
+        encoded[1] = (byte) key.slot();
+        System.arraycopy(cache, 0, encoded, 2, cache.length);
+        System.arraycopy(bytes, 0, encoded, 2 + cache.length + 1, bytes.length);
+        return encoded;
     }
 
-    /** Smaller than every key of the slot, and greater than every key of the slots before it. */
+    /** Returns a bound that sorts before all keys of the slot, and after all keys of earlier slots. */
     public static byte[] startOf(int slot) {
         return new byte[] {(byte) (slot >>> 8), (byte) slot};
     }
 
-    static Key keyOf(byte[] table) {
+    static Key keyOf(byte[] encoded) {
         int zero = 2;
-        while (table[zero] != 0) {
+        while (encoded[zero] != 0) {
             zero++;
         }
-        String cache = new String(table, 2, zero - 2, StandardCharsets.US_ASCII);
-        return new Key(cache, Arrays.copyOfRange(table, zero + 1, table.length));
+        String cache = new String(encoded, 2, zero - 2, StandardCharsets.US_ASCII);
+        return new Key(cache, Arrays.copyOfRange(encoded, zero + 1, encoded.length));
     }
 }

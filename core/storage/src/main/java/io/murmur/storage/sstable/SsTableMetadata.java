@@ -10,33 +10,33 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The small file beside a table, with what must be known without looking into the table:
+ * The metadata file of an SSTable, with its statistics and Bloom filter. Sizes are in bytes:
  *
  * <pre>
- *   magic 8 | CRC32C of all behind 4 | entries 8 | first slot 4 | last slot 4 | greatest timestamp 8 | largest cell 4
- *           | bytes of the table's file 8 | CRC32C of the table's file 4
- *           | deaths 8 | oldest death 8 | how many are sampled 4 | each: slot 2, moment 8
- *           | how long what is known of the caches is 4 | that ({@link SsTableCaches}) | {@link BlockedBloomFilter}
+ *   magic 8 | CRC32C of the rest 4 | entries 8 | first slot 4 | last slot 4 | highest timestamp 8 | largest cell 4
+ *           | data file length 8 | data file CRC32C 4
+ *           | tombstones and expiring cells 8 | earliest deletion time 8 | samples 4 | each: slot 2, time 8
+ *           | length of the cache statistics 4 | {@link SsTableCaches} | {@link BlockedBloomFilter}
  * </pre>
  */
-record SsTableMetadata(SsTable.Facts facts, BlockedBloomFilter filter) {
+record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
 
     private static final long MAGIC = 0x4D75_726D_4661_6335L;
-    private static final int CHECKED_FROM = 12;
-    private static final int DEATHS_FROM = 52;
+    private static final int HEADER_BYTES = 12;
+    private static final int TOMBSTONE_TIMES_OFFSET = 52;
 
-    static void write(Disk disk, String name, SsTable.Facts facts, BlockedBloomFilter filter) throws IOException {
+    static void write(Disk disk, String name, SsTable.Stats stats, BlockedBloomFilter filter) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
-        out.writeLong(facts.entries());
-        out.writeInt(facts.firstSlot());
-        out.writeInt(facts.lastSlot());
-        out.writeLong(facts.greatestTimestamp());
-        out.writeInt(facts.largestCellBytes());
-        out.writeLong(facts.fileBytes());
-        out.writeInt(facts.fileChecksum());
-        write(out, facts.deaths());
-        byte[] caches = facts.caches().toBytes();
+        out.writeLong(stats.entries());
+        out.writeInt(stats.firstSlot());
+        out.writeInt(stats.lastSlot());
+        out.writeLong(stats.greatestTimestamp());
+        out.writeInt(stats.largestCellBytes());
+        out.writeLong(stats.fileBytes());
+        out.writeInt(stats.fileChecksum());
+        write(out, stats.tombstoneTimes());
+        byte[] caches = stats.caches().toBytes();
         out.writeInt(caches.length);
         out.write(caches);
         filter.write(out);
@@ -44,7 +44,7 @@ record SsTableMetadata(SsTable.Facts facts, BlockedBloomFilter filter) {
         crc.update(bytes.toByteArray());
         disk.delete(name);
         try (Disk.Appender file = disk.create(name)) {
-            file.append(ByteBuffer.allocate(CHECKED_FROM)
+            file.append(ByteBuffer.allocate(HEADER_BYTES)
                     .putLong(MAGIC)
                     .putInt((int) crc.getValue())
                     .flip());
@@ -53,26 +53,26 @@ record SsTableMetadata(SsTable.Facts facts, BlockedBloomFilter filter) {
         }
     }
 
-    private static void write(DataOutputStream out, TombstoneTimes deaths) throws IOException {
-        out.writeLong(deaths.count());
-        out.writeLong(deaths.oldest());
-        out.writeInt(deaths.slots().length);
-        for (int i = 0; i < deaths.slots().length; i++) {
-            out.writeShort(deaths.slots()[i]);
-            out.writeLong(deaths.moments()[i]);
+    private static void write(DataOutputStream out, TombstoneTimes tombstoneTimes) throws IOException {
+        out.writeLong(tombstoneTimes.count());
+        out.writeLong(tombstoneTimes.oldest());
+        out.writeInt(tombstoneTimes.slots().length);
+        for (int i = 0; i < tombstoneTimes.slots().length; i++) {
+            out.writeShort(tombstoneTimes.slots()[i]);
+            out.writeLong(tombstoneTimes.deletionTimes()[i]);
         }
     }
 
-    private static TombstoneTimes readDeaths(ByteBuffer in) {
+    private static TombstoneTimes readTombstoneTimes(ByteBuffer in) {
         long count = in.getLong();
         long oldest = in.getLong();
         short[] slots = new short[in.getInt()];
-        long[] moments = new long[slots.length];
+        long[] deletionTimes = new long[slots.length];
         for (int i = 0; i < slots.length; i++) {
             slots[i] = in.getShort();
-            moments[i] = in.getLong();
+            deletionTimes[i] = in.getLong();
         }
-        return new TombstoneTimes(count, oldest, slots, moments);
+        return new TombstoneTimes(count, oldest, slots, deletionTimes);
     }
 
     private static SsTableCaches readCaches(ByteBuffer in) {
@@ -83,12 +83,12 @@ record SsTableMetadata(SsTable.Facts facts, BlockedBloomFilter filter) {
 
     static SsTableMetadata read(Disk disk, String name) throws IOException {
         byte[] bytes = DiskFiles.readAll(disk, name);
-        if (bytes.length < DEATHS_FROM) {
-            throw new IOException(name + " is damaged: cut short");
+        if (bytes.length < TOMBSTONE_TIMES_OFFSET) {
+            throw new IOException(name + " is damaged: truncated");
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
         CRC32C crc = new CRC32C();
-        crc.update(bytes, CHECKED_FROM, bytes.length - CHECKED_FROM);
+        crc.update(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES);
         long magic = in.getLong();
         if (in.getInt() != (int) crc.getValue()) {
             throw new IOException(name + " is damaged: wrong checksum");
@@ -97,7 +97,7 @@ record SsTableMetadata(SsTable.Facts facts, BlockedBloomFilter filter) {
         if (magic != MAGIC) {
             throw new IOException(name + " is damaged: wrong magic");
         }
-        SsTable.Facts facts = new SsTable.Facts(
+        SsTable.Stats stats = new SsTable.Stats(
                 in.getLong(),
                 in.getInt(),
                 in.getInt(),
@@ -105,8 +105,8 @@ record SsTableMetadata(SsTable.Facts facts, BlockedBloomFilter filter) {
                 in.getInt(),
                 in.getLong(),
                 in.getInt(),
-                readDeaths(in),
+                readTombstoneTimes(in),
                 readCaches(in));
-        return new SsTableMetadata(facts, BlockedBloomFilter.read(in));
+        return new SsTableMetadata(stats, BlockedBloomFilter.read(in));
     }
 }

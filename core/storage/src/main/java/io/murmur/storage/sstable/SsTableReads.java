@@ -50,7 +50,7 @@ public final class SsTableReads {
 
     /** Describes the backlog, for the error message of a rejected request. */
     public String backlog() {
-        return inFlight + " table look-ups wait";
+        return inFlight + " SSTable reads are pending";
     }
 
     /** Records that a damaged table has been removed. */
@@ -65,7 +65,7 @@ public final class SsTableReads {
 
     /** Starts a read, even if {@link #isFull}. Exactly one of the callbacks is called, on the shard's thread. */
     public <T> void submit(Read<T> read, Consumer<T> onResult, BiConsumer<StorageFault, String> onFailure) {
-        if (!jobs.begin()) {
+        if (!jobs.tryStart()) {
             onFailure.accept(StorageFault.STOPPED, "the storage has been closed");
             return;
         }
@@ -83,17 +83,17 @@ public final class SsTableReads {
             } catch (UncheckedIOException e) {
                 completion = failed(Objects.requireNonNull(e.getCause()), onFailure);
             } finally {
-                jobs.end();
+                jobs.finish();
             }
-            threads.toShard(shard, completion);
+            threads.runOnShard(shard, completion);
         });
     }
 
     /** Reports damage on the read thread, and returns the task that completes the read on the shard's thread. */
     private Runnable failed(IOException failure, BiConsumer<StorageFault, String> onFailure) {
-        String detail = "a table could not be read: " + failure.getMessage();
+        String detail = "could not read an SSTable: " + failure.getMessage();
         if (failure instanceof DamagedTableException damaged) {
-            damage.found(damaged.number(), detail);
+            damage.report(damaged.number(), detail);
         }
         return () -> {
             inFlight--;

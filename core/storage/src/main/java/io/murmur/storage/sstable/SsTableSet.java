@@ -22,17 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Set of the tables there are: an immutable list for readers, and the manifest on disk that says the same. A change is durable in the manifest
- * before it is seen, and files no manifest names are deleted.
+ * Holds the live SSTables as an immutable list that mirrors the manifest. A change is durable in the manifest before
+ * readers see it, and files that the manifest does not list are deleted.
  *
- * <p>Readers on any thread; changes by background threads, one at a time.
+ * <p>Thread-safe. Changes are serialized, and run on background threads.
  */
 public final class SsTableSet {
 
-    /** Of a page of entries: a thousand of the longest cells would be more than any heap. */
+    /** Size limit of a scan page. A limit on entries alone would let large cells exhaust the heap. */
     private static final long PAGE_BYTES = 4 << 20;
 
-    /** Checksums of so much are compared before the store serves; a node must be back in seconds. The scrub does the rest. */
+    /** Maximum bytes verified at startup, so that a node restarts in seconds. {@link Scrub} verifies the rest. */
     private static final long VERIFIED_AT_OPEN_BYTES = 512L << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(SsTableSet.class);
@@ -49,16 +49,16 @@ public final class SsTableSet {
         this.counters = counters;
         this.tables = tables;
         this.lastNumber = lastNumber;
-        count();
+        updateMetrics();
     }
 
     /**
-     * Opens the tables that the manifest names. Damaged ones are set aside, after what they may have held is known durably to be lost: so
-     * no crash on the way makes anybody forget it (invariant 8).
+     * Opens the SSTables listed in the manifest. Damaged ones are quarantined only after the loss is durably recorded,
+     * so that a crash cannot hide it (invariant 8).
      */
     public static SsTableSet open(Disk disk, Manifest manifest, StoreCounters counters, SlotMetadata slotMetadata)
             throws IOException {
-        List<Long> numbers = manifest.readOrBegin();
+        List<Long> numbers = manifest.readOrCreate();
         List<SsTable> tables = new ArrayList<>();
         List<Long> damaged = new ArrayList<>();
         long last = 0;
@@ -67,14 +67,14 @@ public final class SsTableSet {
             last = Math.max(last, number);
             try {
                 SsTable table = SsTable.open(disk, number, toVerify);
-                toVerify -= table.isVerified() ? table.facts().fileBytes() : 0;
+                toVerify -= table.isVerified() ? table.stats().fileBytes() : 0;
                 tables.add(table);
             } catch (IOException e) {
-                if (DamagedTableException.isOfTheMachine(e)) {
+                if (DamagedTableException.isEnvironmentFailure(e)) {
                     throw e;
                 }
                 damaged.add(number);
-                lose(disk, slotMetadata, number, "table " + number + " cannot be used: " + e.getMessage());
+                recordLoss(disk, slotMetadata, number, "SSTable " + number + " cannot be used: " + e.getMessage());
                 counters.recordDamagedTable();
             }
         }
@@ -82,26 +82,26 @@ public final class SsTableSet {
             slotMetadata.write();
             manifest.prepare(tables.stream().map(SsTable::number).toList());
             manifest.commit();
-            damaged.forEach(number -> moveAside(disk, number));
+            damaged.forEach(number -> quarantineFiles(disk, number));
         }
-        deleteStrays(disk, new HashSet<>(numbers));
+        deleteOrphans(disk, new HashSet<>(numbers));
         return new SsTableSet(disk, manifest, counters, List.copyOf(tables), last);
     }
 
-    private static void lose(Disk disk, SlotMetadata slotMetadata, long number, String what) {
-        LOG.error("{}", what);
+    private static void recordLoss(Disk disk, SlotMetadata slotMetadata, long number, String message) {
+        LOG.error("{}", message);
         try {
-            SsTable.Facts facts =
-                    SsTableMetadata.read(disk, SsTable.factsFileOf(number)).facts();
-            slotMetadata.lose(facts.firstSlot(), facts.lastSlot(), what);
+            SsTable.Stats stats =
+                    SsTableMetadata.read(disk, SsTable.metadataFileOf(number)).stats();
+            slotMetadata.markDamaged(stats.firstSlot(), stats.lastSlot(), message);
         } catch (IOException e) {
-            slotMetadata.lose(0, Slots.COUNT - 1, what);
+            slotMetadata.markDamaged(0, Slots.COUNT - 1, message);
         }
     }
 
-    private static void moveAside(Disk disk, long number) {
+    private static void quarantineFiles(Disk disk, long number) {
         Quarantine.move(disk, SsTable.FOLDER, SsTable.fileOf(number));
-        Quarantine.move(disk, SsTable.FOLDER, SsTable.factsFileOf(number));
+        Quarantine.move(disk, SsTable.FOLDER, SsTable.metadataFileOf(number));
     }
 
     public Disk disk() {
@@ -112,53 +112,56 @@ public final class SsTableSet {
         return tables;
     }
 
-    /** Tables that may hold a cell of this key with a timestamp of at least this. Does not block. */
-    public List<SsTable> suspects(Key key, long leastTimestamp) {
-        return suspects(key, leastTimestamp, counters::recordBloomSkip);
+    /** Returns the SSTables that may contain a cell of the key with at least the given timestamp. Does not block. */
+    public List<SsTable> candidates(Key key, long minTimestamp) {
+        return candidates(key, minTimestamp, counters::recordBloomSkip);
     }
 
-    /** Returns something that depends on what the filters say of these keys, so that the processor has it. */
-    public int touchFilters(List<Key> keys) {
+    /** Prefetches the Bloom filter blocks of these keys into the CPU cache. The result has no meaning. */
+    public int prefetchFilters(List<Key> keys) {
         long[] hashes = keys.stream().mapToLong(KeyHash::of).toArray();
-        int touched = 0;
+        int sum = 0;
         for (SsTable table : tables) {
             for (long hash : hashes) {
-                touched += table.touchFilter(hash);
+                sum += table.prefetchFilter(hash);
             }
         }
-        return touched;
+        return sum;
     }
 
-    private List<SsTable> suspects(Key key, long leastTimestamp, Runnable skipped) {
-        List<SsTable> suspects = List.of();
+    private List<SsTable> candidates(Key key, long minTimestamp, Runnable skipped) {
+        List<SsTable> candidates = List.of();
         long hash = KeyHash.of(key);
         for (SsTable table : tables) {
-            if (table.reaches(leastTimestamp)) {
-                if (table.mayHold(key, hash)) {
-                    suspects = suspects.isEmpty() ? new ArrayList<>() : suspects;
-                    suspects.add(table);
+            if (table.hasTimestampAtLeast(minTimestamp)) {
+                if (table.mightContain(key, hash)) {
+                    candidates = candidates.isEmpty() ? new ArrayList<>() : candidates;
+                    candidates.add(table);
                 } else {
                     skipped.run();
                 }
             }
         }
-        return suspects;
+        return candidates;
     }
 
-    /** The merge of what the tables hold for a key, but for cells with a smaller timestamp than this, which may be missed. Blocks. */
-    public @Nullable Cell get(Key key, long leastTimestamp) throws IOException {
+    /**
+     * Returns the key's newest cell in the SSTables, or null. May miss cells older than the given timestamp. Performs
+     * blocking I/O.
+     */
+    public @Nullable Cell get(Key key, long minTimestamp) throws IOException {
         List<SsTable> acquired = new ArrayList<>();
         try {
-            // Skips were counted when it was asked whether to come here.
-            while (!acquireAll(suspects(key, leastTimestamp, () -> {}), acquired)) {
+            // The caller's earlier check has already counted the Bloom filter skips.
+            while (!acquireAll(candidates(key, minTimestamp, () -> {}), acquired)) {
                 release(acquired);
             }
-            // The newest first: with what they hold, older ones of a key that is written often need not be read.
+            // Read the newest SSTables first, so that older ones can usually be skipped.
             acquired.sort((a, b) -> Long.compareUnsigned(
-                    b.facts().greatestTimestamp(), a.facts().greatestTimestamp()));
+                    b.stats().greatestTimestamp(), a.stats().greatestTimestamp()));
             Cell found = null;
             for (SsTable table : acquired) {
-                if (found != null && !table.reaches(found.version().timestamp())) {
+                if (found != null && !table.hasTimestampAtLeast(found.version().timestamp())) {
                     break;
                 }
                 found = Cell.merge(found, table.get(key));
@@ -170,19 +173,19 @@ public final class SsTableSet {
     }
 
     /**
-     * The first entries of a range of slots.
+     * One page of a scan.
      *
-     * @param isCut whether there may be more, though there are fewer than were asked for
+     * @param isTruncated whether the size limit ended the page before the requested number of entries
      */
-    public record Page(List<Entry> entries, boolean isCut) {}
+    public record Page(List<Entry> entries, boolean isTruncated) {}
 
     /**
-     * The first entries of a range of slots, behind a key if there is one, each key once with the merge of its cells. Fewer than the limit when
-     * their cells are more than {@value #PAGE_BYTES} bytes. Blocks.
+     * Returns the first entries of a slot range, each with its newest cell, starting after the given key if it is not
+     * null. Stops early at {@value #PAGE_BYTES} bytes. Performs blocking I/O.
      *
-     * @param wanted leaves out other slots of the range
+     * @param slotFilter selects the slots to include
      */
-    public Page scan(int firstSlot, int lastSlot, IntPredicate wanted, @Nullable Key after, int limit)
+    public Page scan(int firstSlot, int lastSlot, IntPredicate slotFilter, @Nullable Key after, int limit)
             throws IOException {
         byte[] from = after == null || after.slot() < firstSlot ? SsTableKey.startOf(firstSlot) : SsTableKey.of(after);
         List<SsTable> acquired = new ArrayList<>();
@@ -196,7 +199,7 @@ public final class SsTableSet {
             for (Key key = merged.nextKey();
                     key != null && key.slot() <= lastSlot && found.size() < limit;
                     key = merged.nextKey()) {
-                if (!wanted.test(key.slot())) {
+                if (!slotFilter.test(key.slot())) {
                     merged.skip();
                 } else if (bytes >= PAGE_BYTES) {
                     return new Page(found, true);
@@ -212,7 +215,7 @@ public final class SsTableSet {
         }
     }
 
-    /** False when one of them has been merged into another since the list was made: then the next list is there already. */
+    /** Acquires the SSTables. Returns false if one has been closed, in which case a newer list is already published. */
     private static boolean acquireAll(List<SsTable> wanted, List<SsTable> acquired) {
         for (SsTable table : wanted) {
             if (!table.acquire()) {
@@ -228,45 +231,46 @@ public final class SsTableSet {
         acquired.clear();
     }
 
-    /** A number for a table to be written. */
+    /** Allocates the number of a new SSTable. */
     public synchronized long nextNumber() {
         return ++lastNumber;
     }
 
     /**
-     * Takes a table in, if there is one, and others out, durably. The merged ones' files go when the manifest no longer names them.
+     * Durably replaces SSTables with a new one, or with none if it is null. Deletes their files after updating the
+     * manifest.
      *
-     * @throws IOException when nothing has changed: it could not be written, or one of the merged has been set aside meanwhile
+     * @throws IOException if the manifest cannot be written or an input has been quarantined; the set is then unchanged
      */
-    public synchronized void replace(List<SsTable> merged, @Nullable SsTable fresh) throws IOException {
+    public synchronized void replace(List<SsTable> inputs, @Nullable SsTable output) throws IOException {
         List<SsTable> next = new ArrayList<>(tables);
-        next.removeAll(merged);
-        if (fresh != null) {
-            next.add(fresh);
+        next.removeAll(inputs);
+        if (output != null) {
+            next.add(output);
         }
         try {
-            if (!tables.containsAll(merged)) {
-                throw new IOException("one of the merged tables has turned out to be damaged");
+            if (!tables.containsAll(inputs)) {
+                throw new IOException("an input SSTable was quarantined during the compaction");
             }
             manifest.prepare(next.stream().map(SsTable::number).toList());
         } catch (IOException e) {
-            if (fresh != null) {
-                fresh.release();
-                SsTable.delete(disk, fresh.number());
+            if (output != null) {
+                output.release();
+                SsTable.delete(disk, output.number());
             }
             throw e;
         }
         manifest.commit();
         tables = List.copyOf(next);
-        count();
-        for (SsTable table : merged) {
+        updateMetrics();
+        for (SsTable table : inputs) {
             table.release();
             SsTable.delete(disk, table.number());
         }
     }
 
-    /** Takes a damaged table out, durably; its files are kept for the operator. When it throws, nothing has changed. */
-    synchronized void setAside(SsTable damaged) throws IOException {
+    /** Durably removes a damaged SSTable and quarantines its files. A failure leaves the set unchanged. */
+    synchronized void quarantine(SsTable damaged) throws IOException {
         List<SsTable> next = new ArrayList<>(tables);
         if (!next.remove(damaged)) {
             return;
@@ -274,37 +278,38 @@ public final class SsTableSet {
         manifest.prepare(next.stream().map(SsTable::number).toList());
         manifest.commit();
         tables = List.copyOf(next);
-        count();
+        updateMetrics();
         damaged.release();
-        moveAside(disk, damaged.number());
+        quarantineFiles(disk, damaged.number());
     }
 
-    /** Links the files of all tables into a folder, and returns what they are. */
+    /** Hard-links all SSTable files into a directory, and returns their names, sizes and checksums. */
     public synchronized List<SavedFile> link(Path folder) throws IOException {
         List<SavedFile> linked = new ArrayList<>();
         for (SsTable table : tables) {
-            SsTable.Facts facts = table.facts();
+            SsTable.Stats stats = table.stats();
             linked.add(link(
                     SsTable.fileOf(table.number()),
-                    new SsTable.FileSum(facts.fileBytes(), facts.fileChecksum()),
+                    new SsTable.FileChecksum(stats.fileBytes(), stats.fileChecksum()),
                     folder));
-            String beside = SsTable.factsFileOf(table.number());
-            linked.add(link(beside, SsTable.FileSum.of(disk, beside), folder));
+            String metadataFile = SsTable.metadataFileOf(table.number());
+            linked.add(link(metadataFile, SsTable.FileChecksum.of(disk, metadataFile), folder));
         }
         return linked;
     }
 
-    private SavedFile link(String name, SsTable.FileSum sum, Path folder) throws IOException {
-        Path file = disk.path(name).orElseThrow(() -> new IOException(name + " is no real file"));
-        String alone = name.substring(SsTable.FOLDER.length() + 1);
-        Files.createLink(folder.resolve(alone), file);
-        return new SavedFile(alone, sum.bytes(), sum.checksum());
+    private SavedFile link(String name, SsTable.FileChecksum sum, Path folder) throws IOException {
+        Path file = disk.path(name)
+                .orElseThrow(() -> new IOException(name + " is not on a file system and cannot be linked"));
+        String fileName = name.substring(SsTable.FOLDER.length() + 1);
+        Files.createLink(folder.resolve(fileName), file);
+        return new SavedFile(fileName, sum.bytes(), sum.checksum());
     }
 
-    private void count() {
+    private void updateMetrics() {
         counters.updateTables(
                 tables.size(),
-                tables.stream().mapToLong(table -> table.facts().fileBytes()).sum());
+                tables.stream().mapToLong(table -> table.stats().fileBytes()).sum());
     }
 
     public synchronized void close() {
@@ -312,14 +317,14 @@ public final class SsTableSet {
         tables = List.of();
     }
 
-    private static void deleteStrays(Disk disk, Set<Long> numbers) throws IOException {
-        Set<String> named = new HashSet<>();
+    private static void deleteOrphans(Disk disk, Set<Long> numbers) throws IOException {
+        Set<String> liveFiles = new HashSet<>();
         for (long number : numbers) {
-            named.add(SsTable.fileOf(number));
-            named.add(SsTable.factsFileOf(number));
+            liveFiles.add(SsTable.fileOf(number));
+            liveFiles.add(SsTable.metadataFileOf(number));
         }
         for (String name : disk.list(SsTable.FOLDER)) {
-            if (!named.contains(name)) {
+            if (!liveFiles.contains(name)) {
                 disk.delete(name);
             }
         }

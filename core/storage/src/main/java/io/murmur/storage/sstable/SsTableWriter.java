@@ -11,24 +11,24 @@ import org.mapdb.DBException;
 import org.mapdb.Serializer;
 
 /**
- * Writer of a table from entries in key order: both files under temporary names, synced, then renamed, then the folder synced. Whoever finds
- * a table's final name finds all of it. Used by one background thread at a time; may be handed from one to the next between calls.
+ * Writes an SSTable from entries in key order. Both files are synced under temporary names and then durably renamed, so
+ * a file with its final name is always complete. Not thread-safe, but may be handed to another thread between calls.
  */
 public final class SsTableWriter {
 
     /**
-     * With a cell larger than this, cells are kept outside the tree's leaves: a leaf has up to 32 entries, and a read of one would load
-     * them all.
+     * If any cell is larger than this, cells are stored outside the B-tree leaves. Otherwise reading one would load all
+     * of its leaf's up to 32 entries.
      */
     static final int LARGE_CELL_BYTES = 16 << 10;
 
     /**
-     * What is to be written, as far as it is known before.
+     * Size estimates for a new SSTable.
      *
-     * @param entries what the Bloom filter is made for
-     * @param largestCellBytes no cell is larger
+     * @param entries number of entries for which the Bloom filter is sized
+     * @param largestCellBytes upper bound on the size of any cell
      */
-    public record Expected(long entries, int largestCellBytes) {}
+    public record SizeEstimate(long entries, int largestCellBytes) {}
 
     private final Disk disk;
     private final long number;
@@ -36,8 +36,8 @@ public final class SsTableWriter {
     private final DB.TreeMapSink<byte[], byte[]> sink;
     private final BlockedBloomFilter filter;
     private final WireWriter row = new WireWriter();
-    private final TombstoneTimes.Census deaths = new TombstoneTimes.Census();
-    private final SsTableCaches.Census caches = new SsTableCaches.Census();
+    private final TombstoneTimes.Builder tombstoneTimes = new TombstoneTimes.Builder();
+    private final SsTableCaches.Builder caches = new SsTableCaches.Builder();
     private long entries;
     private int firstSlot = -1;
     private int lastSlot = -1;
@@ -45,12 +45,12 @@ public final class SsTableWriter {
     private int largestCellBytes;
     private boolean finished;
 
-    /** Begins a table of this number, which no table may have had. */
-    public SsTableWriter(Disk disk, long number, Expected expected) throws IOException {
+    /** Starts writing an SSTable, whose number must be unused. */
+    public SsTableWriter(Disk disk, long number, SizeEstimate expected) throws IOException {
         this.disk = disk;
         this.number = number;
         this.filter = BlockedBloomFilter.forKeys(expected.entries());
-        this.image = SsTableImage.begin(disk, temporary(SsTable.fileOf(number)));
+        this.image = SsTableImage.create(disk, temporary(SsTable.fileOf(number)));
         DB.TreeMapMaker<byte[], byte[]> maker =
                 image.db().treeMap(SsTable.MAP, Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY);
         this.sink = (expected.largestCellBytes() > LARGE_CELL_BYTES ? maker.valuesOutsideNodesEnable() : maker)
@@ -61,15 +61,15 @@ public final class SsTableWriter {
         return name + ".tmp";
     }
 
-    /** Adds an entry whose key is greater than all before. */
+    /** Appends an entry. Keys must be strictly increasing. */
     public void add(Entry entry) throws IOException {
         row.clear();
         try {
-            LongCells.write(row, entry.cell(), image.db().getStore());
+            LargeCells.write(row, entry.cell(), image.db().getStore());
             sink.put(SsTableKey.of(entry.key()), row.toByteArray());
-            image.filled(entry.cell().weightBytes());
+            image.onWritten(entry.cell().weightBytes());
         } catch (DBException e) {
-            throw new IOException("a table could not be written: " + e.getMessage(), e);
+            throw new IOException("could not write SSTable " + number + ": " + e.getMessage(), e);
         }
         filter.add(entry.key());
         entries++;
@@ -78,27 +78,27 @@ public final class SsTableWriter {
         greatestTimestamp =
                 Timestamps.max(greatestTimestamp, entry.cell().version().timestamp());
         largestCellBytes = Math.max(largestCellBytes, entry.cell().weightBytes());
-        deaths.add(entry.key().slot(), entry.cell());
+        tombstoneTimes.add(entry.key().slot(), entry.cell());
         caches.add(entry);
     }
 
-    /** How many have been added. */
+    /** Returns the number of entries added. */
     public long entries() {
         return entries;
     }
 
-    /** Completes the table and opens it; nobody refers to it yet. */
+    /** Completes and opens the SSTable. It is not yet listed in the manifest. */
     public SsTable finish() throws IOException {
         String file = SsTable.fileOf(number);
-        String factsFile = SsTable.factsFileOf(number);
+        String metadataFile = SsTable.metadataFileOf(number);
         try {
             sink.create();
             image.finish();
         } catch (DBException e) {
-            throw new IOException("a table could not be written: " + e.getMessage(), e);
+            throw new IOException("could not write SSTable " + number + ": " + e.getMessage(), e);
         }
-        SsTable.FileSum sum = SsTable.FileSum.of(disk, temporary(file));
-        SsTable.Facts facts = new SsTable.Facts(
+        SsTable.FileChecksum sum = SsTable.FileChecksum.of(disk, temporary(file));
+        SsTable.Stats stats = new SsTable.Stats(
                 entries,
                 firstSlot,
                 lastSlot,
@@ -106,32 +106,29 @@ public final class SsTableWriter {
                 largestCellBytes,
                 sum.bytes(),
                 sum.checksum(),
-                deaths.deaths(),
-                caches.caches());
-        SsTableMetadata.write(disk, temporary(factsFile), facts, filter);
+                tombstoneTimes.build(),
+                caches.build());
+        SsTableMetadata.write(disk, temporary(metadataFile), stats, filter);
         disk.rename(temporary(file), file);
-        disk.rename(temporary(factsFile), factsFile);
+        disk.rename(temporary(metadataFile), metadataFile);
         disk.syncFolder(SsTable.FOLDER);
         SsTable table = SsTable.open(disk, number, Long.MAX_VALUE);
         finished = true;
         return table;
     }
 
-    /**
-     * Gives up an unfinished table; leaves nothing behind as far as the disk still does as it is told. What stays, goes at the next
-     * start.
-     */
+    /** Deletes an unfinished SSTable on a best-effort basis. The next startup deletes any leftovers. */
     public void abandon() {
         if (finished) {
-            // The manifest may name it by now.
+            // The manifest may already list the SSTable.
             return;
         }
         try {
             image.abandon();
-            disk.delete(temporary(SsTable.factsFileOf(number)));
+            disk.delete(temporary(SsTable.metadataFileOf(number)));
             SsTable.delete(disk, number);
         } catch (IOException | DBException ignored) {
-            // The reason to give up has been reported already.
+            // The original failure has already been reported.
         }
     }
 }

@@ -17,7 +17,7 @@ class PackedCellsTest {
     private final Random random = new Random(1);
 
     @Test
-    void aRecordIsAsItsKeyAndCell() {
+    void recordPreservesKeyCellAndOrdering() {
         for (Key key : keys()) {
             for (Cell cell : cells()) {
                 Object record = records.of(key, cell);
@@ -25,7 +25,7 @@ class PackedCellsTest {
                 assertThat(records.cell(record)).isEqualTo(cell);
                 assertThat(records.hash(record)).isEqualTo(key.hashCode());
                 for (Key other : keys()) {
-                    assertThat(records.isOf(record, other)).isEqualTo(other.equals(key));
+                    assertThat(records.hasKey(record, other)).isEqualTo(other.equals(key));
                     assertThat(Integer.signum(records.compareKeys(record, other)))
                             .isEqualTo(Integer.signum(key.compareTo(other)));
                 }
@@ -38,16 +38,16 @@ class PackedCellsTest {
     }
 
     @Test
-    void writtenOverItIsTheOtherCell() {
+    void overwritesInPlaceOrLeavesRecordUnchanged() {
         int written = 0;
         for (Key key : keys()) {
             for (Cell cell : cells()) {
                 for (Cell other : cells()) {
                     Object record = records.of(key, cell);
                     int weight = PackedCells.weightBytes(record);
-                    boolean isOther = records.overwrite(record, key, other);
-                    written += isOther ? 1 : 0;
-                    assertThat(records.cell(record)).isEqualTo(isOther ? other : cell);
+                    boolean isOverwritten = records.overwrite(record, key, other);
+                    written += isOverwritten ? 1 : 0;
+                    assertThat(records.cell(record)).isEqualTo(isOverwritten ? other : cell);
                     assertThat(records.key(record)).isEqualTo(key);
                     assertThat(PackedCells.weightBytes(record)).isEqualTo(weight);
                 }
@@ -56,7 +56,7 @@ class PackedCellsTest {
         assertThat(written).isPositive();
     }
 
-    /** All of one slot. */
+    /** Returns keys that share one slot. */
     private static List<Key> keys() {
         return List.of(
                 Key.of("default", "{one}"),
@@ -66,7 +66,7 @@ class PackedCellsTest {
                 Key.of("default", "{one}\u00e9"));
     }
 
-    /** Some have a version in common, or its reading alone. */
+    /** Returns cells of every kind, some with equal versions or equal timestamps. */
     private List<Cell> cells() {
         List<Cell> cells = new ArrayList<>();
         for (long timestamp : new long[] {1, 2, -1}) {

@@ -17,7 +17,7 @@ class FileDiskTest {
     Path folder = Path.of("");
 
     @Test
-    void aFolderInUseIsRefusedUntilItIsGivenBack() throws IOException {
+    void locksDirectoryUntilClosed() throws IOException {
         FileDisk first = FileDisk.open(folder);
 
         assertThatThrownBy(() -> FileDisk.open(folder))
@@ -29,7 +29,7 @@ class FileDiskTest {
     }
 
     @Test
-    void aFolderThatCannotBeMadeIsNamedInOneLine() throws IOException {
+    void reportsUnwritableDirectoryInOneLine() throws IOException {
         Path file = Files.writeString(folder.resolve("file"), "in the way");
 
         assertThatThrownBy(() -> FileDisk.open(file.resolve("data")))
@@ -41,7 +41,7 @@ class FileDiskTest {
     }
 
     @Test
-    void whatIsAppendedIsReadAtAnyPosition() throws IOException {
+    void readsAppendedBytesAtAnyPosition() throws IOException {
         try (FileDisk disk = FileDisk.open(folder)) {
             try (Disk.Appender file = disk.create("some/file")) {
                 file.append(ByteBuffer.wrap(new byte[] {1, 2, 3}));
@@ -63,7 +63,7 @@ class FileDiskTest {
     }
 
     @Test
-    void aNameIsCreatedOnceRenamedOverAnotherAndDeletedTwice() throws IOException {
+    void createIsExclusiveRenameReplacesAndDeleteIsIdempotent() throws IOException {
         try (FileDisk disk = FileDisk.open(folder)) {
             disk.create("some/a").close();
             disk.create("some/b").close();
@@ -80,7 +80,7 @@ class FileDiskTest {
     }
 
     @Test
-    void freeSpaceIsPartOfTheWhole() throws IOException {
+    void freeSpaceDoesNotExceedTotal() throws IOException {
         try (FileDisk disk = FileDisk.open(folder)) {
             assertThat(disk.freeBytes()).isBetween(0L, disk.totalBytes());
         }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What replay makes of segments that end too early or are broken in the middle. */
+/** Tests the replay of truncated and corrupt log segments. */
 class LogReplayTest {
 
     private final SimulatedDisk disk = new SimulatedDisk(new Random(1));
@@ -27,7 +27,7 @@ class LogReplayTest {
         return writes;
     }
 
-    private static ByteBuffer segment(int records, boolean tellWhatIsSynced) {
+    private static ByteBuffer segment(int records, boolean recordsSyncedLength) {
         ByteBuffer bytes = ByteBuffer.allocate(10_000).put(LogFormat.header(1, -1, 0));
         WireWriter write = new WireWriter();
         for (int record = 0; record < records; record++) {
@@ -35,7 +35,7 @@ class LogReplayTest {
             write.clear();
             LogFormat.writeEntry(write, key(record), live(1 + record, 30));
             bytes.position(from + LogFormat.RECORD_HEADER_BYTES).put(write.array(), 0, write.size());
-            LogFormat.writeRecordHeader(bytes, from, write.size(), 1, tellWhatIsSynced ? from : 0, 0);
+            LogFormat.writeRecordHeader(bytes, from, write.size(), 1, recordsSyncedLength ? from : 0, 0);
         }
         return bytes.flip();
     }
@@ -54,22 +54,22 @@ class LogReplayTest {
     }
 
     @Test
-    void aSegmentTornAtAnyByteGivesItsWholeRecordsWithoutDamage() throws IOException {
+    void replaysCompleteRecordsOfTornSegment() throws IOException {
         ByteBuffer segment = segment(5, true);
-        int most = 0;
+        int maxReplayed = 0;
         for (int length = 0; length <= segment.limit(); length++) {
             write(segment, length);
             List<Entry> writes = replay();
             assertIsPrefix(writes);
-            assertThat(writes.size()).isBetween(most, most + 1);
-            most = writes.size();
+            assertThat(writes.size()).isBetween(maxReplayed, maxReplayed + 1);
+            maxReplayed = writes.size();
         }
-        assertThat(most).isEqualTo(5);
+        assertThat(maxReplayed).isEqualTo(5);
         assertThat(damage).isEmpty();
     }
 
     @Test
-    void wholeRecordsBehindABrokenOneOfTheSameUnsyncedGroupAreNoDamage() throws IOException {
+    void corruptUnsyncedRecordIsNotDamage() throws IOException {
         ByteBuffer segment = segment(5, false);
         segment.put(LogFormat.HEADER_BYTES + LogFormat.RECORD_HEADER_BYTES + 3, (byte) 99);
 
@@ -80,7 +80,7 @@ class LogReplayTest {
     }
 
     @Test
-    void aBrokenRecordThatALaterOneKnowsToBeSyncedIsDamageAndTheRestIsKept() throws IOException {
+    void reportsCorruptSyncedRecordAndReplaysTheRest() throws IOException {
         ByteBuffer segment = segment(5, true);
         segment.put(LogFormat.HEADER_BYTES + LogFormat.RECORD_HEADER_BYTES + 3, (byte) 99);
 
@@ -91,7 +91,7 @@ class LogReplayTest {
     }
 
     @Test
-    void anyBytesAreReadWithoutAnError() throws IOException {
+    void toleratesRandomCorruption() throws IOException {
         Random random = new Random(2);
         for (int round = 0; round < 300; round++) {
             ByteBuffer segment = segment(4, true);

@@ -25,28 +25,28 @@ class MemtableTest {
     private final Memtable table = new Memtable(new PackedCells());
 
     @Test
-    void theGreaterCellIsHeldAndWeighsAloneWhicheverComesFirst() {
-        Cell lesser = live(1, 1_000);
-        Cell greater = live(2, 10);
+    void storesAndCountsOnlyNewerCell() {
+        Cell older = live(1, 1_000);
+        Cell newer = live(2, 10);
         Memtable other = new Memtable(new PackedCells());
 
-        assertThat(table.write(KEY, lesser, 1)).isEqualTo(lesser);
-        assertThat(table.write(KEY, greater, 2)).isEqualTo(greater);
-        assertThat(other.write(KEY, greater, 1)).isEqualTo(greater);
-        assertThat(other.write(KEY, lesser, 2)).isEqualTo(greater);
+        assertThat(table.write(KEY, older, 1)).isEqualTo(older);
+        assertThat(table.write(KEY, newer, 2)).isEqualTo(newer);
+        assertThat(other.write(KEY, newer, 1)).isEqualTo(newer);
+        assertThat(other.write(KEY, older, 2)).isEqualTo(newer);
 
-        assertThat(table.get(KEY)).isEqualTo(greater);
-        assertThat(other.get(KEY)).isEqualTo(greater);
+        assertThat(table.get(KEY)).isEqualTo(newer);
+        assertThat(other.get(KEY)).isEqualTo(newer);
         assertThat(table.size()).isEqualTo(1);
         assertThat(table.bytes()).isEqualTo(other.bytes());
-        assertThat(table.largestCellBytes()).isEqualTo(lesser.weightBytes());
-        assertThat(other.largestCellBytes()).isEqualTo(greater.weightBytes());
+        assertThat(table.largestCellBytes()).isEqualTo(older.weightBytes());
+        assertThat(other.largestCellBytes()).isEqualTo(newer.weightBytes());
     }
 
-    /** All keys are in one slot, and so are sorted in steps; each has another of the same hash. */
+    /** All keys share one slot, so they are sorted in batches. Keys come in pairs with equal hashes. */
     @ParameterizedTest
     @ValueSource(ints = {1, MemtableIndex.MAX_UNSORTED, MemtableIndex.MAX_UNSORTED + 1, 1000})
-    void cellsAreFoundAndListedInOrderHoweverManyASlotHas(int keys) {
+    void findsAndOrdersCellsForAnySlotSize(int keys) {
         Random random = new Random(keys);
         NavigableMap<Key, Cell> expected = new TreeMap<>();
         for (int timestamp = 1; timestamp <= 8 * keys; timestamp++) {
@@ -63,7 +63,7 @@ class MemtableTest {
                 .containsExactlyElementsOf(expected.entrySet());
         for (Key after : expected.keySet()) {
             SortedMap<Key, Cell> page = new TreeMap<>();
-            table.joinFirst(page, after.slot(), after.slot(), after, 3);
+            table.scanInto(page, after.slot(), after.slot(), after, 3);
             assertThat(page.entrySet())
                     .containsExactlyElementsOf(
                             Iterables.limit(expected.tailMap(after, false).entrySet(), 3));

@@ -21,18 +21,18 @@ class SortedRecordsTest {
     private final PackedCells records = new PackedCells();
     private final SortedRecords sorted = new SortedRecords(records);
 
-    /** With one slot's keys in any number, as whoever puts a hash tag into all his keys has it. */
+    /** A shared hash tag can put any number of keys into one slot. */
     @ParameterizedTest
     @ValueSource(ints = {1, 4, 5, 256, 257, 5_000})
-    void theyAreFoundAndComeInTheOrderOfTheirKeys(int keys) {
+    void findsRecordsAndIteratesInKeyOrder(int keys) {
         Random random = new Random(keys);
         TreeMap<Key, Cell> expected = new TreeMap<>();
         for (int step = 0; step < 3 * keys; step++) {
             Key key = anyKey(random, keys);
             Cell cell = new Cell.Live(new Version(step, new NodeId(1, 1)), Cell.NEVER, new byte[random.nextInt(20)]);
-            Object former = sorted.seek(key);
-            assertThat(former == null).isEqualTo(!expected.containsKey(key));
-            if (former == null) {
+            Object previous = sorted.seek(key);
+            assertThat(previous == null).isEqualTo(!expected.containsKey(key));
+            if (previous == null) {
                 sorted.insert(records.of(key, cell));
             } else {
                 sorted.replace(records.of(key, cell));
@@ -49,22 +49,22 @@ class SortedRecordsTest {
         });
         for (int i = 0; i < 200; i++) {
             Key key = anyKey(random, keys);
-            assertThat(keys(sorted.behind(key)))
+            assertThat(keys(sorted.after(key)))
                     .isEqualTo(List.copyOf(expected.tailMap(key, false).keySet()));
         }
     }
 
     @Test
-    void aChunkThatIsFullTakesOneMoreInEachPlace() {
-        for (int place = 0; place <= 256; place++) {
+    void insertsIntoFullChunkAtAnyPosition() {
+        for (int position = 0; position <= 256; position++) {
             SortedRecords full = new SortedRecords(records);
             TreeMap<Key, Object> expected = new TreeMap<>();
             for (int i = 0; i <= 256; i++) {
-                if (i != place) {
+                if (i != position) {
                     insert(full, expected, i);
                 }
             }
-            insert(full, expected, place);
+            insert(full, expected, position);
             assertThat(keys(full.all())).isEqualTo(List.copyOf(expected.keySet()));
         }
     }

@@ -22,32 +22,32 @@ class RowCacheIndexTest {
     private final RowCacheIndex index = new RowCacheIndex(rows);
 
     @Test
-    void itFindsWhatWasAddedAndNotWhatWasRemoved() {
+    void findsAddedButNotRemovedRecords() {
         Random random = new Random(1);
-        Map<Key, Integer> held = new HashMap<>();
+        Map<Key, Integer> expected = new HashMap<>();
         for (int step = 0; step < 200_000; step++) {
             Key key = Key.of("default", "key" + random.nextInt(20_000));
-            int record = held.getOrDefault(key, Slabs.NONE);
+            int record = expected.getOrDefault(key, Slabs.NONE);
             assertThat(index.find(key)).isEqualTo(record);
             if (record == Slabs.NONE) {
-                held.put(key, add(key));
+                expected.put(key, add(key));
             } else if (random.nextBoolean()) {
                 assertThat(index.remove(record, key.hashCode())).isTrue();
                 assertThat(index.remove(record, key.hashCode())).isFalse();
-                held.remove(key);
+                expected.remove(key);
             } else {
                 int other = record(key);
                 index.replace(record, other, key.hashCode());
-                assertThat(index.has(record, key.hashCode())).isFalse();
-                held.put(key, other);
+                assertThat(index.contains(record, key.hashCode())).isFalse();
+                expected.put(key, other);
             }
         }
-        assertThat(index.size()).isEqualTo(held.size());
+        assertThat(index.size()).isEqualTo(expected.size());
         assertThat(index.depth()).isPositive();
     }
 
     @Test
-    void itGrowsByWhatItHoldsAndNotByWhatItHasHeld() {
+    void removedRecordsDoNotGrowIndex() {
         for (int i = 0; i < 100_000; i++) {
             Key key = Key.of("default", "key" + i);
             index.remove(add(key), key.hashCode());
@@ -56,12 +56,14 @@ class RowCacheIndexTest {
         assertThat(index.depth()).isZero();
     }
 
-    /** Whoever finds such keys must not make it take more memory than others do. */
+    /** Hash flooding must not increase memory use. */
     @Test
-    void keysOfOneHashDoNotMakeItGrow() {
-        List<Key> alike = alike();
-        assertThat(alike).extracting(Key::hashCode).containsOnly(alike.get(0).hashCode());
-        alike.forEach(this::add);
+    void collidingKeysDoNotGrowIndex() {
+        List<Key> collidingKeys = collidingKeys();
+        assertThat(collidingKeys)
+                .extracting(Key::hashCode)
+                .containsOnly(collidingKeys.get(0).hashCode());
+        collidingKeys.forEach(this::add);
 
         assertThat(index.size()).isBetween(8, 16);
         assertThat(index.depth()).isZero();
@@ -77,8 +79,8 @@ class RowCacheIndexTest {
         return queue.add(key, new Cell.Tombstone(new Version(1, new NodeId(1, 1))), 0, Long.MAX_VALUE);
     }
 
-    /** A thousand keys of one hash, as "Aa" and "BB" have. */
-    static List<Key> alike() {
+    /** Returns 1,024 keys with equal hashes, built from the colliding strings "Aa" and "BB". */
+    static List<Key> collidingKeys() {
         List<Key> keys = new ArrayList<>();
         for (int choice = 0; choice < 1024; choice++) {
             StringBuilder text = new StringBuilder();

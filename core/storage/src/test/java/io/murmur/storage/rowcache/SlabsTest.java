@@ -8,10 +8,10 @@ import org.junit.jupiter.api.Test;
 
 class SlabsTest {
 
-    private static final int HELD = 200;
+    private static final int QUEUE_LENGTH = 200;
 
     @Test
-    void rowsLeaveAsTheyCameAndTheirSlabsAreUsedAgain() {
+    void removesRowsInFifoOrderAndReusesSlabs() {
         Slabs slabs = new Slabs();
         Slabs.Fifo fifo = slabs.new Fifo();
         Random random = new Random(1);
@@ -19,16 +19,16 @@ class SlabsTest {
         for (int step = 0; step < 10_000; step++) {
             int wanted = step % 7 == 0 ? Slabs.MAX_CONTENT_BYTES : random.nextInt(300);
             int row = fifo.add(wanted, step % 32);
-            assertThat(slabs.room(row)).isBetween(wanted, wanted + 3);
-            byte[] content = new byte[slabs.room(row)];
+            assertThat(slabs.capacity(row)).isBetween(wanted, wanted + 3);
+            byte[] content = new byte[slabs.capacity(row)];
             random.nextBytes(content);
             slabs.write(row, content);
             expected.add(content);
-            if (step >= HELD) {
-                byte[] found = new byte[slabs.room(fifo.first())];
+            if (step >= QUEUE_LENGTH) {
+                byte[] found = new byte[slabs.capacity(fifo.first())];
                 slabs.read(fifo.first(), found);
                 assertThat(found).isEqualTo(expected.remove());
-                assertThat(slabs.flags(fifo.first())).isEqualTo((step - HELD) % 32);
+                assertThat(slabs.flags(fifo.first())).isEqualTo((step - QUEUE_LENGTH) % 32);
                 fifo.removeFirst();
             }
         }

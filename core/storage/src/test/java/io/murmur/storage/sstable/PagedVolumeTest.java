@@ -18,7 +18,7 @@ class PagedVolumeTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void holdsWhatAnArrayDoesWhereverItIsWritten(long seed, @TempDir Path folder) throws IOException {
+    void matchesByteArrayUnderRandomAccess(long seed, @TempDir Path folder) throws IOException {
         Random random = new Random(seed);
         ByteBuffer model = ByteBuffer.allocate(BYTES);
         PagedVolume volume = new PagedVolume(folder.resolve("table"));
@@ -26,7 +26,7 @@ class PagedVolumeTest {
 
         for (int step = 0; step < 2000; step++) {
             byte[] bytes = new byte[random.nextInt(Long.BYTES, 2 * PagedVolume.PAGE_BYTES)];
-            // Around the ends of pages, and never into the last ones.
+            // Choose offsets near page boundaries, and leave the last pages unwritten.
             int at = random.nextInt(1, 4 * PagedVolume.MAX_PAGES) * PagedVolume.PAGE_BYTES + random.nextInt(-9, 9);
             switch (random.nextInt(6)) {
                 case 0 -> {
@@ -62,7 +62,7 @@ class PagedVolumeTest {
     }
 
     @Test
-    void oneThatIsAbandonedWritesNothingMore(@TempDir Path folder) throws IOException {
+    void abandonedVolumeWritesNothing(@TempDir Path folder) throws IOException {
         PagedVolume volume = new PagedVolume(folder.resolve("table"));
         volume.ensureAvailable(BYTES);
         volume.putLong(0, 1);

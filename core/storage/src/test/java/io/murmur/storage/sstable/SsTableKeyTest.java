@@ -13,7 +13,7 @@ class SsTableKeyTest {
 
     private final Random random = new Random(1);
 
-    /** Few caches, one a prefix of the other, and short keys of few bytes, so that neighbours are close. */
+    /** Returns a short random key. Cache names share prefixes, so that keys differ only slightly. */
     private Key anyKey() {
         String cache = List.of("a", "ab", "a-", "b", "a0").get(random.nextInt(5));
         byte[] bytes = new byte[random.nextInt(4)];
@@ -25,7 +25,7 @@ class SsTableKeyTest {
     }
 
     @Test
-    void aKeyComesBackFromATable() {
+    void roundTripsKey() {
         for (int i = 0; i < 1_000; i++) {
             Key key = anyKey();
             assertThat(SsTableKey.keyOf(SsTableKey.of(key))).isEqualTo(key);
@@ -33,7 +33,7 @@ class SsTableKeyTest {
     }
 
     @Test
-    void tablesHaveTheOrderOfKeys() {
+    void encodingPreservesKeyOrder() {
         List<Key> keys = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
             keys.add(anyKey());
@@ -47,7 +47,7 @@ class SsTableKeyTest {
     }
 
     @Test
-    void theStartOfASlotIsBeforeItsKeysAndBehindTheSlotBefore() {
+    void slotStartSortsBetweenAdjacentSlots() {
         for (int i = 0; i < 1_000; i++) {
             Key key = anyKey();
             assertThat(Arrays.compareUnsigned(SsTableKey.startOf(key.slot()), SsTableKey.of(key)))

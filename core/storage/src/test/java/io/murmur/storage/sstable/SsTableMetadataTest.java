@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The file beside a table, and its Bloom filter. */
+/** Tests the SSTable metadata file and its Bloom filter. */
 class SsTableMetadataTest {
 
     private static final String VERSION_3 =
@@ -34,9 +34,9 @@ class SsTableMetadataTest {
 
             SsTableMetadata read = SsTableMetadata.read(disk, "facts");
 
-            assertThat(read.facts().entries()).isEqualTo(20);
-            assertThat(mayHold(read.filter(), "default", 0, 20)).isEqualTo(20);
-            assertThat(mayHold(read.filter(), "default", 20, 1020)).isLessThan(50);
+            assertThat(read.stats().entries()).isEqualTo(20);
+            assertThat(countMatches(read.filter(), "default", 0, 20)).isEqualTo(20);
+            assertThat(countMatches(read.filter(), "default", 20, 1020)).isLessThan(50);
         }
     }
 
@@ -53,23 +53,23 @@ class SsTableMetadataTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 1_000, 200_000})
-    void aFilterHasAllItsKeysAndLessThanOneOtherInAHundred(int keys) {
+    void filterMatchesAllKeysWithUnderOnePercentFalsePositives(int keys) {
         BlockedBloomFilter filter = BlockedBloomFilter.forKeys(keys);
         IntStream.range(0, keys).forEach(number -> filter.add(key("default", number)));
 
-        assertThat(mayHold(filter, "default", 0, keys)).isEqualTo(keys);
-        assertThat(mayHold(filter, "default", keys, keys + 100_000)).isLessThan(1_000);
-        assertThat(mayHold(filter, "another", 0, 100_000)).isLessThan(1_000);
+        assertThat(countMatches(filter, "default", 0, keys)).isEqualTo(keys);
+        assertThat(countMatches(filter, "default", keys, keys + 100_000)).isLessThan(1_000);
+        assertThat(countMatches(filter, "another", 0, 100_000)).isLessThan(1_000);
     }
 
     private static Key key(String cache, int number) {
         return Key.of(cache, "key-" + number);
     }
 
-    private static long mayHold(BlockedBloomFilter filter, String cache, int from, int to) {
+    private static long countMatches(BlockedBloomFilter filter, String cache, int from, int to) {
         return IntStream.range(from, to)
                 .mapToObj(number -> key(cache, number))
-                .filter(key -> filter.mayHold(KeyHash.of(key)))
+                .filter(key -> filter.mightContain(KeyHash.of(key)))
                 .count();
     }
 }

@@ -12,40 +12,43 @@ import org.mapdb.DBException;
 
 class SsTableTest {
 
-    /** A replica whose table counts as damaged serves nothing until it is rebuilt. */
+    /** Misreporting damage would make the replica reject requests until it is rebuilt. */
     @Test
-    void aHeapThatIsFullIsNotADamagedFile() {
+    void outOfMemoryIsNotDamage() {
         OutOfMemoryError full = new OutOfMemoryError("planted");
 
-        assertThatThrownBy(() -> SsTable.broken(7, new DBException.OutOfMemory(full)))
+        assertThatThrownBy(() -> SsTable.toIoException(7, new DBException.OutOfMemory(full)))
                 .isSameAs(full);
     }
 
     @Test
-    void whateverElseMapDbThrowsIs() {
-        assertThat(SsTable.broken(7, new DBException.DataCorruption("planted"))).hasMessageContaining("is damaged");
-        assertThat(SsTable.broken(7, new IllegalStateException("planted"))).hasMessageContaining("is damaged");
+    void otherMapDbExceptionsAreDamage() {
+        assertThat(SsTable.toIoException(7, new DBException.DataCorruption("planted")))
+                .hasMessageContaining("is damaged");
+        assertThat(SsTable.toIoException(7, new IllegalStateException("planted")))
+                .hasMessageContaining("is damaged");
     }
 
-    /** A node that may open no further file must not give up all of its own. */
+    /** A node that runs out of file descriptors must not quarantine its SSTables. */
     @Test
-    void whatTheMachineRefusesToOpenIsNotADamagedFile() {
-        assertThat(SsTable.broken(
+    void resourceExhaustionIsNotDamage() {
+        assertThat(SsTable.toIoException(
                         7, new DBException.VolumeIOError(new FileSystemException("7", null, "Too many open files"))))
                 .isNotInstanceOf(DamagedTableException.class);
-        assertThat(DamagedTableException.isOfTheMachine(new NoSuchFileException("7")))
+        assertThat(DamagedTableException.isEnvironmentFailure(new NoSuchFileException("7")))
                 .isFalse();
-        assertThat(DamagedTableException.isOfTheMachine(new IOException("Map failed", new OutOfMemoryError("planted"))))
+        assertThat(DamagedTableException.isEnvironmentFailure(
+                        new IOException("Map failed", new OutOfMemoryError("planted"))))
                 .isTrue();
-        assertThat(SsTable.broken(7, new DBException.DataCorruption("planted")))
+        assertThat(SsTable.toIoException(7, new DBException.DataCorruption("planted")))
                 .isInstanceOf(DamagedTableException.class);
     }
 
     @Test
-    void onlyADamagedFileMakesTheReplicaAnswerThatItIsDamaged() {
-        assertThat(DamagedTableException.faultOf(SsTable.broken(7, new DBException.DataCorruption("planted"))))
+    void reportsDamagedFaultOnlyForCorruptFile() {
+        assertThat(DamagedTableException.faultOf(SsTable.toIoException(7, new DBException.DataCorruption("planted"))))
                 .isEqualTo(StorageFault.DAMAGED);
-        assertThat(DamagedTableException.faultOf(SsTable.broken(
+        assertThat(DamagedTableException.faultOf(SsTable.toIoException(
                         7, new DBException.VolumeIOError(new FileSystemException("7", null, "Too many open files")))))
                 .isEqualTo(StorageFault.OVERLOADED);
     }

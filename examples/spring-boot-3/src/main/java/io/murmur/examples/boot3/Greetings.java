@@ -5,7 +5,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 
-/** Application of Spring Boot 3.5 whose greetings take long to find. */
+/** A Spring Boot 3.5 application with one cached method. */
 @EnableCaching
 @SpringBootApplication
 public class Greetings {

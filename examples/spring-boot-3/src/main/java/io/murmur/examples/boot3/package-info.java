@@ -1,4 +1,4 @@
-/** A small application of Spring Boot 3.5 with the same starter. */
+/** A minimal application that uses the Murmur starter with Spring Boot 3.5. */
 @NullMarked
 package io.murmur.examples.boot3;
 

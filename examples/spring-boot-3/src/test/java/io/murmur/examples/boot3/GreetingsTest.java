@@ -10,7 +10,7 @@ import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** The starter's caches and health in Spring Boot 3.5. */
+/** Tests the starter's caching and health indicator with Spring Boot 3.5. */
 @Timeout(60)
 class GreetingsTest {
 

@@ -6,7 +6,7 @@ import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The products on the web. */
+/** The REST endpoints for reading and updating products. */
 @RestController
 public class ProductController {
 

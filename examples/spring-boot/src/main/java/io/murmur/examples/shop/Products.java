@@ -5,7 +5,7 @@ import org.springframework.cache.annotation.Cacheable;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Service;
 
-/** The products in the database. */
+/** Reads and updates products in the database, and caches the reads. */
 @Service
 public class Products {
 

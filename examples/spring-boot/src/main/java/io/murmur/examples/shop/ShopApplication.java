@@ -4,7 +4,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cache.annotation.EnableCaching;
 
-/** The application. */
+/** The entry point of the example shop. */
 @EnableCaching
 @SpringBootApplication
 public class ShopApplication {

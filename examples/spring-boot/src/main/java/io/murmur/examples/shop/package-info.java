@@ -1,4 +1,4 @@
-/** A web application whose products are in PostgreSQL, and cached. */
+/** A web application that stores products in PostgreSQL and caches them in Murmur. */
 @NullMarked
 package io.murmur.examples.shop;
 

@@ -17,7 +17,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** Two processes of the application, as far as one can play them, with a real database and a real node. */
+/** Runs two instances of the application in one JVM, against a real database and a real node. */
 @Timeout(120)
 class ShopTest {
 
@@ -40,7 +40,7 @@ class ShopTest {
     }
 
     @Test
-    void aProductIsReadFromTheDatabaseOnceAndAnewWhenItHasChanged() throws Exception {
+    void cachesProductUntilItIsUpdated() throws Exception {
         try (EmbeddedPostgres database = EmbeddedPostgres.start();
                 EmbeddedMurmur murmur = EmbeddedMurmur.start();
                 ConfigurableApplicationContext one = application(database, murmur);
@@ -49,7 +49,9 @@ class ShopTest {
             one.getBean(JdbcClient.class)
                     .sql("update product set name = 'old tea'")
                     .update();
-            assertThat(tea(other)).as("nobody has told the cache").contains("\"name\":\"tea\"");
+            assertThat(tea(other))
+                    .as("a direct SQL update does not invalidate the cache")
+                    .contains("\"name\":\"tea\"");
 
             other.getBean(Products.class).change(new Product(1, "green tea", 420));
 
@@ -58,8 +60,8 @@ class ShopTest {
     }
 
     @Test
-    void thePageShowsWhatIsHere() throws IOException {
-        String page = Files.readString(Path.of("../../docs/spring.md")).split("```(java\n)?")[1];
+    void guideMatchesExampleSource() throws IOException {
+        String page = Files.readString(Path.of("../../docs/guides/spring.md")).split("```(java\n)?")[1];
 
         assertThat(Files.readString(Path.of("src/main/java/io/murmur/examples/shop/Products.java")))
                 .contains(page);

@@ -14,10 +14,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
-/** Game in which players get scores at random, and now and then leave. It runs until it is ended, in any way. */
+/**
+ * A write-behind example that randomly updates, and occasionally deletes, players' scores. Runs until it is stopped or
+ * killed.
+ */
 public final class Game {
 
-    /** Their names are {@code player-0} and so on. */
+    /** The number of players, named {@code player-0}, {@code player-1} and so on. */
     public static final int PLAYERS = 100_000;
 
     private static final int THREADS = 200;
@@ -32,7 +35,7 @@ public final class Game {
 
     public static void main(String[] arguments) {
         if (arguments.length != 3) {
-            System.err.println("arguments: NODE,NODE,... JDBC_URL WRITES_A_SECOND");
+            System.err.println("arguments: NODE,NODE,... JDBC_URL WRITES_PER_SECOND");
             System.exit(2);
         }
         MurmurClient.Builder nodes = MurmurClient.builder();
@@ -43,11 +46,11 @@ public final class Game {
         new Game(scores).play(Integer.parseInt(arguments[2]));
     }
 
-    private void play(int writesASecond) {
+    private void play(int writesPerSecond) {
         ScheduledExecutorService threads =
                 Executors.newScheduledThreadPool(THREADS, Thread.ofVirtual().factory());
-        for (int i = 0; i < THREADS && writesASecond > 0; i++) {
-            threads.scheduleAtFixedRate(this::move, 0, THREADS * 1_000_000L / writesASecond, TimeUnit.MICROSECONDS);
+        for (int i = 0; i < THREADS && writesPerSecond > 0; i++) {
+            threads.scheduleAtFixedRate(this::move, 0, THREADS * 1_000_000L / writesPerSecond, TimeUnit.MICROSECONDS);
         }
         Executors.newSingleThreadScheduledExecutor()
                 .scheduleAtFixedRate(

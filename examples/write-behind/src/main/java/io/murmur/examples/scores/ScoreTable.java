@@ -8,7 +8,7 @@ import java.sql.SQLException;
 import java.util.Map;
 import java.util.Set;
 
-/** Table of scores in PostgreSQL. Each statement may be repeated without harm. An application would take its connections from a pool. */
+/** Writes scores to PostgreSQL with idempotent statements. A real application would use a connection pool. */
 public record ScoreTable(String url) implements CacheWriter<String, Long> {
 
     @Override

@@ -1,4 +1,7 @@
-/** A game whose scores are written behind: {@link io.murmur.examples.scores.Game} makes them, {@link io.murmur.examples.scores.ScoreTable} gets them. */
+/**
+ * A write-behind example: {@link io.murmur.examples.scores.Game} generates scores, and
+ * {@link io.murmur.examples.scores.ScoreTable} writes them to the database.
+ */
 @NullMarked
 package io.murmur.examples.scores;
 

@@ -9,11 +9,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Command that gives up the change under way. */
+/** Implements {@code murmur abort}: aborts the ring change in progress. */
 @Command(
         name = "abort",
         mixinStandardHelpOptions = true,
-        description = "Give up the change of the ring that is under way: the owners stay what they were.",
+        description = "Abort the ring change in progress. Partitions keep their current owners.",
         footer = {"", "Example: ./murmur abort"})
 public final class AbortCommand implements Callable<Integer> {
 
@@ -21,14 +21,14 @@ public final class AbortCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private NodeHttp node = new NodeHttp();
+    private AdminHttpClient node = new AdminHttpClient();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        JsonNode answer = node.change(NodeHttp.JSON.createObjectNode().put("change", "abort"));
+        JsonNode answer = node.change(AdminHttpClient.JSON.createObjectNode().put("change", "abort"));
         PrintWriter out = spec.commandLine().getOut();
         out.printf(
-                "%s; the ring is of epoch %d%n",
+                "%s; ring epoch %d%n",
                 answer.path("what").asText(), answer.path("epoch").asLong());
         out.flush();
         return 0;

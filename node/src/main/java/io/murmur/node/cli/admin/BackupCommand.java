@@ -5,12 +5,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Command about backups, which its subcommands carry out. */
+/** Parent of the {@code murmur backup} subcommands. */
 @Command(
         name = "backup",
         mixinStandardHelpOptions = true,
-        description =
-                "Make, list, check, restore and remove backups of a whole cluster, in a folder or in a bucket of S3.",
+        description = "Create, list, verify, restore and remove cluster backups in a directory or S3 bucket.",
         subcommands = {
             BackupCreateCommand.class,
             BackupFollowCommand.class,

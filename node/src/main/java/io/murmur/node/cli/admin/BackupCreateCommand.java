@@ -3,8 +3,8 @@ package io.murmur.node.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.murmur.node.backup.Backup;
-import io.murmur.node.backup.BackupFolder;
 import io.murmur.node.backup.BackupOwners;
+import io.murmur.node.backup.BackupRepository;
 import io.murmur.node.cli.admin.ClusterSnapshots.Snapshot;
 import io.murmur.storage.sstable.SavedFile;
 import java.io.IOException;
@@ -26,15 +26,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Command that makes a backup. */
+/** Implements {@code murmur backup create}: snapshots all nodes and downloads their SSTables. */
 @Command(
         name = "create",
         mixinStandardHelpOptions = true,
         description = {
-            "Make a backup of all caches, while clients write.",
+            "Back up all caches while the cluster is running.",
             "",
-            "All that was acknowledged at QUORUM before this began is in it. Tables never change, so the next backup to the same folder"
-                    + " fetches only new ones. Half of each key's owners may be away."
+            "The backup contains every write acknowledged at QUORUM before it started. Later backups"
+                    + " to the same location download only new SSTables. Up to half of each key's replicas may"
+                    + " be down."
         },
         footer = {
             "",
@@ -43,7 +44,7 @@ import picocli.CommandLine.Spec;
         })
 final class BackupCreateCommand implements Callable<Integer> {
 
-    private static final Duration KEEP_EVERY = Duration.ofSeconds(20);
+    private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(20);
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -52,128 +53,134 @@ final class BackupCreateCommand implements Callable<Integer> {
     private BackupFolderParameter folder = new BackupFolderParameter();
 
     @Mixin
-    private NodeHttp node = new NodeHttp();
+    private AdminHttpClient node = new AdminHttpClient();
 
     @Option(
             names = "--grace",
             paramLabel = "MILLIS",
             defaultValue = "2000",
-            description =
-                    "a node that answers so many milliseconds later than the others is left out, if the backup can do"
-                            + " without it. With 2500 or more a node that hangs may make the backup fail (default: ${DEFAULT-VALUE})")
+            description = "skip a node that responds more than MILLIS after the others, if the backup is complete"
+                    + " without it. With 2500 or more, a hung node may fail the backup (default:"
+                    + " ${DEFAULT-VALUE})")
     private long graceMillis;
 
-    private long keptNanos = System.nanoTime();
+    private long lastKeepAliveNanos = System.nanoTime();
     private long fetchedBytes;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (graceMillis < 1) {
-            throw new ParameterException(spec.commandLine(), "--grace is at least 1 ms, not " + graceMillis);
+            throw new ParameterException(spec.commandLine(), "--grace must be at least 1 ms, not " + graceMillis);
         }
         PrintWriter out = spec.commandLine().getOut();
-        BackupFolder backups = folder.open();
+        BackupRepository backups = folder.open();
         Instant moment = Instant.now();
         String name = Backup.nameAt(moment);
-        ClusterPage cluster = node.cluster();
+        ClusterStatus cluster = node.cluster();
         ArrayNode caches = (ArrayNode) node.caches().path("caches");
-        // Before the snapshots: nodes that become owners later may not have had the data when they made theirs.
+        // Read the ring first: a node that becomes an owner later may not have the data in its snapshot.
         BackupOwners owners = BackupOwners.ofRing(node.ring());
-        Function<Set<String>, Optional<String>> lacking = away -> cacheThatLacksOwners(owners, caches, cluster, away);
-        try (ClusterSnapshots made = new ClusterSnapshots(
+        Function<Set<String>, Optional<String>> incompleteCache =
+                unavailable -> findCacheWithTooFewReplicas(owners, caches, cluster, unavailable);
+        try (ClusterSnapshots snapshots = new ClusterSnapshots(
                 node,
                 Duration.ofMillis(graceMillis),
-                away -> lacking.apply(away).isEmpty())) {
-            Queue<Snapshot> unfetched = new ArrayDeque<>(made.make(cluster));
+                unavailable -> incompleteCache.apply(unavailable).isEmpty())) {
+            Queue<Snapshot> unfetched = new ArrayDeque<>(snapshots.create(cluster));
             Duration spread = Duration.between(moment, Instant.now());
             List<SavedFile> files = new ArrayList<>();
             int nodes = 0;
             while (!unfetched.isEmpty()
-                    && lacking.apply(made.missing().keySet()).isEmpty()) {
-                nodes += fetchNext(backups, made, unfetched, files) ? 1 : 0;
+                    && incompleteCache.apply(snapshots.missing().keySet()).isEmpty()) {
+                nodes += fetchNext(backups, snapshots, unfetched, files) ? 1 : 0;
             }
-            Optional<String> cache = lacking.apply(made.missing().keySet());
+            Optional<String> cache = incompleteCache.apply(snapshots.missing().keySet());
             if (cache.isPresent()) {
-                throw new IOException("no backup was made: of some keys of cache '" + cache.get()
-                        + "' too many owners are missing: " + made.missing());
+                throw new IOException("backup failed: some keys of cache '" + cache.get()
+                        + "' have too many unavailable replicas: " + snapshots.missing());
             }
-            made.missing().forEach((member, why) -> out.println("without " + member + ": " + why));
+            snapshots.missing().forEach((member, why) -> out.println("skipped node " + member + ": " + why));
             Backup backup = new Backup(name, cluster.cluster(), files, caches, owners, spread);
             backups.write(backup);
             out.println(name + ": " + nodes + " nodes, " + TextTable.bytes(backup.bytes()) + ", of which "
-                    + TextTable.bytes(fetchedBytes) + " were fetched; changes of several keys waited for "
-                    + made.pause().toMillis() + " ms");
+                    + TextTable.bytes(fetchedBytes) + " were fetched; transactions were paused for "
+                    + snapshots.pause().toMillis() + " ms");
         }
         out.flush();
         return 0;
     }
 
-    /** Returns a cache of which these nodes may be the only ones to have a write that a majority of owners has acknowledged. */
-    private static Optional<String> cacheThatLacksOwners(
-            BackupOwners owners, JsonNode caches, ClusterPage cluster, Set<String> missing) {
-        List<String> away = cluster.nodes().stream()
+    /** Returns a cache in which a QUORUM write might exist only on the missing nodes, if there is one. */
+    private static Optional<String> findCacheWithTooFewReplicas(
+            BackupOwners owners, JsonNode caches, ClusterStatus cluster, Set<String> missing) {
+        List<String> unavailable = cluster.nodes().stream()
                 .filter(line -> missing.contains(line.name()))
-                .map(ClusterPage.Line::id)
+                .map(ClusterStatus.NodeInfo::id)
                 .toList();
         for (JsonNode cache : caches) {
-            if (owners.areTooMany(away, cache.path("replicas").asInt())) {
+            if (owners.isMajorityMissing(unavailable, cache.path("replicas").asInt())) {
                 return Optional.of(cache.path("name").asText());
             }
         }
         return Optional.empty();
     }
 
-    /** Fetches the files of the next snapshot and adds them to a list. Returns false, and adds none, when its node does not give them all. */
+    /**
+     * Downloads the next snapshot and adds its files to {@code files}. Returns false and adds nothing if the node fails
+     * to deliver them all.
+     */
     private boolean fetchNext(
-            BackupFolder backups, ClusterSnapshots made, Queue<Snapshot> unfetched, List<SavedFile> files)
+            BackupRepository backups, ClusterSnapshots snapshots, Queue<Snapshot> unfetched, List<SavedFile> files)
             throws IOException, InterruptedException {
         Snapshot snapshot = unfetched.element();
         List<SavedFile> fetched = new ArrayList<>();
         try {
-            for (JsonNode line : snapshot.page().path("files")) {
-                keep(made, unfetched);
-                if (!made.counts(snapshot)) {
+            for (JsonNode line : snapshot.response().path("files")) {
+                keepAlive(snapshots, unfetched);
+                if (!snapshots.isIncluded(snapshot)) {
                     return false;
                 }
                 String name = line.path("name").asText();
                 int checksum = (int) line.path("crc32c").asLong();
-                String kept = Backup.nameOf(snapshot.member().id(), checksum, name);
-                SavedFile file = new SavedFile(kept, line.path("bytes").asLong(), checksum);
+                String storedName = Backup.nameOf(snapshot.member().id(), checksum, name);
+                SavedFile file = new SavedFile(storedName, line.path("bytes").asLong(), checksum);
                 fetchedBytes += backups.fetch(file, from -> {
-                    keep(made, unfetched);
-                    return node.snapshotPart(snapshot.at(), snapshot.id(), name, from);
+                    keepAlive(snapshots, unfetched);
+                    return node.readSnapshotChunk(snapshot.address(), snapshot.id(), name, from);
                 });
                 fetched.add(file);
             }
-        } catch (BackupFolder.SourceFailure e) {
-            made.leaveOut(snapshot.member(), e);
+        } catch (BackupRepository.SourceFailure e) {
+            snapshots.exclude(snapshot.member(), e);
         } finally {
             unfetched.remove();
         }
-        if (made.counts(snapshot)) {
+        if (snapshots.isIncluded(snapshot)) {
             files.addAll(fetched);
         }
-        return made.counts(snapshot);
+        return snapshots.isIncluded(snapshot);
     }
 
-    /** Tells nodes that their snapshots are still wanted: a node ends a snapshot of which it hears nothing for 2 min. */
-    private void keep(ClusterSnapshots made, Queue<Snapshot> unfetched) throws InterruptedException {
+    /**
+     * Sends keep-alive requests for pending snapshots. A node releases a snapshot after 2 minutes without a request.
+     */
+    private void keepAlive(ClusterSnapshots snapshots, Queue<Snapshot> unfetched) throws InterruptedException {
         long now = System.nanoTime();
-        if (now - keptNanos < KEEP_EVERY.toNanos()) {
+        if (now - lastKeepAliveNanos < KEEP_ALIVE_INTERVAL.toNanos()) {
             return;
         }
-        keptNanos = now;
+        lastKeepAliveNanos = now;
         for (Snapshot snapshot : unfetched) {
-            JsonNode file = snapshot.page().path("files").path(0);
-            if (made.counts(snapshot) && !file.isMissingNode()) {
+            JsonNode file = snapshot.response().path("files").path(0);
+            if (snapshots.isIncluded(snapshot) && !file.isMissingNode()) {
                 try {
-                    node.snapshotPart(
-                            snapshot.at(),
+                    node.readSnapshotChunk(
+                            snapshot.address(),
                             snapshot.id(),
                             file.path("name").asText(),
                             file.path("bytes").asLong());
                 } catch (IOException e) {
-                    made.leaveOut(snapshot.member(), e);
+                    snapshots.exclude(snapshot.member(), e);
                 }
             }
         }

@@ -1,20 +1,20 @@
 package io.murmur.node.cli.admin;
 
-import io.murmur.node.backup.BackupFolder;
+import io.murmur.node.backup.BackupRepository;
 import java.io.IOException;
 import picocli.CommandLine.Parameters;
 
-/** Folder or bucket that the commands about backups are told. */
+/** The directory or S3 bucket parameter of the backup commands. */
 final class BackupFolderParameter {
 
     @Parameters(
             paramLabel = "FOLDER",
-            description =
-                    "s3://BUCKET/PREFIX or the folder with the backups. A bucket is reached by ~/.aws, or by"
-                            + " AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and, for a store other than Amazon's, AWS_ENDPOINT_URL")
+            description = "backup directory, or s3://BUCKET/PREFIX. S3 settings come from ~/.aws, or from"
+                    + " AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and, for other providers,"
+                    + " AWS_ENDPOINT_URL")
     private String folder = ".";
 
-    BackupFolder open() throws IOException {
-        return BackupFolder.at(folder);
+    BackupRepository open() throws IOException {
+        return BackupRepository.at(folder);
     }
 }

@@ -2,7 +2,7 @@ package io.murmur.node.cli.admin;
 
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
-import io.murmur.node.backup.BackupFolder;
+import io.murmur.node.backup.BackupRepository;
 import io.murmur.node.backup.ChangeArchiver;
 import io.murmur.node.backup.TakenOverException;
 import java.io.IOException;
@@ -17,23 +17,25 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Command that saves the changes between backups, until it is ended. */
+/** Implements {@code murmur backup follow}: continuously archives changes for point-in-time restore. */
 @Command(
         name = "follow",
         mixinStandardHelpOptions = true,
         description = {
-            "Save the changes to all caches beside the backups, every 2 s, until it is ended with Ctrl-C; then restore --to reaches any moment.",
+            "Archive the changes of all caches every 2 s until Ctrl-C, for point-in-time recovery"
+                    + " with restore --to.",
             "",
-            "The first time all entries come first. The next time it goes on where it was. Run only one for a folder or bucket.",
+            "The first run starts with a snapshot of all entries; later runs resume from the saved"
+                    + " position. Run only one process per directory or bucket.",
             "",
-            "Exit code 1: it failed, and may be started again; 4: another one has taken the bucket over, so do not start it again."
+            "Exit codes: 1 failed, safe to restart; 4 another process took over the bucket, do not" + " restart."
         },
         footer = {"", "Example: ./murmur backup follow /backups/shop"})
 final class BackupFollowCommand implements Callable<Integer> {
 
-    private static final int TAKEN_OVER = 4;
-    private static final Duration PAUSE = Duration.ofMillis(100);
-    private static final Duration LOOK_FOR_CACHES = Duration.ofSeconds(30);
+    private static final int TAKEN_OVER_EXIT_CODE = 4;
+    private static final Duration IDLE_DELAY = Duration.ofMillis(100);
+    private static final Duration CACHE_REFRESH_INTERVAL = Duration.ofSeconds(30);
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -42,32 +44,32 @@ final class BackupFollowCommand implements Callable<Integer> {
     private BackupFolderParameter folder = new BackupFolderParameter();
 
     @Mixin
-    private NodeHttp node = new NodeHttp();
+    private AdminHttpClient node = new AdminHttpClient();
 
-    private final Map<String, ChangeArchiver> followed = new TreeMap<>();
+    private final Map<String, ChangeArchiver> archivers = new TreeMap<>();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        BackupFolder backups = folder.open();
+        BackupRepository backups = folder.open();
         try (MurmurClient client = node.client()) {
             List<String> caches = caches();
             while (true) {
                 follow(client, backups, caches);
-                Instant until = Instant.now().plus(LOOK_FOR_CACHES);
+                Instant until = Instant.now().plus(CACHE_REFRESH_INTERVAL);
                 while (Instant.now().isBefore(until)) {
-                    Thread.sleep(step() ? Duration.ZERO : PAUSE);
+                    Thread.sleep(step() ? Duration.ZERO : IDLE_DELAY);
                 }
                 try {
                     caches = caches();
                 } catch (IOException e) {
-                    warn("new caches are not followed yet: " + e.getMessage());
+                    warn("cannot check for new caches, will retry: " + e.getMessage());
                 }
             }
         } catch (TakenOverException e) {
             warn(String.valueOf(e.getMessage()));
-            return TAKEN_OVER;
+            return TAKEN_OVER_EXIT_CODE;
         } finally {
-            for (ChangeArchiver archiver : followed.values()) {
+            for (ChangeArchiver archiver : archivers.values()) {
                 archiver.close();
             }
         }
@@ -77,36 +79,36 @@ final class BackupFollowCommand implements Callable<Integer> {
         return node.caches().path("caches").findValuesAsText("name");
     }
 
-    private void follow(MurmurClient client, BackupFolder backups, List<String> caches) throws IOException {
+    private void follow(MurmurClient client, BackupRepository backups, List<String> caches) throws IOException {
         for (String cache : caches) {
-            if (!followed.containsKey(cache)) {
-                followed.put(cache, new ChangeArchiver(client, backups.changes(cache)));
+            if (!archivers.containsKey(cache)) {
+                archivers.put(cache, new ChangeArchiver(client, backups.changes(cache)));
                 spec.commandLine().getOut().println("following cache '" + cache + "'");
             }
         }
     }
 
-    /** Takes one step for each cache, and returns whether more may follow at once. */
+    /** Runs one step of each cache's archiver. Returns true if more changes may be available immediately. */
     private boolean step() throws IOException {
         boolean hasMore = false;
-        for (Map.Entry<String, ChangeArchiver> one : Map.copyOf(followed).entrySet()) {
+        for (Map.Entry<String, ChangeArchiver> entry : Map.copyOf(archivers).entrySet()) {
             try {
-                hasMore |= one.getValue().step();
+                hasMore |= entry.getValue().step();
             } catch (MurmurException.BadRequest dropped) {
-                warn("cache '" + one.getKey() + "' is followed no more: " + dropped.getMessage());
-                followed.remove(one.getKey());
-                one.getValue().close();
+                warn("cache '" + entry.getKey() + "' is no longer archived: " + dropped.getMessage());
+                archivers.remove(entry.getKey());
+                entry.getValue().close();
             } catch (MurmurException e) {
                 if (!e.isTransient()) {
                     throw e;
                 }
-                warn("goes on when this is over: " + e.getMessage());
+                warn("retrying after a transient error: " + e.getMessage());
             }
         }
         return hasMore;
     }
 
-    private void warn(String what) {
-        spec.commandLine().getErr().println("murmur backup follow: " + what);
+    private void warn(String message) {
+        spec.commandLine().getErr().println("murmur backup follow: " + message);
     }
 }

@@ -1,7 +1,7 @@
 package io.murmur.node.cli.admin;
 
 import io.murmur.node.backup.Backup;
-import io.murmur.node.backup.BackupFolder;
+import io.murmur.node.backup.BackupRepository;
 import io.murmur.node.backup.ChangeArchive;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -11,11 +11,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Command that lists backups. */
+/** Implements {@code murmur backup list}: lists backups and change archives. */
 @Command(
         name = "list",
         mixinStandardHelpOptions = true,
-        description = "Show the backups of a folder, the oldest first. Files that several have are there once.",
+        description = "List backups, oldest first. Files shared by several backups are stored once.",
         footer = {"", "Example: ./murmur backup list /backups/shop"})
 final class BackupListCommand implements Callable<Integer> {
 
@@ -28,7 +28,7 @@ final class BackupListCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         PrintWriter out = spec.commandLine().getOut();
-        BackupFolder backups = folder.open();
+        BackupRepository backups = folder.open();
         TextTable table = new TextTable("backup", "cluster", "caches", "bytes");
         for (String name : backups.names()) {
             Backup backup = backups.read(name);

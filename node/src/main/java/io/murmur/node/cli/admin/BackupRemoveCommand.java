@@ -9,12 +9,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Command that removes a backup. */
+/** Implements {@code murmur backup remove}: deletes a backup and its unshared files. */
 @Command(
         name = "remove",
         mixinStandardHelpOptions = true,
-        description =
-                "Remove a backup, and the files that no other one in the folder needs. Do not run it while a backup is made there.",
+        description = "Delete a backup and the files that no other backup needs. Do not run this while a backup"
+                + " is being created in the same location.",
         footer = {"", "Example: ./murmur backup remove /backups/shop --backup 2026-12-01T03-00-00-000Z"})
 final class BackupRemoveCommand implements Callable<Integer> {
 
@@ -24,13 +24,13 @@ final class BackupRemoveCommand implements Callable<Integer> {
     @Mixin
     private BackupFolderParameter folder = new BackupFolderParameter();
 
-    @Option(names = "--backup", paramLabel = "NAME", required = true, description = "which one")
+    @Option(names = "--backup", paramLabel = "NAME", required = true, description = "the backup to delete")
     private String name = "";
 
     @Override
     public Integer call() throws IOException {
         PrintWriter out = spec.commandLine().getOut();
-        out.println(name + " is removed; " + TextTable.bytes(folder.open().remove(name)) + " are free");
+        out.println(name + " removed; " + TextTable.bytes(folder.open().remove(name)) + " freed");
         out.flush();
         return 0;
     }

@@ -8,11 +8,11 @@ import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.ReservedKey;
 import io.murmur.node.backup.Backup;
-import io.murmur.node.backup.BackupFolder;
+import io.murmur.node.backup.BackupRepository;
+import io.murmur.node.backup.BulkEntryWriter;
 import io.murmur.node.backup.ChangeArchive;
-import io.murmur.node.backup.EntryWriter;
-import io.murmur.protocol.feed.FollowerEntry;
-import io.murmur.quorum.transaction.SavedValue;
+import io.murmur.protocol.feed.ConsumerStateEntry;
+import io.murmur.quorum.transaction.BackupValueResolver;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -33,15 +33,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Command that writes what a backup has to a cluster. */
+/** Implements {@code murmur backup restore}: writes a backup's entries to a cluster. */
 @Command(
         name = "restore",
         mixinStandardHelpOptions = true,
         description = {
-            "Write what a backup has to a cluster of any size.",
+            "Restore a backup into a cluster of any size.",
             "",
-            "Caches that are not there are made, with their settings. A key that the backup has is overwritten, and others stay:"
-                    + " clear a cache first if it is to be as it was."
+            "Missing caches are created with their saved settings. Keys in the backup are overwritten"
+                    + " and other keys are kept. For an exact restore, clear the cache first."
         },
         footer = {"", "Example: ./murmur backup restore /backups/shop --cache sessions"})
 final class BackupRestoreCommand implements Callable<Integer> {
@@ -53,58 +53,64 @@ final class BackupRestoreCommand implements Callable<Integer> {
     private BackupFolderParameter folder = new BackupFolderParameter();
 
     @Mixin
-    private NodeHttp node = new NodeHttp();
+    private AdminHttpClient node = new AdminHttpClient();
 
-    @Option(names = "--backup", paramLabel = "NAME", description = "which one (default: the last)")
+    @Option(names = "--backup", paramLabel = "NAME", description = "the backup to restore (default: the latest)")
     private @Nullable String name;
 
-    @Option(names = "--cache", paramLabel = "NAME", description = "this cache and its databases (default: all)")
+    @Option(
+            names = "--cache",
+            paramLabel = "NAME",
+            description = "restore only this cache and its databases (default: all)")
     private @Nullable String cache;
 
     @Option(
             names = "--to",
             paramLabel = "MOMENT",
-            description =
-                    "as it was then, such as 2026-12-24T18:30:00Z: the last backup before, and what backup follow has saved since; a MULTI of the last seconds may be restored in part")
-    private @Nullable OffsetDateTime moment;
+            description = "point in time to restore, such as 2026-12-24T18:30:00Z. Uses the preceding backup and"
+                    + " the changes archived by backup follow. A MULTI from the final seconds may be partially"
+                    + " restored")
+    private @Nullable OffsetDateTime targetTime;
 
     @Option(
             names = "--temp-folder",
             paramLabel = "FOLDER",
-            description =
-                    "where the tables from a bucket are kept meanwhile; needs room for the whole backup (default: ${DEFAULT-VALUE})")
-    private Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+            description = "directory for SSTables downloaded from S3; needs space for the whole backup (default:"
+                    + " ${DEFAULT-VALUE})")
+    private Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (!Files.isDirectory(temporary) || !Files.isWritable(temporary)) {
+        if (!Files.isDirectory(tempDirectory) || !Files.isWritable(tempDirectory)) {
             throw new ParameterException(
-                    spec.commandLine(), "--temp-folder is a folder that can be written, not " + temporary);
+                    spec.commandLine(), "--temp-folder must be a writable directory, not " + tempDirectory);
         }
         PrintWriter out = spec.commandLine().getOut();
-        BackupFolder backups = folder.open();
-        Backup backup = moment == null || name != null ? backups.read(name) : backups.lastUntil(moment.toInstant());
+        BackupRepository backups = folder.open();
+        Backup backup =
+                targetTime == null || name != null ? backups.read(name) : backups.latestBefore(targetTime.toInstant());
         if (cache != null && !backup.caches().findValuesAsText("name").contains(cache)) {
             throw new IOException("the backup has no cache '" + cache + "'");
         }
-        List<ChangeArchive.Replay> replays = moment == null ? List.of() : replays(backups, backup, moment.toInstant());
+        List<ChangeArchive.Replay> replays =
+                targetTime == null ? List.of() : replays(backups, backup, targetTime.toInstant());
         Set<String> startedOver = replays.stream()
-                .filter(ChangeArchive.Replay::startsOver)
+                .filter(ChangeArchive.Replay::startsWithSnapshot)
                 .map(ChangeArchive.Replay::cache)
                 .collect(Collectors.toSet());
-        // A wrong address or token shows now, and not after a long download.
+        // Fail fast on a wrong address or token, before the long download.
         node.caches();
         long[] written = {0};
-        @Nullable String[] refusals = {null};
-        backups.read(backup, temporary, tables -> {
-            makeCaches(backup);
+        @Nullable String[] rejections = {null};
+        backups.read(backup, tempDirectory, tables -> {
+            createMissingCaches(backup);
             try (MurmurClient client = node.client()) {
-                EntryWriter writer = new EntryWriter(client);
-                tables.each(entry -> {
+                BulkEntryWriter writer = new BulkEntryWriter(client);
+                tables.forEach(entry -> {
                     if (!isRestored(entry.key(), startedOver)) {
                         return;
                     }
-                    Cell.Live value = SavedValue.of(entry.key(), entry.cell(), tables::get);
+                    Cell.Live value = BackupValueResolver.of(entry.key(), entry.cell(), tables::get);
                     if (value != null) {
                         writer.write(entry.key().cache(), entry.key().bytes(), value.value(), value.expiresAtMillis());
                     }
@@ -113,78 +119,84 @@ final class BackupRestoreCommand implements Callable<Integer> {
                     replay.writeTo(writer);
                 }
                 written[0] = writer.finish();
-                refusals[0] = writer.refusals();
+                rejections[0] = writer.rejectionSummary();
             }
         });
         out.println(backup.name() + ": " + written[0] + " entries were written");
         replays.forEach(
                 replay -> out.println("cache '" + replay.cache() + "' has all changes until " + replay.completeUntil()
-                        + (replay.segments().isEmpty() ? "" : "; of a MULTI or script after that it may have a part")));
+                        + (replay.segments().isEmpty() ? "" : "; a later MULTI or script may be partially restored")));
         out.flush();
-        if (refusals[0] != null) {
-            throw new IOException(refusals[0]);
+        if (rejections[0] != null) {
+            throw new IOException(rejections[0]);
         }
         return 0;
     }
 
     /**
-     * Returns whether a key of the backup is written. Positions of followers are not: a follower would go on as if it had not been told of anything since the backup.
+     * Returns whether to restore a key. Change-feed positions are skipped, because restoring them would rewind
+     * consumers to the time of the backup.
      *
-     * @param startedOver caches whose entries all come from saved changes; those have no scripts
+     * @param startedOver caches whose entries all come from the change archive, which contains no scripts
      */
     private boolean isRestored(Key key, Set<String> startedOver) {
         return isWanted(key.cache())
-                && (ReservedKey.is(key) ? !FollowerEntry.isKey(key) : !startedOver.contains(key.cache()));
+                && (ReservedKey.isReserved(key) ? !ConsumerStateEntry.isKey(key) : !startedOver.contains(key.cache()));
     }
 
-    private boolean isWanted(String named) {
+    private boolean isWanted(String cacheName) {
         return cache == null
-                || cache.equals(named)
-                || cache.equals(Database.of(named).parent());
+                || cache.equals(cacheName)
+                || cache.equals(Database.of(cacheName).parent());
     }
 
-    private List<ChangeArchive.Replay> replays(BackupFolder backups, Backup backup, Instant until) throws IOException {
-        if (!backup.isWhollyBefore(until)) {
-            throw new IOException("backup " + backup.name() + " is from after " + until + "; leave out --backup");
+    private List<ChangeArchive.Replay> replays(BackupRepository backups, Backup backup, Instant until)
+            throws IOException {
+        if (!backup.isEntirelyBefore(until)) {
+            throw new IOException("backup " + backup.name() + " is newer than " + until + "; omit --backup");
         }
         List<String> saved = backup.caches().findValuesAsText("name");
         List<ChangeArchive.Replay> replays = new ArrayList<>();
-        for (String named : saved) {
-            if (isWanted(named)) {
-                replays.add(backups.changes(named).between(backup.moment(), until));
+        for (String cacheName : saved) {
+            if (isWanted(cacheName)) {
+                replays.add(backups.changes(cacheName).between(backup.startTime(), until));
             }
         }
         for (ChangeArchive archive : backups.changes()) {
             if (isWanted(archive.cache()) && !saved.contains(archive.cache())) {
                 spec.commandLine()
                         .getErr()
-                        .println("cache '" + archive.cache() + "' is left out: it is not in backup " + backup.name());
+                        .println("cache '" + archive.cache() + "' was skipped: it is not in backup " + backup.name());
             }
         }
         return replays;
     }
 
-    private void makeCaches(Backup backup) throws IOException, InterruptedException {
-        Set<String> there = new HashSet<>();
+    private void createMissingCaches(Backup backup) throws IOException, InterruptedException {
+        Set<String> existing = new HashSet<>();
         node.caches()
                 .path("caches")
-                .forEach(known -> there.add(known.path("name").asText()));
+                .forEach(known -> existing.add(known.path("name").asText()));
         int replicas = node.ring().path("replicas").asInt();
         for (JsonNode saved : backup.caches()) {
-            String named = saved.path("name").asText();
-            if (isWanted(named) && !there.contains(named)) {
-                node.changeCache(creation(saved, replicas));
+            String cacheName = saved.path("name").asText();
+            if (isWanted(cacheName) && !existing.contains(cacheName)) {
+                node.changeCache(createRequest(saved, replicas));
             }
         }
     }
 
-    /** @param most replicas that the cluster has of anything */
-    private static JsonNode creation(JsonNode saved, int most) {
-        ObjectNode change = NodeHttp.JSON
+    /**
+     * Builds the request that creates a backed-up cache.
+     *
+     * @param maxReplicas the target cluster's replication factor
+     */
+    private static JsonNode createRequest(JsonNode saved, int maxReplicas) {
+        ObjectNode change = AdminHttpClient.JSON
                 .createObjectNode()
                 .put("change", "create")
                 .put("cache", saved.path("name").asText())
-                .put("replicas", Math.min(most, saved.path("replicas").asInt()));
+                .put("replicas", Math.min(maxReplicas, saved.path("replicas").asInt()));
         for (String setting : List.of("read", "write", "durability")) {
             change.put(setting, saved.path(setting).asText());
         }

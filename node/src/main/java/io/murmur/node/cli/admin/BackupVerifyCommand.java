@@ -1,7 +1,7 @@
 package io.murmur.node.cli.admin;
 
 import io.murmur.node.backup.Backup;
-import io.murmur.node.backup.BackupFolder;
+import io.murmur.node.backup.BackupRepository;
 import io.murmur.node.backup.ChangeArchive;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -15,12 +15,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Command that checks whether a backup can be restored. */
+/** Implements {@code murmur backup verify}: checks a backup for damaged or missing files. */
 @Command(
         name = "verify",
         mixinStandardHelpOptions = true,
-        description =
-                "Read all files of a backup and of the changes, and name those that are damaged or missing; then the exit code is 1.",
+        description = "Verify all files of a backup and of the change archive. Exits with 1 if any is damaged"
+                + " or missing.",
         footer = {"", "Example: ./murmur backup verify /backups/shop"})
 final class BackupVerifyCommand implements Callable<Integer> {
 
@@ -30,20 +30,20 @@ final class BackupVerifyCommand implements Callable<Integer> {
     @Mixin
     private BackupFolderParameter folder = new BackupFolderParameter();
 
-    @Option(names = "--backup", paramLabel = "NAME", description = "which one (default: the last)")
+    @Option(names = "--backup", paramLabel = "NAME", description = "the backup to verify (default: the latest)")
     private @Nullable String name;
 
     @Override
     public Integer call() throws IOException {
         PrintWriter out = spec.commandLine().getOut();
-        BackupFolder backups = folder.open();
+        BackupRepository backups = folder.open();
         Backup backup = backups.read(name);
         List<String> damaged = backups.damaged(backup);
         damaged.forEach(file -> out.println(file + " is damaged or missing"));
         out.println(backup.name() + ": " + (backup.files().size() - damaged.size()) + " of "
-                + backup.files().size() + " files are as they were written");
+                + backup.files().size() + " files are intact");
         if (!damaged.isEmpty()) {
-            out.println(BackupFolder.REMEDY);
+            out.println(BackupRepository.REMEDY);
         }
         List<String> faults = new ArrayList<>();
         for (ChangeArchive archive : backups.changes()) {

@@ -14,23 +14,22 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command that clears a cache, or deletes the keys of it that begin alike. */
+/** Implements {@code murmur cache clear}: deletes all keys of a cache, or the keys with a prefix. */
 @Command(
         name = "clear",
         mixinStandardHelpOptions = true,
         description = {
-            "Clear a cache at once, however much it holds; or delete all keys that begin alike, which takes as long as it takes to look at all"
-                    + " keys.",
+            "Clear a cache immediately, regardless of its size. With --prefix, scan all keys and"
+                    + " delete the matching ones.",
             "",
             "Exit code 1: some keys could not be deleted."
         },
         footer = {"", "Example: ./murmur cache clear sessions --prefix user:42:"})
 final class CacheClearCommand implements Callable<Integer> {
 
-    private static final long LOOK_MILLIS = 200;
+    private static final long POLL_MILLIS = 200;
 
-    /** Progress is told once in so many looks. */
-    private static final int TELL_EVERY = 25;
+    private static final int POLLS_PER_REPORT = 25;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -41,16 +40,16 @@ final class CacheClearCommand implements Callable<Integer> {
     @Option(
             names = "--prefix",
             paramLabel = "TEXT",
-            description = "only keys that begin so; what is written meanwhile may stay")
+            description = "delete only keys with this prefix; keys written during the scan may remain")
     private @Nullable String prefix;
 
     @Mixin
-    private NodeHttp node = new NodeHttp();
+    private AdminHttpClient node = new AdminHttpClient();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         ObjectNode change =
-                NodeHttp.JSON.createObjectNode().put("change", "clear").put("cache", name);
+                AdminHttpClient.JSON.createObjectNode().put("change", "clear").put("cache", name);
         PrintWriter out = spec.commandLine().getOut();
         if (prefix == null) {
             node.changeCache(change);
@@ -58,12 +57,12 @@ final class CacheClearCommand implements Callable<Integer> {
             return 0;
         }
         JsonNode removal = node.changeCache(change.put("prefix", prefix));
-        for (int looks = 1; !removal.path("isOver").asBoolean(); looks++) {
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        for (int polls = 1; !removal.path("isOver").asBoolean(); polls++) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             removal = node.removal(removal.path("id").asLong());
-            if (looks % TELL_EVERY == 0) {
+            if (polls % POLLS_PER_REPORT == 0) {
                 out.printf(
-                        "%d keys deleted, %d of %d partitions looked at%n",
+                        "%d keys deleted, %d of %d partitions scanned%n",
                         removal.path("removed").asLong(),
                         removal.path("partitionsDone").asInt(),
                         removal.path("partitions").asInt());

@@ -5,11 +5,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Command about caches, which its subcommands carry out. */
+/** Parent of the {@code murmur cache} subcommands. */
 @Command(
         name = "cache",
         mixinStandardHelpOptions = true,
-        description = "Show, make, change, clear and drop caches, while the cluster runs.",
+        description = "List, create, configure, clear and drop caches in a running cluster.",
         subcommands = {
             CacheListCommand.class,
             CacheShowCommand.class,

@@ -11,15 +11,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command that makes a cache. */
+/** Implements {@code murmur cache create}: creates a cache on all nodes. */
 @Command(
         name = "create",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Make a cache, in the whole cluster and for good.",
+            "Create a cache on all nodes. Its definition survives restarts.",
             "",
-            "Once this returns, every node knows it that has answered within 5 s. With the same settings it can be done again."
+            "Waits up to 5 s for every node to learn of the cache. Safe to repeat with the same settings."
         },
         footer = {"", "Example: ./murmur cache create sessions --ttl 30m --max-bytes 2GiB"})
 final class CacheCreateCommand implements Callable<Integer> {
@@ -27,26 +27,25 @@ final class CacheCreateCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(paramLabel = "NAME", description = "1 to 64 of a-z A-Z 0-9 . _ -")
+    @Parameters(paramLabel = "NAME", description = "cache name: 1 to 64 characters from a-z A-Z 0-9 . _ -")
     private String name = "";
 
     @Option(
             names = "--replicas",
             paramLabel = "N",
-            description =
-                    "how many nodes keep each value, fixed from now on (default: as many as the cluster was made with)")
+            description = "replication factor; cannot be changed later (default: the cluster's)")
     private @Nullable Integer replicas;
 
     @Mixin
     private CacheSettingsOptions options = new CacheSettingsOptions();
 
     @Mixin
-    private NodeHttp node = new NodeHttp();
+    private AdminHttpClient node = new AdminHttpClient();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         ObjectNode change =
-                NodeHttp.JSON.createObjectNode().put("change", "create").put("cache", name);
+                AdminHttpClient.JSON.createObjectNode().put("change", "create").put("cache", name);
         if (replicas != null) {
             change.put("replicas", replicas);
         }

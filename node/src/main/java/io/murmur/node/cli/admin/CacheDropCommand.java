@@ -9,15 +9,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command that drops a cache. */
+/** Implements {@code murmur cache drop}: deletes a cache and its data. */
 @Command(
         name = "drop",
         mixinStandardHelpOptions = true,
         description = {
-            "Drop a cache with all that it holds, in the whole cluster and for good.",
+            "Permanently delete a cache and its data from all nodes.",
             "",
-            "When this is broken off the cache takes no calls any more; do it again. A cache of the nodes' configuration ('caches') stays;"
-                    + " clear it, or take it out there."
+            "After an interrupted drop, the cache rejects requests; run the command again. A cache"
+                    + " defined in the 'caches' setting cannot be dropped: clear it, or remove it from that"
+                    + " setting."
         },
         footer = {"", "Example: ./murmur cache drop sessions"})
 final class CacheDropCommand implements Callable<Integer> {
@@ -29,14 +30,14 @@ final class CacheDropCommand implements Callable<Integer> {
     private String name = "";
 
     @Mixin
-    private NodeHttp node = new NodeHttp();
+    private AdminHttpClient node = new AdminHttpClient();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         ObjectNode change =
-                NodeHttp.JSON.createObjectNode().put("change", "drop").put("cache", name);
+                AdminHttpClient.JSON.createObjectNode().put("change", "drop").put("cache", name);
         node.changeCache(change);
-        spec.commandLine().getOut().println("cache '" + name + "' is gone");
+        spec.commandLine().getOut().println("cache '" + name + "' was dropped");
         return 0;
     }
 }

@@ -10,17 +10,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Command that shows how the caches are used. */
+/** Implements {@code murmur cache list}: prints usage statistics for all caches. */
 @Command(
         name = "list",
         mixinStandardHelpOptions = true,
         description = {
-            "Show the caches, and how they are used, as one node sees them.",
+            "List all caches with one node's usage statistics.",
             "",
-            "reads: keys read through this node since it started. hits: the share of them that was found. at half, at twice: what that"
-                    + " share would be with half and with twice the budget, about. entries, bytes: what"
-                    + " this node holds of a cache with a budget, about. full: how much of its budget that is. evicted: values that"
-                    + " this node has evicted."
+            "reads: keys read through this node since it started. hits: hit ratio. at 0.5x, at 2x:"
+                    + " estimated hit ratio with half and twice the size limit. entries, bytes: approximate"
+                    + " size of a size-limited cache on this node. full: percentage of the size limit in use."
+                    + " evicted: values evicted by this node."
         },
         footer = {"", "Example: ./murmur cache list --http 127.0.0.1:8101"})
 final class CacheListCommand implements Callable<Integer> {
@@ -29,9 +29,9 @@ final class CacheListCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private NodeHttp node = new NodeHttp();
+    private AdminHttpClient node = new AdminHttpClient();
 
-    @Option(names = "--json", description = "print the node's page as it is")
+    @Option(names = "--json", description = "print the raw JSON response")
     private boolean json;
 
     @Override
@@ -47,8 +47,8 @@ final class CacheListCommand implements Callable<Integer> {
                 "replicas",
                 "reads",
                 "hits",
-                "at half",
-                "at twice",
+                "at 0.5x",
+                "at 2x",
                 "entries",
                 "bytes",
                 "full",
@@ -67,7 +67,7 @@ final class CacheListCommand implements Callable<Integer> {
                     CacheTable.forecast(cache, "hitRatioWithTwice"),
                     isBounded ? cache.path("entries").asText() : "-",
                     isBounded ? TextTable.bytes(cache.path("bytes").asLong()) : "-",
-                    isBounded ? CacheTable.percent(CacheTable.full(cache)) : "-",
+                    isBounded ? CacheTable.percent(CacheTable.utilization(cache)) : "-",
                     isBounded ? cache.path("eviction").asText() : "-",
                     isBounded ? cache.path("evicted").asText() : "-");
         }
@@ -78,7 +78,7 @@ final class CacheListCommand implements Callable<Integer> {
                 bytes += cache.path("bytes").asLong();
             }
             out.println("all caches: " + TextTable.bytes(bytes) + " of "
-                    + TextTable.bytes(page.path("maxBytes").asLong()) + " that this node may hold");
+                    + TextTable.bytes(page.path("maxBytes").asLong()) + " allowed on this node");
         }
         out.flush();
         return 0;

@@ -11,15 +11,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command that gives a cache other settings. */
+/** Implements {@code murmur cache set}: changes a cache's settings. */
 @Command(
         name = "set",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Give a cache other settings, in the whole cluster and for good. What is not named stays as it is.",
+            "Change a cache's settings on all nodes. Omitted settings keep their values.",
             "",
-            "A time to live counts for what is written from now on. Past a smaller bound values are evicted within seconds."
+            "Changes survive restarts. A new TTL applies only to later writes. A lower size limit"
+                    + " starts eviction within seconds."
         },
         footer = {"", "Example: ./murmur cache set sessions --max-bytes 4GiB"})
 final class CacheSetCommand implements Callable<Integer> {
@@ -34,15 +35,15 @@ final class CacheSetCommand implements Callable<Integer> {
     private CacheSettingsOptions options = new CacheSettingsOptions();
 
     @Mixin
-    private NodeHttp node = new NodeHttp();
+    private AdminHttpClient node = new AdminHttpClient();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         ObjectNode change =
-                NodeHttp.JSON.createObjectNode().put("change", "set").put("cache", name);
+                AdminHttpClient.JSON.createObjectNode().put("change", "set").put("cache", name);
         options.addTo(change);
         if (change.size() == 2) {
-            throw new IOException("nothing is to be changed; name a setting, as --max-bytes 4GiB");
+            throw new IOException("nothing to change; specify a setting, such as --max-bytes 4GiB");
         }
         JsonNode cache = node.changeCache(change);
         PrintWriter out = spec.commandLine().getOut();
@@ -54,17 +55,20 @@ final class CacheSetCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** A cache is measured only while it has a budget, so of a first one the node cannot say yet whether it is passed. */
+    /**
+     * Explains the effect of a new size limit. Only size-limited caches are measured, so the node cannot yet know
+     * whether a first limit is exceeded.
+     */
     private static String notice(JsonNode cache) {
         if (!cache.has("eviction")) {
             return "";
         }
-        String then = cache.path("eviction").asText().equals("none")
-                ? "refuses writes until enough is deleted"
-                : "evicts now, in the background";
-        return CacheTable.full(cache) > 1
-                ? "the node holds more than that, and " + then + "\n"
-                : "a node that holds more than that " + then + "; see ./murmur cache show "
+        String effect = cache.path("eviction").asText().equals("none")
+                ? "rejects writes until enough data is deleted"
+                : "evicts entries in the background";
+        return CacheTable.utilization(cache) > 1
+                ? "the node exceeds the new limit and " + effect + "\n"
+                : "a node that exceeds the new limit " + effect + "; see ./murmur cache show "
                         + cache.path("name").asText() + "\n";
     }
 }

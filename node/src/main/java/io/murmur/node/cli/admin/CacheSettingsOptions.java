@@ -6,65 +6,61 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options for a cache's settings; the node reads them as it reads its configuration. */
+/** Cache setting options. The node parses the values with the syntax of its configuration file. */
 final class CacheSettingsOptions {
 
-    @Option(
-            names = "--ttl",
-            paramLabel = "TIME",
-            description = "how long a value lives whose write says nothing else, as 30m; none: for ever")
+    @Option(names = "--ttl", paramLabel = "TIME", description = "default time to live, such as 30m; none for no expiry")
     private @Nullable String timeToLive;
 
     @Option(
             names = "--max-bytes",
             paramLabel = "SIZE",
-            description = "how much of it each node may hold, as 2GiB; none: no bound")
+            description = "size limit per node, such as 2GiB; none for no limit")
     private @Nullable String maxBytes;
 
     @Option(
             names = "--max-entries",
             paramLabel = "N",
-            description = "how many values of it each node may hold; none: no bound")
+            description = "maximum number of entries per node; none for no limit")
     private @Nullable String maxEntries;
 
     @Option(
             names = "--eviction",
             paramLabel = "HOW",
-            description =
-                    "which values go past these bounds: lfu (the default), those that are seldom read; lru, those that were used least lately;"
-                            + " ttl, only those with a time to live; none, writes are refused")
+            description = "eviction policy: lfu (least frequently used, the default), lru (least recently used),"
+                    + " ttl (only entries with a TTL) or none (reject writes when full)")
     private @Nullable String eviction;
 
-    @Option(names = "--read", paramLabel = "LEVEL", description = "level of reads that say nothing else, as quorum")
+    @Option(names = "--read", paramLabel = "LEVEL", description = "default read consistency level, such as quorum")
     private @Nullable String read;
 
-    @Option(names = "--write", paramLabel = "LEVEL", description = "level of writes that say nothing else, as quorum")
+    @Option(names = "--write", paramLabel = "LEVEL", description = "default write consistency level, such as quorum")
     private @Nullable String write;
 
     @Option(
             names = "--durability",
             paramLabel = "HOW",
-            description = "fsync: writes are on disk before they are acknowledged; interval: soon after")
+            description = "fsync: sync writes to disk before acknowledging them; interval: sync periodically")
     private @Nullable String durability;
 
     @Option(
             names = "--events",
             paramLabel = "LETTERS",
-            description = "events of keys that Redis clients are told of, as Redis' notify-keyspace-events; none: none")
+            description = "keyspace notifications to publish, as in Redis' notify-keyspace-events; none to disable")
     private @Nullable String events;
 
-    /** Adds what was said to the request. */
+    /** Adds the specified options to the request. */
     void addTo(ObjectNode change) {
-        Map<String, @Nullable String> said = new LinkedHashMap<>();
-        said.put("ttl", timeToLive);
-        said.put("max-bytes", maxBytes);
-        said.put("max-entries", maxEntries);
-        said.put("eviction", eviction);
-        said.put("read", read);
-        said.put("write", write);
-        said.put("durability", durability);
-        said.put("events", events);
-        said.forEach((setting, value) -> {
+        Map<String, @Nullable String> values = new LinkedHashMap<>();
+        values.put("ttl", timeToLive);
+        values.put("max-bytes", maxBytes);
+        values.put("max-entries", maxEntries);
+        values.put("eviction", eviction);
+        values.put("read", read);
+        values.put("write", write);
+        values.put("durability", durability);
+        values.put("events", events);
+        values.forEach((setting, value) -> {
             if (value != null) {
                 change.put(setting, value);
             }

@@ -11,12 +11,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command that shows a cache's settings, and how it is used. */
+/** Implements {@code murmur cache show}: prints a cache's settings and statistics. */
 @Command(
         name = "show",
         mixinStandardHelpOptions = true,
-        description =
-                "Show a cache's settings, how it is used at one node, and how far its groups of followers are behind.",
+        description = "Show a cache's settings, one node's usage statistics and the lag of its consumer groups.",
         footer = {"", "Example: ./murmur cache show sessions"})
 final class CacheShowCommand implements Callable<Integer> {
 
@@ -27,9 +26,9 @@ final class CacheShowCommand implements Callable<Integer> {
     private String name = "";
 
     @Mixin
-    private NodeHttp node = new NodeHttp();
+    private AdminHttpClient node = new AdminHttpClient();
 
-    @Option(names = "--json", description = "print the node's page as it is")
+    @Option(names = "--json", description = "print the raw JSON response")
     private boolean json;
 
     @Override

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.PrintWriter;
 import java.util.Locale;
 
-/** Table of one cache's settings, and how it is used. */
+/** Prints one cache's settings and statistics as a table. */
 final class CacheTable {
 
     private CacheTable() {}
 
-    /** @param cache as the node's page has it */
+    /** Prints a cache, given as the JSON of {@code /caches/NAME}. */
     static void print(JsonNode cache, PrintWriter out) {
         TextTable table = new TextTable("cache", cache.path("name").asText());
         table.row("replicas", cache.path("replicas").asText());
@@ -20,29 +20,29 @@ final class CacheTable {
         table.row("time to live", seconds.isNumber() ? seconds.asText() + " s" : "-");
         String events = cache.path("events").asText();
         table.row("events", events.isEmpty() ? "-" : events);
-        table.row("max bytes", bound(cache, "maxBytes"));
-        table.row("max entries", bound(cache, "maxEntries"));
+        table.row("max bytes", limit(cache, "maxBytes"));
+        table.row("max entries", limit(cache, "maxEntries"));
         if (cache.has("eviction")) {
             table.row("eviction", cache.path("eviction").asText());
-            table.row("bytes here", TextTable.bytes(cache.path("bytes").asLong()));
-            table.row("entries here", cache.path("entries").asText());
-            table.row("full", percent(full(cache)));
-            table.row("evicted here", cache.path("evicted").asText());
+            table.row("local bytes", TextTable.bytes(cache.path("bytes").asLong()));
+            table.row("local entries", cache.path("entries").asText());
+            table.row("full", percent(utilization(cache)));
+            table.row("local evictions", cache.path("evicted").asText());
             JsonNode age = cache.path("evictedAgeSeconds");
-            table.row("age of those", age.isNumber() ? age.asLong() + " s" : "-");
+            table.row("age at eviction", age.isNumber() ? age.asLong() + " s" : "-");
         }
         long hits = cache.path("hits").asLong();
         long reads = hits + cache.path("misses").asLong();
-        table.row("reads here", Long.toString(reads));
+        table.row("local reads", Long.toString(reads));
         table.row("hits", reads == 0 ? "-" : percent((double) hits / reads));
-        table.row("hits with half", forecast(cache, "hitRatioWithHalf"));
-        table.row("hits with twice", forecast(cache, "hitRatioWithTwice"));
-        addFollowers(cache, table);
+        table.row("hits at 0.5x limit", forecast(cache, "hitRatioWithHalf"));
+        table.row("hits at 2x limit", forecast(cache, "hitRatioWithTwice"));
+        addConsumerGroups(cache, table);
         table.print(out);
         out.flush();
     }
 
-    private static void addFollowers(JsonNode cache, TextTable table) {
+    private static void addConsumerGroups(JsonNode cache, TextTable table) {
         if (cache.has("followersUnknown")) {
             table.row("groups", "unknown: " + cache.path("followersUnknown").asText());
         }
@@ -50,35 +50,38 @@ final class CacheTable {
             JsonNode behind = group.path("behindSeconds");
             table.row(
                     "group " + group.path("name").asText(),
-                    (behind.isNumber() ? behind.asLong() + " s behind" : "not through all entries yet") + ", members: "
+                    (behind.isNumber() ? behind.asLong() + " s behind" : "initial snapshot in progress") + ", members: "
                             + group.path("members"));
         }
         cache.path("setAside")
-                .forEach(one -> table.row("set aside", one.path("key") + ", tries: " + one.path("tries")));
+                .forEach(entry -> table.row("set aside", entry.path("key") + ", tries: " + entry.path("tries")));
     }
 
-    private static String bound(JsonNode cache, String name) {
-        JsonNode bound = cache.path(name);
-        return !bound.isNumber() ? "-" : name.equals("maxBytes") ? TextTable.bytes(bound.asLong()) : bound.asText();
+    private static String limit(JsonNode cache, String name) {
+        JsonNode limit = cache.path(name);
+        return !limit.isNumber() ? "-" : name.equals("maxBytes") ? TextTable.bytes(limit.asLong()) : limit.asText();
     }
 
-    /** Returns how much a cache takes of its budget, or of the node's if that is more; 0 without either. */
-    static double full(JsonNode cache) {
-        double ofBytes = Math.max(share(cache, "bytes", "maxBytes"), share(cache, "bytes", "nodeMaxBytes"));
-        return Math.max(share(cache, "entries", "maxEntries"), ofBytes);
+    /**
+     * Returns the used fraction of the cache's or the node's size limit, whichever fraction is higher; 0 if there is no
+     * limit.
+     */
+    static double utilization(JsonNode cache) {
+        double ofBytes = Math.max(fraction(cache, "bytes", "maxBytes"), fraction(cache, "bytes", "nodeMaxBytes"));
+        return Math.max(fraction(cache, "entries", "maxEntries"), ofBytes);
     }
 
-    private static double share(JsonNode cache, String used, String most) {
-        return cache.path(most).asLong() == 0
+    private static double fraction(JsonNode cache, String used, String limit) {
+        return cache.path(limit).asLong() == 0
                 ? 0
-                : cache.path(used).asDouble() / cache.path(most).asLong();
+                : cache.path(used).asDouble() / cache.path(limit).asLong();
     }
 
     static String forecast(JsonNode cache, String name) {
         return cache.has(name) ? percent(cache.path(name).asDouble()) : "-";
     }
 
-    static String percent(double share) {
-        return String.format(Locale.ROOT, "%.1f %%", share * 100);
+    static String percent(double fraction) {
+        return String.format(Locale.ROOT, "%.1f %%", fraction * 100);
     }
 }

@@ -22,130 +22,138 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Snapshots of all nodes for one backup, made within a pause of changes of several keys ({@link io.murmur.quorum.replica.DecisionPause}). A node that fails at any step is
- * left out. So is a node that holds up the pause when the backup can do without it. The nodes keep the files until this is closed.
+ * Takes snapshots of all nodes for one backup while transactions are paused
+ * ({@link io.murmur.quorum.replica.DecisionPause}).
+ *
+ * <p>A node is excluded if it fails at any step, or if it is slow and the backup is complete without it. Nodes retain
+ * the snapshot files until this object is closed.
  */
 final class ClusterSnapshots implements AutoCloseable {
 
-    private final NodeHttp node;
+    private final AdminHttpClient node;
     private final Duration grace;
-    private final Predicate<Set<String>> canDoWithout;
+    private final Predicate<Set<String>> isCompleteWithout;
     private final Map<String, String> missing = new TreeMap<>();
-    private List<Snapshot> begun = List.of();
+    private List<Snapshot> started = List.of();
     private Duration pause = Duration.ZERO;
 
     /**
-     * Snapshot of one node.
+     * The snapshot of one node.
      *
-     * @param at the node's HTTP address
-     * @param page the node's answer, with the files
+     * @param address the node's HTTP address
+     * @param response the node's response, which lists the files
      */
-    record Snapshot(ClusterPage.Line member, String at, JsonNode page) {
+    record Snapshot(ClusterStatus.NodeInfo member, String address, JsonNode response) {
         String id() {
-            return page.path("id").asText();
+            return response.path("id").asText();
         }
     }
 
     /** Request to one node. */
     private interface Step<T> {
-        Snapshot take(T of) throws IOException, InterruptedException;
+        Snapshot take(T target) throws IOException, InterruptedException;
     }
 
     /**
-     * @param grace time for the last nodes to answer a step, once enough others have. To do without a node that hangs, twice this time has to fit into a pause, which nodes end after 5 s
-     * @param canDoWithout whether a backup is whole without the nodes of these names
+     * @param grace how long to wait for slow nodes once enough others have responded. To tolerate a hung node, twice
+     *     this time must fit into the pause, which nodes end after 5 s
+     * @param isCompleteWithout tests whether the backup is complete without the named nodes
      */
-    ClusterSnapshots(NodeHttp node, Duration grace, Predicate<Set<String>> canDoWithout) {
+    ClusterSnapshots(AdminHttpClient node, Duration grace, Predicate<Set<String>> isCompleteWithout) {
         this.node = node;
         this.grace = grace;
-        this.canDoWithout = canDoWithout;
+        this.isCompleteWithout = isCompleteWithout;
     }
 
-    /** Returns the snapshots that count. Each step ends at all nodes that are not left out before the next one begins. */
-    List<Snapshot> make(ClusterPage cluster) throws InterruptedException {
-        List<ClusterPage.Line> members = cluster.nodes().stream()
+    /**
+     * Takes the snapshots and returns the usable ones. Each step finishes on all included nodes before the next starts.
+     */
+    List<Snapshot> create(ClusterStatus cluster) throws InterruptedException {
+        List<ClusterStatus.NodeInfo> members = cluster.nodes().stream()
                 .filter(line -> !line.role().equals("none"))
                 .toList();
-        // These first snapshots write the memtables to disk and find the nodes that are away. So the pause is short.
-        begun = atOnce(members, member -> member, late -> false, member -> {
-            String at = node.addressOf(cluster, member);
-            return new Snapshot(member, at, node.makeSnapshot(at));
+        // Preliminary snapshots flush the memtables and detect unreachable nodes, which keeps the pause short.
+        started = runInParallel(members, member -> member, late -> false, member -> {
+            String address = node.addressOf(cluster, member);
+            return new Snapshot(member, address, node.createSnapshot(address));
         });
         long pausedNanos = System.nanoTime();
-        List<Snapshot> paused = tell(begun, "pause", canDoWithout);
-        List<Snapshot> renewed = atOnce(
+        List<Snapshot> paused = broadcast(started, "pause", isCompleteWithout);
+        List<Snapshot> renewed = runInParallel(
                 paused,
                 Snapshot::member,
-                canDoWithout,
-                one -> new Snapshot(one.member, one.at, node.stepOfSnapshot(one.at, one.id(), "renew")));
-        tell(paused, "resume", canDoWithout);
+                isCompleteWithout,
+                item -> new Snapshot(
+                        item.member, item.address, node.runSnapshotStep(item.address, item.id(), "renew")));
+        broadcast(paused, "resume", isCompleteWithout);
         pause = Duration.ofNanos(System.nanoTime() - pausedNanos);
-        return renewed.stream().filter(this::counts).toList();
+        return renewed.stream().filter(this::isIncluded).toList();
     }
 
-    /** Returns whether a snapshot's node has not been left out. */
-    boolean counts(Snapshot snapshot) {
+    /** Returns whether the snapshot's node is still part of the backup. */
+    boolean isIncluded(Snapshot snapshot) {
         return !missing.containsKey(snapshot.member.name());
     }
 
-    /** Leaves a node out of the backup. */
-    void leaveOut(ClusterPage.Line member, Throwable why) {
-        missing.putIfAbsent(member.name(), String.valueOf(why.getMessage()));
+    /** Excludes a node from the backup. */
+    void exclude(ClusterStatus.NodeInfo member, Throwable reason) {
+        missing.putIfAbsent(member.name(), String.valueOf(reason.getMessage()));
     }
 
-    /** Returns by name the nodes that are left out, and why. */
+    /** Returns the names of the excluded nodes, mapped to the reasons. */
     Map<String, String> missing() {
         return missing;
     }
 
-    /** Returns how long the nodes have paused, at most. */
+    /** Returns an upper bound on how long transactions were paused. */
     Duration pause() {
         return pause;
     }
 
-    private List<Snapshot> tell(List<Snapshot> snapshots, String step, Predicate<Set<String>> mayLeaveOut)
+    private List<Snapshot> broadcast(List<Snapshot> snapshots, String step, Predicate<Set<String>> mayExclude)
             throws InterruptedException {
-        return atOnce(snapshots, Snapshot::member, mayLeaveOut, one -> {
-            node.stepOfSnapshot(one.at, one.id(), step);
-            return one;
+        return runInParallel(snapshots, Snapshot::member, mayExclude, item -> {
+            node.runSnapshotStep(item.address, item.id(), step);
+            return item;
         });
     }
 
     /**
-     * Takes a step at all nodes at once, and returns the snapshots of those that did not fail.
+     * Runs a step on all nodes in parallel, and returns the snapshots of the nodes that succeeded.
      *
-     * @param mayLeaveOut given the names of the nodes that are missing or have not answered yet: whether to wait no longer than {@link #grace} for them
+     * @param mayExclude given the names of the excluded and pending nodes, decides whether to stop waiting after
+     *     {@link #grace}
      */
-    private <T> List<Snapshot> atOnce(
-            List<T> all, Function<T, ClusterPage.Line> memberOf, Predicate<Set<String>> mayLeaveOut, Step<T> step)
+    private <T> List<Snapshot> runInParallel(
+            List<T> all, Function<T, ClusterStatus.NodeInfo> memberOf, Predicate<Set<String>> mayExclude, Step<T> step)
             throws InterruptedException {
-        IdentityHashMap<Future<Snapshot>, ClusterPage.Line> waiting = new IdentityHashMap<>();
+        IdentityHashMap<Future<Snapshot>, ClusterStatus.NodeInfo> waiting = new IdentityHashMap<>();
         List<Snapshot> done = new ArrayList<>();
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
-            CompletionService<Snapshot> answers = new ExecutorCompletionService<>(threads);
-            all.forEach(one -> waiting.put(answers.submit(() -> step.take(one)), memberOf.apply(one)));
+            CompletionService<Snapshot> results = new ExecutorCompletionService<>(threads);
+            all.forEach(item -> waiting.put(results.submit(() -> step.take(item)), memberOf.apply(item)));
             long graceEndNanos = System.nanoTime() + grace.toNanos();
             while (!waiting.isEmpty()) {
                 Set<String> absent = new HashSet<>(missing.keySet());
                 waiting.values().forEach(member -> absent.add(member.name()));
-                Future<Snapshot> answer;
-                if (mayLeaveOut.test(absent)) {
-                    answer = answers.poll(graceEndNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                Future<Snapshot> result;
+                if (mayExclude.test(absent)) {
+                    result = results.poll(graceEndNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
                 } else {
-                    answer = answers.take();
+                    result = results.take();
                     graceEndNanos = System.nanoTime() + grace.toNanos();
                 }
-                if (answer == null) {
-                    String why = "it did not answer within " + grace.toMillis() + " ms of the others";
-                    waiting.values().forEach(member -> missing.putIfAbsent(member.name(), why));
+                if (result == null) {
+                    String reason = "no response within " + grace.toMillis() + " ms of the other nodes";
+                    waiting.values().forEach(member -> missing.putIfAbsent(member.name(), reason));
                     break;
                 }
-                ClusterPage.Line member = Objects.requireNonNull(waiting.remove(answer));
+                ClusterStatus.NodeInfo member = Objects.requireNonNull(waiting.remove(result));
                 try {
-                    done.add(answer.get());
+                    done.add(result.get());
                 } catch (ExecutionException e) {
-                    leaveOut(member, Objects.requireNonNullElse(e.getCause(), e));
+                    exclude(member, Objects.requireNonNullElse(e.getCause(), e));
                 }
             }
         } finally {
@@ -154,11 +162,11 @@ final class ClusterSnapshots implements AutoCloseable {
         return done;
     }
 
-    /** Lets the files go. A node that does not hear of that lets them go after 2 min. */
+    /** Releases the snapshots. A node that misses the request releases its snapshot after 2 minutes. */
     @Override
     public void close() {
         try {
-            tell(begun, "end", late -> true);
+            broadcast(started, "end", late -> true);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -3,12 +3,12 @@ package io.murmur.node.cli.admin;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.model.Database;
-import io.murmur.node.backup.EntryWriter;
+import io.murmur.node.backup.BulkEntryWriter;
 import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.RdbFile;
-import io.murmur.redis.resp.CommandRefusal;
-import io.murmur.redis.value.DumpedValue;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.value.ExpiringValue;
+import io.murmur.redis.value.RdbValueConverter;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,21 +30,21 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command that writes what a Redis or a Valkey has saved to a cluster. */
+/** Implements {@code murmur import}: loads a Redis or Valkey RDB file into a cache. */
 @Command(
         name = "import",
         mixinStandardHelpOptions = true,
         description = {
-            "Write the keys of a dump file of Redis or Valkey to a cache, with their times to live.",
+            "Import the keys and TTLs of a Redis or Valkey RDB file into a cache.",
             "",
-            "Strings, hashes, sets, sorted sets and lists are read. How many streams, arrays, values of modules and libraries of functions were"
-                    + " left out is told."
+            "Imports strings, hashes, sets, sorted sets and lists. Skips and counts streams, arrays,"
+                    + " module values and function libraries."
         },
         footer = {"", "Example: ./murmur import /var/lib/redis/dump.rdb --cache sessions"})
 public final class ImportCommand implements Callable<Integer> {
 
-    /** No string of Redis is longer. */
-    private static final int MOST_BYTES = 512 << 20;
+    /** Redis' maximum string size. */
+    private static final int MAX_VALUE_BYTES = 512 << 20;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -67,58 +67,59 @@ public final class ImportCommand implements Callable<Integer> {
     private @Nullable Long database;
 
     @Mixin
-    private NodeHttp node = new NodeHttp();
+    private AdminHttpClient node = new AdminHttpClient();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
-        Map<Long, Long> others = new TreeMap<>();
+        Map<Long, Long> skippedByDatabase = new TreeMap<>();
         Set<String> databases = new TreeSet<>();
         long written;
-        Map<String, Long> left;
-        @Nullable String refusals;
+        Map<String, Long> skipped;
+        @Nullable String rejections;
         node.cache(cache);
         check();
         try (InputStream in = open();
                 MurmurClient client = node.client()) {
-            EntryWriter writer = new EntryWriter(client);
-            RdbFile dump = new RdbFile(in, MOST_BYTES);
-            dump.each(
+            BulkEntryWriter writer = new BulkEntryWriter(client);
+            RdbFile dump = new RdbFile(in, MAX_VALUE_BYTES);
+            dump.forEach(
                     (from, key, value, expiresAtMillis) -> {
                         String target = target(from);
                         if (target == null) {
-                            others.merge(from, 1L, Long::sum);
+                            skippedByDatabase.merge(from, 1L, Long::sum);
                             return;
                         }
                         if (!target.equals(cache) && databases.add(target)) {
                             create(client, target);
                         }
                         try {
-                            ExpiringValue stored = ExpiringValue.of(DumpedValue.fromRedis(value), expiresAtMillis);
+                            ExpiringValue stored =
+                                    ExpiringValue.of(RdbValueConverter.fromRedis(value), expiresAtMillis);
                             writer.write(target, key, stored.bytes(), stored.expiresAtMillis());
-                        } catch (CommandRefusal e) {
-                            writer.refuse(key, String.valueOf(e.getMessage()));
+                        } catch (CommandException e) {
+                            writer.recordRejected(key, String.valueOf(e.getMessage()));
                         }
                     },
-                    (from, key, why) -> {
+                    (from, key, reason) -> {
                         if (target(from) != null) {
-                            writer.refuse(key, why);
+                            writer.recordRejected(key, reason);
                         } else {
-                            others.merge(from, 1L, Long::sum);
+                            skippedByDatabase.merge(from, 1L, Long::sum);
                         }
                     });
             written = writer.finish();
-            left = dump.left();
-            refusals = writer.refusals();
+            skipped = dump.skippedCounts();
+            rejections = writer.rejectionSummary();
         }
         out.println(written + " keys were written to cache '" + cache + "'"
                 + (databases.isEmpty() ? "" : " and its databases " + String.join(", ", databases)));
-        left.forEach((what, count) -> out.println(count + " " + what + " were left out"));
-        others.forEach((number, count) -> out.println(
-                count + " keys of database " + number + " were left out: --database " + number + " writes them"));
+        skipped.forEach((type, count) -> out.println(count + " " + type + " were skipped"));
+        skippedByDatabase.forEach((number, count) -> out.println(
+                count + " keys of database " + number + " were skipped: --database " + number + " imports them"));
         out.flush();
-        if (refusals != null) {
-            throw new IOException(refusals);
+        if (rejections != null) {
+            throw new IOException(rejections);
         }
         return 0;
     }
@@ -146,17 +147,21 @@ public final class ImportCommand implements Callable<Integer> {
         return new BufferedInputStream(Files.newInputStream(file), 1 << 20);
     }
 
-    /** Reads the whole file before anything is written: damage shows only by the checksum at its end. A pipe can be read only once, and is not checked. */
+    /**
+     * Validates the whole file before importing, because its checksum is at the end. A pipe can be read only once, so
+     * it is not validated.
+     */
     private void check() throws IOException, InterruptedException {
         if (!Files.isReadable(file) || Files.isDirectory(file)) {
-            throw new IOException("there is no file " + file + " that this user may read");
+            throw new IOException("cannot read " + file + ": not a file, or permission denied");
         }
         if (Files.isRegularFile(file)) {
             try (InputStream in = open()) {
-                new RdbFile(in, MOST_BYTES).each((from, key, value, expiresAtMillis) -> {}, (from, key, why) -> {});
+                new RdbFile(in, MAX_VALUE_BYTES)
+                        .forEach((from, key, value, expiresAtMillis) -> {}, (from, key, reason) -> {});
             } catch (DumpException e) {
                 throw new IOException(
-                        "nothing was written: " + file + " is damaged or cannot be read here: " + e.getMessage(), e);
+                        "nothing was written: " + file + " is damaged or unsupported: " + e.getMessage(), e);
             }
         }
     }

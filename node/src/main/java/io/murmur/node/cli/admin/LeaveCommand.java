@@ -9,15 +9,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command by which a living member hands its partitions over and goes. */
+/** Implements {@code murmur leave}: decommissions a live member. */
 @Command(
         name = "leave",
         mixinStandardHelpOptions = true,
         description = {
-            "Have a living member hand its partitions over and leave the ring.",
+            "Decommission a live member: transfer its partitions and remove it from the ring.",
             "",
-            "Clients notice nothing. Its process runs on until it is stopped, and owns nothing; what it held stays in its"
-                    + " data folder."
+            "Clients are not affected. The process keeps running until you stop it, and its data"
+                    + " directory is not deleted."
         },
         footer = {"", "Example: ./murmur leave d"})
 public final class LeaveCommand implements Callable<Integer> {
@@ -26,14 +26,14 @@ public final class LeaveCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private ChangeOptions options = new ChangeOptions();
+    private RingChangeOptions options = new RingChangeOptions();
 
     @Parameters(paramLabel = "NODE", description = "the name of the member, or its id")
     private String node = "";
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ObjectNode change = NodeHttp.JSON.createObjectNode().put("change", "leave");
+        ObjectNode change = AdminHttpClient.JSON.createObjectNode().put("change", "leave");
         change.put("node", node);
         return options.run(change, spec.commandLine().getOut());
     }

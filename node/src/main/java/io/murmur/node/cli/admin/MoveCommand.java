@@ -11,11 +11,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command that moves a member to another zone, or gives it another share. */
+/** Implements {@code murmur move}: changes a member's zone or weight. */
 @Command(
         name = "move",
         mixinStandardHelpOptions = true,
-        description = "Say that a member stands in another zone, or takes another share of the load.",
+        description = "Change a member's zone or weight, and rebalance partitions.",
         footer = {"", "Example: ./murmur move b --zone zone-c --weight 2"})
 public final class MoveCommand implements Callable<Integer> {
 
@@ -23,23 +23,23 @@ public final class MoveCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private ChangeOptions options = new ChangeOptions();
+    private RingChangeOptions options = new RingChangeOptions();
 
     @Parameters(paramLabel = "NODE", description = "the name of the member, or its id")
     private String node = "";
 
-    @Option(
-            names = "--zone",
-            paramLabel = "ZONE",
-            description = "its zone from now on, in the region where it is (default: as it is)")
+    @Option(names = "--zone", paramLabel = "ZONE", description = "new zone, in the same region (default: unchanged)")
     private @Nullable String zone;
 
-    @Option(names = "--weight", paramLabel = "N", description = "its share from now on, 1 to 1000 (default: as it is)")
+    @Option(
+            names = "--weight",
+            paramLabel = "N",
+            description = "new relative share of partitions, 1 to 1000 (default: unchanged)")
     private @Nullable Integer weight;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ObjectNode change = NodeHttp.JSON.createObjectNode().put("change", "move");
+        ObjectNode change = AdminHttpClient.JSON.createObjectNode().put("change", "move");
         change.put("node", node);
         if (zone != null) {
             change.put("zone", zone);

@@ -2,14 +2,14 @@ package io.murmur.node.cli.admin;
 
 import java.util.Locale;
 
-/** Estimate of how long something may still take, by how it went since it was first looked at. */
+/** Estimates a task's remaining time from its progress since the first sample. */
 final class RemainingTime {
 
-    /** Before, the guess would jump about. */
+    /** Minimum fraction of the work to observe. Earlier estimates fluctuate too much. */
     private static final double MIN_SHARE = 0.02;
 
     private final long startNanos;
-    private long doneBefore = -1;
+    private long initiallyDone = -1;
 
     RemainingTime(long nowNanos) {
         this.startNanos = nowNanos;
@@ -19,15 +19,16 @@ final class RemainingTime {
         return (nowNanos - startNanos) / 1e9;
     }
 
-    /** In words, to be appended; empty while there is no telling. */
-    String left(long done, long toDo, long nowNanos) {
-        if (doneBefore < 0) {
-            doneBefore = done;
+    /** Returns a suffix such as ", about 5 s left", or an empty string if there is no estimate yet. */
+    String left(long done, long total, long nowNanos) {
+        if (initiallyDone < 0) {
+            initiallyDone = done;
         }
-        long since = done - doneBefore;
-        if (since <= 0 || since < MIN_SHARE * toDo) {
+        long progress = done - initiallyDone;
+        if (progress <= 0 || progress < MIN_SHARE * total) {
             return "";
         }
-        return String.format(Locale.ROOT, ", about %.0f s left", Math.ceil(seconds(nowNanos) / since * (toDo - done)));
+        return String.format(
+                Locale.ROOT, ", about %.0f s left", Math.ceil(seconds(nowNanos) / progress * (total - done)));
     }
 }

@@ -10,15 +10,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command that removes a dead member. */
+/** Implements {@code murmur remove}: removes a dead member from the ring. */
 @Command(
         name = "remove",
         mixinStandardHelpOptions = true,
         description = {
-            "Take a dead member out of the ring.",
+            "Remove a dead member from the ring.",
             "",
-            "The other owners have what it had, but for what was written at levels below a majority to it alone. A member"
-                    + " that is alive is asked to leave instead."
+            "Its data is copied from the other replicas. Writes below QUORUM that reached only this"
+                    + " node are lost. For a live member, use 'leave' instead."
         },
         footer = {"", "Example: ./murmur remove b"})
 public final class RemoveCommand implements Callable<Integer> {
@@ -27,17 +27,17 @@ public final class RemoveCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private ChangeOptions options = new ChangeOptions();
+    private RingChangeOptions options = new RingChangeOptions();
 
     @Parameters(paramLabel = "NODE", description = "the name of the member, or its id")
     private String node = "";
 
-    @Option(names = "--even-if-alive", description = "although others can reach it")
+    @Option(names = "--even-if-alive", description = "remove the member even if it is reachable")
     private boolean evenIfAlive;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ObjectNode change = NodeHttp.JSON.createObjectNode().put("change", "remove");
+        ObjectNode change = AdminHttpClient.JSON.createObjectNode().put("change", "remove");
         change.put("node", node).put("evenIfAlive", evenIfAlive);
         return options.run(change, spec.commandLine().getOut());
     }

@@ -16,19 +16,19 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Command that has partitions compared among their owners at once, instead of when it is their turn. */
+/** Implements {@code murmur repair}: runs anti-entropy repair on demand. */
 @Command(
         name = "repair",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Compare partitions among all their owners now, and mend what differs.",
+            "Compare the replicas of each partition now, and repair any differences.",
             "",
-            "Anti-entropy does so by itself, each partition once in 'repair-interval'; this does not wait for it. Each"
-                    + " partition is led by the first of its owners that is alive and whose HTTP port can be reached from here."
-                    + " Breaking it off leaves the nodes at it.",
-            "Exit code 0: all owners of each partition were compared and are equal; 1: an owner was away, or something else"
-                    + " was amiss, which is told."
+            "Anti-entropy also does this automatically, once per 'repair-interval'. Each partition's"
+                    + " repair is coordinated by its first live replica with a reachable HTTP port."
+                    + " Interrupting this command does not stop the repair.",
+            "Exit codes: 0 all replicas were compared and are in sync; 1 a replica was down or"
+                    + " another error occurred."
         },
         footer = {
             "",
@@ -43,7 +43,7 @@ public final class RepairCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private NodeHttp node = new NodeHttp();
+    private AdminHttpClient node = new AdminHttpClient();
 
     @Option(names = "--partition", paramLabel = "P", description = "only this partition (default: all)")
     private @Nullable Integer partition;
@@ -51,54 +51,51 @@ public final class RepairCommand implements Callable<Integer> {
     @Option(
             names = "--cache",
             paramLabel = "NAME",
-            description =
-                    "the cache that is meant. A partition holds keys of all caches and is compared as a whole: without"
-                            + " --key this chooses no fewer partitions, and the keys of other caches are mended as well")
+            description = "the cache of --key. Partitions hold keys of all caches and are repaired as a whole, so"
+                    + " this option alone does not narrow the repair")
     private @Nullable String cache;
 
     @Option(
             names = "--key",
             paramLabel = "KEY",
-            description = "only the partition that this key is in; of cache 'default' unless --cache says otherwise")
+            description = "only the partition of this key, in cache 'default' unless --cache is given")
     private @Nullable String key;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (key != null && partition != null) {
-            throw new ParameterException(
-                    spec.commandLine(), "a key is in one partition: --key and --partition exclude each other");
+            throw new ParameterException(spec.commandLine(), "--key and --partition are mutually exclusive");
         }
-        ClusterPage cluster = node.cluster();
+        ClusterStatus cluster = node.cluster();
         JsonNode ring = node.ring();
-        int inAll = ring.path("partitions").asInt();
-        List<Integer> wanted = wanted(inAll);
+        int partitionCount = ring.path("partitions").asInt();
+        List<Integer> selectedPartitions = selectedPartitions(partitionCount);
         PrintWriter out = spec.commandLine().getOut();
         if (cache != null && key == null) {
-            out.printf(
-                    "A partition holds keys of all caches: those of other caches than '%s' are compared as well.%n",
-                    cache);
+            out.printf("A partition holds keys of all caches, so caches other than '%s' are repaired too.%n", cache);
             out.flush();
         }
-        return new RepairRun(node, cluster, ring, cache, out).run(wanted) ? 0 : 1;
+        return new RepairRun(node, cluster, ring, cache, out).run(selectedPartitions) ? 0 : 1;
     }
 
-    private static int partitionOf(String cache, String key, int inAll) throws IOException {
+    private static int partitionOf(String cache, String key, int partitionCount) throws IOException {
         try {
-            return Key.of(cache, key).slot() / (Slots.COUNT / inAll);
+            return Key.of(cache, key).slot() / (Slots.COUNT / partitionCount);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    private List<Integer> wanted(int inAll) throws IOException {
+    private List<Integer> selectedPartitions(int partitionCount) throws IOException {
         if (key != null) {
-            return List.of(partitionOf(cache == null ? "default" : cache, key, inAll));
+            return List.of(partitionOf(cache == null ? "default" : cache, key, partitionCount));
         }
         if (partition == null) {
-            return IntStream.range(0, inAll).boxed().toList();
+            return IntStream.range(0, partitionCount).boxed().toList();
         }
-        if (partition < 0 || partition >= inAll) {
-            throw new IOException("there is no partition " + partition + "; they are numbered 0 to " + (inAll - 1));
+        if (partition < 0 || partition >= partitionCount) {
+            throw new IOException(
+                    "there is no partition " + partition + "; they are numbered 0 to " + (partitionCount - 1));
         }
         return List.of(partition);
     }

@@ -14,126 +14,128 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A repair, from here: each partition is led by the first of its owners that is alive and can be asked over HTTP, and the nodes are watched
- * until they are through. Nothing is decided here but who leads, so that breaking it off does no harm.
+ * Drives one {@code murmur repair}: assigns each partition to its first live replica that is reachable over HTTP, and
+ * polls those nodes until they finish. The nodes do the work, so interrupting the command is safe.
  */
 final class RepairRun {
 
-    private static final int BAR = 30;
-    private static final int LOOK_EVERY_MILLIS = 100;
+    private static final int BAR_WIDTH = 30;
+    private static final int POLL_MILLIS = 100;
     private static final int PRINT_EVERY_MILLIS = 1000;
 
-    private final NodeHttp node;
-    private final ClusterPage cluster;
+    private final AdminHttpClient node;
+    private final ClusterStatus cluster;
     private final JsonNode ring;
     private final @Nullable String cache;
     private final PrintWriter out;
     private final boolean isTerminal = Boolean.getBoolean("murmur.terminal");
 
-    private final Map<String, ClusterPage.Line> members = new TreeMap<>();
+    private final Map<String, ClusterStatus.NodeInfo> members = new TreeMap<>();
 
-    /** Who cannot be asked, and why. */
+    /** Names of the nodes that cannot coordinate a repair, mapped to the reasons. */
     private final Map<String, String> unusable = new TreeMap<>();
 
-    private final List<Led> leaders = new ArrayList<>();
+    private final List<NodeRepair> repairs = new ArrayList<>();
 
-    /** Partitions nobody leads, or whose leader is out of sight, by the reason. */
-    private final Map<String, List<Integer>> given = new TreeMap<>();
+    /** Partitions for which no coordinator was found, grouped by reason. */
+    private final Map<String, List<Integer>> unassigned = new TreeMap<>();
 
-    /** What a node leads. */
-    private static final class Led {
+    /** The part of the repair that one node coordinates. */
+    private static final class NodeRepair {
         final String name;
         final String address;
-        JsonNode page;
+        JsonNode status;
 
         @Nullable
-        String lost;
+        String pollFailure;
 
-        Led(String name, String address, JsonNode begun) {
+        NodeRepair(String name, String address, JsonNode initialStatus) {
             this.name = name;
             this.address = address;
-            this.page = begun;
+            this.status = initialStatus;
         }
 
-        boolean isOver() {
-            return lost != null || page.path("over").asBoolean();
+        boolean isFinished() {
+            return pollFailure != null || status.path("over").asBoolean();
         }
 
         long count(String field) {
-            return page.path(field).asLong();
+            return status.path(field).asLong();
         }
     }
 
     /**
-     * @param ring a node's {@code /ring}
-     * @param cache that must be one, or null
+     * @param ring the response of {@code /ring}
+     * @param cache a cache whose existence the nodes verify, or null
      */
-    RepairRun(NodeHttp node, ClusterPage cluster, JsonNode ring, @Nullable String cache, PrintWriter out)
+    RepairRun(AdminHttpClient node, ClusterStatus cluster, JsonNode ring, @Nullable String cache, PrintWriter out)
             throws IOException {
         this.node = node;
         this.cluster = cluster;
         this.ring = ring;
         this.cache = cache;
         this.out = out;
-        for (ClusterPage.Line line : cluster.nodes()) {
+        for (ClusterStatus.NodeInfo line : cluster.nodes()) {
             if (line.role().equals("member") || line.role().equals("leaving")) {
                 if (members.put(line.name(), line) != null) {
                     throw new IOException("more than one member is called '" + line.name()
-                            + "', so that owners cannot be told apart; give each a name of its own");
+                            + "', so replicas are ambiguous; give each node a unique name");
                 }
-                if (!line.isHeardOf() && !line.name().equals(cluster.asked())) {
+                if (!line.isGossiping() && !line.name().equals(cluster.respondingNode())) {
                     unusable.put(line.name(), "'" + line.name() + "' is " + line.state());
                 }
             }
         }
     }
 
-    /** Returns whether all partitions were compared among all their owners. */
+    /** Repairs the partitions, and returns whether all their replicas were compared. */
     boolean run(List<Integer> partitions) throws IOException, InterruptedException {
-        RemainingTime pace = new RemainingTime(System.nanoTime());
-        begin(partitions);
-        String former = "";
+        RemainingTime estimate = new RemainingTime(System.nanoTime());
+        start(partitions);
+        String previous = "";
         long printedNanos = System.nanoTime();
-        while (!leaders.stream().allMatch(Led::isOver)) {
-            for (Led led : leaders) {
-                look(led);
+        while (!repairs.stream().allMatch(NodeRepair::isFinished)) {
+            for (NodeRepair repair : repairs) {
+                poll(repair);
             }
-            String line = line(partitions.size(), pace);
+            String line = line(partitions.size(), estimate);
             boolean isTime =
                     isTerminal || System.nanoTime() - printedNanos >= TimeUnit.MILLISECONDS.toNanos(PRINT_EVERY_MILLIS);
-            if (isTime && !line.equals(former)) {
+            if (isTime && !line.equals(previous)) {
                 out.print(isTerminal ? "\r\033[2K" + line : line + System.lineSeparator());
                 out.flush();
-                former = line;
+                previous = line;
                 printedNanos = System.nanoTime();
             }
-            if (!leaders.stream().allMatch(Led::isOver)) {
-                TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
+            if (!repairs.stream().allMatch(NodeRepair::isFinished)) {
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
         }
-        out.print(isTerminal && !former.isEmpty() ? "\r\033[2K" : "");
-        return tell(partitions.size(), pace);
+        out.print(isTerminal && !previous.isEmpty() ? "\r\033[2K" : "");
+        return printSummary(partitions.size(), estimate);
     }
 
-    // ---- who leads
+    // ---- Choosing coordinators
 
-    private void begin(List<Integer> partitions) throws IOException, InterruptedException {
+    private void start(List<Integer> partitions) throws IOException, InterruptedException {
         List<Integer> left = partitions;
         while (!left.isEmpty()) {
-            Map<String, List<Integer>> byLeader = new TreeMap<>();
+            Map<String, List<Integer>> byCoordinator = new TreeMap<>();
             for (int partition : left) {
-                String leader = leader(partition);
-                if (leader == null) {
-                    given.computeIfAbsent(whyNobody(partition), ignored -> new ArrayList<>())
+                String coordinator = coordinator(partition);
+                if (coordinator == null) {
+                    unassigned
+                            .computeIfAbsent(noCoordinatorReason(partition), ignored -> new ArrayList<>())
                             .add(partition);
                 } else {
-                    byLeader.computeIfAbsent(leader, ignored -> new ArrayList<>())
+                    byCoordinator
+                            .computeIfAbsent(coordinator, ignored -> new ArrayList<>())
                             .add(partition);
                 }
             }
             left = new ArrayList<>();
-            for (Map.Entry<String, List<Integer>> entry : byLeader.entrySet()) {
-                if (!begin(entry.getKey(), entry.getValue())) {
+            for (Map.Entry<String, List<Integer>> entry : byCoordinator.entrySet()) {
+                if (!start(entry.getKey(), entry.getValue())) {
                     left.addAll(entry.getValue());
                 }
             }
@@ -146,114 +148,121 @@ final class RepairRun {
         return owners;
     }
 
-    private @Nullable String leader(int partition) {
+    private @Nullable String coordinator(int partition) {
         return owners(partition).stream()
                 .filter(owner -> members.containsKey(owner) && !unusable.containsKey(owner))
                 .findFirst()
                 .orElse(null);
     }
 
-    private String whyNobody(int partition) {
-        return "no owner can be asked: "
+    private String noCoordinatorReason(int partition) {
+        return "no replica is available: "
                 + owners(partition).stream()
                         .map(owner -> unusable.getOrDefault(owner, "'" + owner + "' is unknown"))
                         .collect(Collectors.joining("; "));
     }
 
-    /** Returns whether the node leads these. */
-    private boolean begin(String name, List<Integer> partitions) throws IOException, InterruptedException {
-        ClusterPage.Line line = members.get(name);
+    /** Starts the repair of these partitions on a node, and returns whether the node accepted it. */
+    private boolean start(String name, List<Integer> partitions) throws IOException, InterruptedException {
+        ClusterStatus.NodeInfo line = members.get(name);
         String address = line == null ? "" : node.addressOf(cluster, line);
         if (address.isEmpty()) {
-            unusable.put(name, "'" + name + "' has not told where its HTTP port is");
+            unusable.put(name, "'" + name + "' has not advertised an HTTP address");
             return false;
         }
-        ObjectNode wanted = NodeHttp.JSON.createObjectNode();
-        partitions.forEach(wanted.putArray("partitions")::add);
+        ObjectNode request = AdminHttpClient.JSON.createObjectNode();
+        partitions.forEach(request.putArray("partitions")::add);
         if (cache != null) {
-            wanted.put("cache", cache);
+            request.put("cache", cache);
         }
         try {
-            leaders.add(new Led(name, address, node.repair(address, wanted)));
+            repairs.add(new NodeRepair(name, address, node.repair(address, request)));
             return true;
-        } catch (NodeHttp.Refused e) {
-            if (e.isForGood()) {
+        } catch (AdminHttpClient.Refused e) {
+            if (e.isPermanent()) {
                 throw e;
             }
-            unusable.put(name, "'" + name + "' refuses: " + e.getMessage());
+            unusable.put(name, "'" + name + "' rejected the repair: " + e.getMessage());
         } catch (IOException e) {
-            unusable.put(name, "'" + name + "' gives " + e.getMessage());
+            unusable.put(name, "'" + name + "' failed: " + e.getMessage());
         }
         return false;
     }
 
-    // ---- how it goes
+    // ---- Progress
 
-    private void look(Led led) throws InterruptedException {
-        if (led.isOver()) {
+    private void poll(NodeRepair repair) throws InterruptedException {
+        if (repair.isFinished()) {
             return;
         }
         try {
-            led.page = node.repair(led.address, led.count("id"));
+            repair.status = node.repair(repair.address, repair.count("id"));
         } catch (IOException e) {
-            led.lost = "'" + led.name + "' led them and is out of sight: " + e.getMessage();
+            repair.pollFailure =
+                    "'" + repair.name + "' became unreachable while coordinating the repair: " + e.getMessage();
         }
     }
 
     private long sum(String field) {
-        return leaders.stream().mapToLong(led -> led.count(field)).sum();
+        return repairs.stream().mapToLong(repair -> repair.count(field)).sum();
     }
 
-    private String line(int inAll, RemainingTime pace) {
+    private String line(int total, RemainingTime estimate) {
         long done = sum("done");
-        int filled = inAll == 0 ? 0 : (int) (done * BAR / inAll);
+        int filled = total == 0 ? 0 : (int) (done * BAR_WIDTH / total);
         return String.format(
                 Locale.ROOT,
                 "[%s%s] %d of %d partitions, %d differed, keys: %d pulled, %d pushed%s",
                 "#".repeat(filled),
-                ".".repeat(BAR - filled),
+                ".".repeat(BAR_WIDTH - filled),
                 done,
-                inAll,
+                total,
                 sum("differing"),
                 sum("keysPulled"),
                 sum("keysPushed"),
-                pace.left(done, inAll, System.nanoTime()));
+                estimate.left(done, total, System.nanoTime()));
     }
 
-    private boolean tell(int inAll, RemainingTime pace) {
+    private boolean printSummary(int total, RemainingTime estimate) {
         Map<String, Long> incomplete = new TreeMap<>();
-        Map<String, List<Integer>> which = new TreeMap<>(given);
-        given.forEach((why, some) -> incomplete.put(why, (long) some.size()));
-        for (Led led : leaders) {
-            for (JsonNode part : led.page.path("incomplete")) {
-                List<Integer> some = which.computeIfAbsent(part.path("why").asText(), ignored -> new ArrayList<>());
-                part.path("partitions").forEach(partition -> some.add(partition.asInt()));
+        Map<String, List<Integer>> partitionsByReason = new TreeMap<>(unassigned);
+        unassigned.forEach((reason, affected) -> incomplete.put(reason, (long) affected.size()));
+        for (NodeRepair repair : repairs) {
+            for (JsonNode part : repair.status.path("incomplete")) {
+                List<Integer> affected =
+                        partitionsByReason.computeIfAbsent(part.path("why").asText(), ignored -> new ArrayList<>());
+                part.path("partitions").forEach(partition -> affected.add(partition.asInt()));
                 incomplete.merge(
                         part.path("why").asText(),
                         (long) part.path("partitions").size(),
                         Long::sum);
             }
-            if (led.lost != null) {
-                incomplete.merge(led.lost, led.count("partitions") - led.count("done"), Long::sum);
+            if (repair.pollFailure != null) {
+                incomplete.merge(repair.pollFailure, repair.count("partitions") - repair.count("done"), Long::sum);
             }
         }
         long completed = sum("completed");
         out.printf(
                 Locale.ROOT,
-                "%d of %d partitions compared among all their owners in %.1f s: %d differed; keys mended: %d pulled, %d pushed%n",
+                "%d of %d partitions compared across all replicas in %.1f s: %d differed; keys repaired:"
+                        + " %d pulled, %d pushed%n",
                 completed,
-                inAll,
-                pace.seconds(System.nanoTime()),
+                total,
+                estimate.seconds(System.nanoTime()),
                 sum("differing"),
                 sum("keysPulled"),
                 sum("keysPushed"));
-        incomplete.forEach((why, count) ->
-                out.printf(Locale.ROOT, "incomplete: %d partitions%s: %s%n", count, ranges(which.get(why)), why));
+        incomplete.forEach((reason, count) -> out.printf(
+                Locale.ROOT,
+                "incomplete: %d partitions%s: %s%n",
+                count,
+                ranges(partitionsByReason.get(reason)),
+                reason));
         out.flush();
-        return completed == inAll;
+        return completed == total;
     }
 
-    /** In parentheses, neighbours put together. */
+    /** Formats partition numbers as ranges, such as " (1-3, 7)". */
     private static String ranges(@Nullable List<Integer> partitions) {
         if (partitions == null) {
             return "";

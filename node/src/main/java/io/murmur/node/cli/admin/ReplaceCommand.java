@@ -10,15 +10,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Command that puts a new node in the place of a dead member. */
+/** Implements {@code murmur replace}: replaces a dead member with a new node. */
 @Command(
         name = "replace",
         mixinStandardHelpOptions = true,
         description = {
-            "Have a running node that is no member take the place of a dead one.",
+            "Replace a dead member with a running node that has not joined the ring.",
             "",
-            "Start it with '--set join=false', that it does not join instead. Started with '--replace' it does all by"
-                    + " itself, without this command."
+            "Start the new node with '--set join=false' to prevent it from joining. Alternatively,"
+                    + " start it with '--replace', which makes this command unnecessary."
         },
         footer = {"", "Example: ./murmur replace b --by e"})
 public final class ReplaceCommand implements Callable<Integer> {
@@ -27,18 +27,18 @@ public final class ReplaceCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private ChangeOptions options = new ChangeOptions();
+    private RingChangeOptions options = new RingChangeOptions();
 
     @Parameters(paramLabel = "DEAD", description = "the name of the dead member, or its id")
     private String dead = "";
 
     @Option(names = "--by", required = true, paramLabel = "NODE", description = "the name or id of the new node")
-    private String by = "";
+    private String replacement = "";
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ObjectNode change = NodeHttp.JSON.createObjectNode().put("change", "replace");
-        change.put("node", dead).put("by", by);
+        ObjectNode change = AdminHttpClient.JSON.createObjectNode().put("change", "replace");
+        change.put("node", dead).put("by", replacement);
         return options.run(change, spec.commandLine().getOut());
     }
 }

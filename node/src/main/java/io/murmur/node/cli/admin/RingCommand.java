@@ -13,14 +13,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Command that shows who owns what. */
+/** Implements {@code murmur ring}: prints partition ownership. */
 @Command(
         name = "ring",
         mixinStandardHelpOptions = true,
         description = {
-            "Show how many partitions each node owns, or which.",
+            "Show partition ownership by node.",
             "",
-            "first: of how many it is the first owner. next: how many it owns when the change under way is done."
+            "first: partitions for which the node is the first owner. next: partitions it will own"
+                    + " after the current ring change."
         },
         footer = {"", "Example: ./murmur ring --partitions"})
 public final class RingCommand implements Callable<Integer> {
@@ -29,14 +30,12 @@ public final class RingCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private NodeHttp node = new NodeHttp();
+    private AdminHttpClient node = new AdminHttpClient();
 
-    @Option(
-            names = "--partitions",
-            description = "list the owners of each partition, and its next ones; neighbours with the same together")
+    @Option(names = "--partitions", description = "list the current and next owners of each range of partitions")
     private boolean partitions;
 
-    @Option(names = "--json", description = "print the node's page as it is")
+    @Option(names = "--json", description = "print the raw JSON response")
     private boolean json;
 
     @Override
@@ -48,13 +47,13 @@ public final class RingCommand implements Callable<Integer> {
             return 0;
         }
         out.printf(
-                "Ring of epoch %d: %d partitions, %d replicas, voters: %s%n",
+                "Ring epoch %d: %d partitions, %d replicas, voters: %s%n",
                 ring.path("epoch").asLong(),
                 ring.path("partitions").asInt(),
                 ring.path("replicas").asInt(),
                 String.join(", ", names(ring.path("voters")).stream().sorted().toList()));
         if (ring.path("change").isObject()) {
-            out.printf("Under way: %s%n", ring.path("change").path("what").asText());
+            out.printf("In progress: %s%n", ring.path("change").path("what").asText());
         }
         if (partitions) {
             list(ring.path("owners"), ring.path("nextOwners"), out);
@@ -102,9 +101,10 @@ public final class RingCommand implements Callable<Integer> {
     }
 
     private static String line(JsonNode owners, JsonNode next, int partition) {
-        List<String> now = names(owners.path(partition));
-        List<String> then = names(next.path(partition));
-        return String.join(" ", now) + (then.isEmpty() || then.equals(now) ? "" : " -> " + String.join(" ", then));
+        List<String> currentNames = names(owners.path(partition));
+        List<String> nextNames = names(next.path(partition));
+        return String.join(" ", currentNames)
+                + (nextNames.isEmpty() || nextNames.equals(currentNames) ? "" : " -> " + String.join(" ", nextNames));
     }
 
     private static List<String> names(JsonNode list) {

@@ -10,17 +10,19 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Command that shows who is there. */
+/** Implements {@code murmur status}: prints the state of every node. */
 @Command(
         name = "status",
         mixinStandardHelpOptions = true,
         description = {
-            "Show the nodes as one of them sees them.",
+            "Show the state of all nodes, as seen by one node.",
             "",
-            "state: alive; suspect: silent, and others are being asked; unreachable: heard of, but it does not answer the"
-                    + " node asked; dead; stopped: it said so; left: it was a member. role: member, joining, leaving, or none."
-                    + " partitions: owned now. share: of all that are owned, 100 %% for all nodes together. load: bytes"
-                    + " stored. phi: how odd its silence is. epoch: of its ring. votes: on the next ring."
+            "state: alive, suspect (silent, being probed through other nodes), unreachable"
+                    + " (gossiping, but not responding to the contacted node), dead, stopped (shut down"
+                    + " cleanly) or left (former member). role: member, joining, leaving or none. partitions:"
+                    + " number currently owned. share: fraction of all partition replicas; adds up to 100 %%."
+                    + " load: bytes stored. phi: the failure detector's suspicion level. epoch: the node's ring"
+                    + " version. votes: whether it votes on ring changes."
         },
         footer = {"", "Example: ./murmur status --http 127.0.0.1:8101"})
 public final class StatusCommand implements Callable<Integer> {
@@ -29,29 +31,30 @@ public final class StatusCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private NodeHttp node = new NodeHttp();
+    private AdminHttpClient node = new AdminHttpClient();
 
-    @Option(names = "--json", description = "print the node's page as it is")
+    @Option(names = "--json", description = "print the raw JSON response")
     private boolean json;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ClusterPage page = node.clusterInItsOwnWords();
+        ClusterStatus page = node.clusterWithProgress();
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
-            out.println(page.whole().toPrettyString());
+            out.println(page.json().toPrettyString());
             return 0;
         }
-        out.printf("Cluster '%s' as '%s' sees it, ring of epoch %d%n", page.cluster(), page.asked(), page.epoch());
-        ClusterPage.Change change = page.change();
+        out.printf(
+                "Cluster '%s' as seen by '%s', ring epoch %d%n", page.cluster(), page.respondingNode(), page.epoch());
+        ClusterStatus.Change change = page.change();
         if (change != null) {
             out.printf(
-                    "Under way: %s; %d of %d partitions, behind: %s%n",
-                    change.what(), page.done(), page.toDo(), String.join(", ", change.behind()));
+                    "In progress: %s; %d of %d partitions, waiting for: %s%n",
+                    change.description(), page.done(), page.total(), String.join(", ", change.behind()));
         }
-        for (ClusterPage.Line line : page.nodes()) {
+        for (ClusterStatus.NodeInfo line : page.nodes()) {
             if (!line.lastFailure().isEmpty()) {
-                out.printf("%s tries again: %s%n", line.name(), line.lastFailure());
+                out.printf("%s is retrying: %s%n", line.name(), line.lastFailure());
             }
         }
         TextTable table = new TextTable(
@@ -68,7 +71,7 @@ public final class StatusCommand implements Callable<Integer> {
                 "epoch",
                 "votes",
                 "id");
-        for (ClusterPage.Line line : page.nodes()) {
+        for (ClusterStatus.NodeInfo line : page.nodes()) {
             boolean isKnown = !line.state().equals("unheard of");
             table.row(
                     line.name(),
@@ -80,7 +83,7 @@ public final class StatusCommand implements Callable<Integer> {
                     Integer.toString(line.partitions()),
                     String.format(Locale.ROOT, "%.1f %%", line.share() * 100),
                     isKnown ? TextTable.bytes(line.loadBytes()) : "-",
-                    line.isHeardOf() ? String.format(Locale.ROOT, "%.1f", line.phi()) : "-",
+                    line.isGossiping() ? String.format(Locale.ROOT, "%.1f", line.phi()) : "-",
                     isKnown ? Long.toString(line.epoch()) : "-",
                     line.votes() ? "yes" : "no",
                     line.id().substring(0, Math.min(8, line.id().length())));

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Rows whose cells stand below one another, however long they are. Numbers stand to the right. */
+/** Prints rows of text in aligned columns. Numeric columns are right-aligned. */
 public final class TextTable {
 
     private static final String GAP = "  ";
@@ -28,7 +28,7 @@ public final class TextTable {
             for (int column = 0; column < row.size(); column++) {
                 String cell = row.get(column);
                 String padding = " ".repeat(width(column) - cell.length());
-                line.append(column == 0 ? "" : GAP).append(isOfNumbers(column) ? padding + cell : cell + padding);
+                line.append(column == 0 ? "" : GAP).append(isNumericColumn(column) ? padding + cell : cell + padding);
             }
             out.println(line.toString().stripTrailing());
         }
@@ -38,17 +38,17 @@ public final class TextTable {
         return rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0);
     }
 
-    private boolean isOfNumbers(int column) {
+    private boolean isNumericColumn(int column) {
         return rows.size() > 1
                 && rows.stream().skip(1).map(row -> row.get(column)).allMatch(TextTable::isNumber);
     }
 
-    /** Or stands for one that is not known. */
+    /** Returns whether the cell is a number with an optional unit, or the placeholder "-". */
     private static boolean isNumber(String cell) {
         return cell.matches("-|[0-9.]+( ?([KMGT]iB|B|%))?");
     }
 
-    /** Returns a number of bytes in the unit that leaves it short. */
+    /** Formats a byte count with a binary unit, such as "1.5 MiB". */
     static String bytes(long bytes) {
         String[] units = {"B", "KiB", "MiB", "GiB", "TiB"};
         double value = bytes;

@@ -8,14 +8,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Command that watches a change that somebody else began, such as a node that joins. */
+/** Implements {@code murmur watch}: shows the progress of the current ring change. */
 @Command(
         name = "watch",
         mixinStandardHelpOptions = true,
         description = {
-            "Watch the change of the ring that is under way, as a node that joins, until it is over.",
+            "Show the progress of the current ring change, such as a join, until it ends.",
             "",
-            "Exit code 1 when it is given up."
+            "Exits with 1 if the change is aborted."
         },
         footer = {"", "Example: ./murmur watch"})
 public final class WatchCommand implements Callable<Integer> {
@@ -24,20 +24,20 @@ public final class WatchCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private NodeHttp node = new NodeHttp();
+    private AdminHttpClient node = new AdminHttpClient();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
-        ClusterPage page = node.cluster();
-        ClusterPage.Change change = page.change();
+        ClusterStatus page = node.cluster();
+        ClusterStatus.Change change = page.change();
         if (change == null) {
-            out.printf("no change of the ring is under way; the ring is of epoch %d%n", page.epoch());
+            out.printf("no ring change is in progress; ring epoch %d%n", page.epoch());
             out.flush();
             return 0;
         }
-        out.printf("%s, in the ring of epoch %d%n", change.what(), page.epoch());
+        out.printf("%s (ring epoch %d)%n", change.description(), page.epoch());
         out.flush();
-        return new ChangeWatch(node, out).untilOver(change, page.epoch()) ? 0 : 1;
+        return new RingChangeProgress(node, out).awaitCompletion(change, page.epoch()) ? 0 : 1;
     }
 }

@@ -1,16 +1,14 @@
 /**
- * What an operator types: commands that ask a running node over HTTP and show what it says.
- *
+ * Administrative commands, which call a running node's HTTP API through
+ * {@link io.murmur.node.cli.admin.AdminHttpClient}.
  * <ul>
- *   <li>{@link io.murmur.node.cli.admin.StatusCommand}, {@link io.murmur.node.cli.admin.RingCommand}: who is there, and who owns what. {@link
- *       io.murmur.node.cli.admin.CacheListCommand}: how caches are used.
- *   <li>{@link io.murmur.node.cli.admin.LeaveCommand} and its siblings: have the ring changed, and watch it. {@link
- *       io.murmur.node.cli.admin.WatchCommand} watches what somebody else began.
- *   <li>{@link io.murmur.node.cli.admin.RepairCommand}: have partitions compared among their owners at once; {@link
- *       io.murmur.node.cli.admin.RepairRun}: who leads which, and how far they are.
- *   <li>{@link io.murmur.node.cli.admin.ClusterPage}: what a node says of its cluster, as all of them read it.
- *   <li>{@link io.murmur.node.cli.admin.NodeHttp}: the way there. {@link io.murmur.node.cli.admin.ChangeWatch}: a bar that grows until a change is
- *       over; {@link io.murmur.node.cli.admin.RemainingTime}: how long that may take. {@link io.murmur.node.cli.admin.TextTable}: columns.
+ *   <li>{@link io.murmur.node.cli.admin.StatusCommand} and {@link io.murmur.node.cli.admin.RingCommand} show nodes and
+ *       partition ownership.
+ *   <li>{@link io.murmur.node.cli.admin.LeaveCommand} and similar commands change the ring;
+ *       {@link io.murmur.node.cli.admin.RingChangeProgress} shows their progress.
+ *   <li>{@link io.murmur.node.cli.admin.RepairCommand} runs anti-entropy repair on demand.
+ *   <li>{@link io.murmur.node.cli.admin.CacheCommand} manages caches, and
+ *       {@link io.murmur.node.cli.admin.BackupCommand} manages backups.
  * </ul>
  */
 @NullMarked

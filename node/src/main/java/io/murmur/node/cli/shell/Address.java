@@ -4,9 +4,9 @@ package io.murmur.node.cli.shell;
 record Address(String host, int port) {
 
     /**
-     * Reads {@code host:port}; the host may be in square brackets.
+     * Parses {@code host:port}. The host may be in square brackets.
      *
-     * @throws IllegalArgumentException when it is none, and says why
+     * @throws IllegalArgumentException if the text is not a valid address
      */
     static Address parse(String text) {
         int colon = text.lastIndexOf(':');

@@ -26,7 +26,7 @@ import org.jline.terminal.Terminal.Signal;
 import org.jline.utils.AttributedString;
 import org.jspecify.annotations.Nullable;
 
-/** The terminal: lines are edited, completed, hinted at and remembered, until Ctrl-D. */
+/** The shell's interactive prompt, with line editing, completion, syntax hints and history. */
 final class Prompt {
 
     private final Terminal terminal;
@@ -35,8 +35,8 @@ final class Prompt {
     private final LineReader reader;
 
     /**
-     * @param history the file that lines are remembered in; null to forget them
-     * @param shells makes what carries lines out, of where it writes to
+     * @param history the history file, or null to save no history
+     * @param shells creates the interpreter for a given output stream
      */
     Prompt(Terminal terminal, ShellSession session, @Nullable Path history, Function<OutputStream, Shell> shells) {
         this.terminal = terminal;
@@ -47,24 +47,24 @@ final class Prompt {
                 .appName("murmur")
                 .parser(this::parse)
                 .highlighter(new Hints())
-                .history(new DiscreetHistory())
+                .history(new PasswordFilteringHistory())
                 .completer((in, line, candidates) ->
-                        shell.book().completions(line.words().subList(0, line.wordIndex()), line.word()).stream()
+                        shell.catalog().completions(line.words().subList(0, line.wordIndex()), line.word()).stream()
                                 .map(Candidate::new)
                                 .forEach(candidates::add))
-                // An exclamation mark is one.
+                // Treat '!' literally, not as history expansion.
                 .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
                 .option(LineReader.Option.CASE_INSENSITIVE, true)
                 .variable(LineReader.SECONDARY_PROMPT_PATTERN, "%M> ");
-        if (history != null && prepare(history)) {
+        if (history != null && createHistoryFile(history)) {
             builder.variable(LineReader.HISTORY_FILE, history);
         }
         this.reader = builder.build();
         reader.setAutosuggestion(SuggestionType.TAIL_TIP);
     }
 
-    /** What one has typed is nobody else's business. */
-    private static boolean prepare(Path history) {
+    /** Creates the history file, accessible only to its owner, if it is missing. Returns false on failure. */
+    private static boolean createHistoryFile(Path history) {
         try {
             Files.createDirectories(history.toAbsolutePath().getParent());
             if (!Files.exists(history)) {
@@ -77,9 +77,9 @@ final class Prompt {
         }
     }
 
-    /** Until the end of input, or a line that ends it. */
+    /** Reads and runs commands until EOF or a quit command. */
     void run() throws IOException {
-        shell.learnCommands();
+        shell.loadCommandDocs();
         while (true) {
             String line;
             try {
@@ -105,36 +105,36 @@ final class Prompt {
     }
 
     private String prompt() {
-        return session.isConnected() ? session.at() + "> " : "not connected> ";
+        return session.isConnected() ? session.currentAddress() + "> " : "not connected> ";
     }
 
-    /** A line that was entered with an open quote goes on in the next. */
+    /** Parses the input for JLine. An unclosed quote continues on the next line. */
     private ParsedLine parse(String line, int cursor, Parser.ParseContext context) {
         if (context == Parser.ParseContext.COMPLETE) {
-            return Typed.upTo(line.substring(0, cursor), cursor);
+            return TypedLine.upTo(line.substring(0, cursor), cursor);
         }
-        if (ShellWords.of(line) instanceof ShellWords.Open open) {
+        if (ShellWords.of(line) instanceof ShellWords.UnclosedQuote open) {
             throw new EOFError(-1, -1, "an open quote", String.valueOf(open.quote()));
         }
-        return Typed.upTo(line, cursor);
+        return TypedLine.upTo(line, cursor);
     }
 
     /**
      * The words up to the cursor.
      *
-     * @param word the last one, which is under way; empty behind a space
+     * @param word the word being typed; empty after a space
      */
-    private record Typed(List<String> words, String word, String line, int cursor) implements CompletingParsedLine {
+    private record TypedLine(List<String> words, String word, String line, int cursor) implements CompletingParsedLine {
 
-        static Typed upTo(String line, int cursor) {
-            List<String> words = ShellWords.of(line) instanceof ShellWords.Whole whole
+        static TypedLine upTo(String line, int cursor) {
+            List<String> words = ShellWords.of(line) instanceof ShellWords.Complete whole
                     ? new ArrayList<>(
                             whole.words().stream().map(ShellWords::text).toList())
                     : new ArrayList<>();
             if (words.isEmpty() || Character.isWhitespace(line.charAt(line.length() - 1))) {
                 words.add("");
             }
-            return new Typed(words, words.get(words.size() - 1), line, cursor);
+            return new TypedLine(words, words.get(words.size() - 1), line, cursor);
         }
 
         @Override
@@ -164,32 +164,32 @@ final class Prompt {
         }
     }
 
-    /** Shows what of a command's syntax is still to come. The text itself stays as it is. */
+    /** Shows the command's remaining syntax after the input, without highlighting the input itself. */
     private final class Hints extends DefaultHighlighter {
         @Override
         public AttributedString highlight(LineReader in, String buffer) {
             String hint = hint(buffer);
-            int room = terminal.getSize().getColumns() - prompt().length() - buffer.length() - 1;
-            in.setTailTip(room < hint.length() ? hint.substring(0, Math.max(0, room)) : hint);
+            int freeColumns = terminal.getSize().getColumns() - prompt().length() - buffer.length() - 1;
+            in.setTailTip(freeColumns < hint.length() ? hint.substring(0, Math.max(0, freeColumns)) : hint);
             return new AttributedString(buffer);
         }
 
         private String hint(String line) {
-            if (!(ShellWords.of(line) instanceof ShellWords.Whole whole)
+            if (!(ShellWords.of(line) instanceof ShellWords.Complete whole)
                     || whole.words().isEmpty()) {
                 return "";
             }
-            String hint = shell.book()
+            String hint = shell.catalog()
                     .hint(whole.words().stream().map(ShellWords::text).toList());
             return hint.isEmpty() || line.endsWith(" ") ? hint : " " + hint;
         }
     }
 
-    /** Remembers no passwords. */
-    private static final class DiscreetHistory extends DefaultHistory {
+    /** History that omits lines containing passwords. */
+    private static final class PasswordFilteringHistory extends DefaultHistory {
         @Override
         public void add(Instant time, String line) {
-            if (!Secrets.areIn(line)) {
+            if (!PasswordDetector.containsPassword(line)) {
                 super.add(time, line);
             }
         }

@@ -9,63 +9,63 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Interpreter of the lines that are typed: a command for the node, or one of the shell's own, which begin with a backslash. */
+/** Interprets input lines: runs backslash commands locally and sends other commands to the node. */
 final class Shell {
 
-    /** What became of a line. */
+    /** The result of running a line. */
     enum Outcome {
         DONE,
-        /** It goes on in the next line. */
+        /** The line has an unclosed quote and continues on the next line. */
         OPEN,
         FAILED,
-        /** There is to be no further one. */
+        /** The user asked to exit. */
         QUIT
     }
 
-    /** Other than commands with one answer, these would have the shell wait for ever. */
-    private static final Set<String> WITHOUT_END =
+    /** Commands that stream replies, which the shell does not support. */
+    private static final Set<String> STREAMING_COMMANDS =
             Set.of("SUBSCRIBE", "PSUBSCRIBE", "SSUBSCRIBE", "MONITOR", "SYNC", "PSYNC");
 
     private final ShellSession session;
-    private final Format format;
+    private final ReplyFormat format;
     private final OutputStream out;
     private final OutputStream err;
-    private CommandBook book;
+    private CommandSyntaxCatalog catalog;
     private boolean timed;
 
     /**
-     * @param out takes answers
-     * @param err takes complaints, and where answers are for programs, errors and times
+     * @param out receives replies
+     * @param err receives the shell's errors and, in raw format, error replies and timings
      */
-    Shell(ShellSession session, Format format, OutputStream out, OutputStream err, CommandBook book) {
+    Shell(ShellSession session, ReplyFormat format, OutputStream out, OutputStream err, CommandSyntaxCatalog catalog) {
         this.session = session;
         this.format = format;
         this.out = out;
         this.err = err;
-        this.book = book;
+        this.catalog = catalog;
     }
 
-    CommandBook book() {
-        return book;
+    CommandSyntaxCatalog catalog() {
+        return catalog;
     }
 
-    /** Asks the node what commands it has; goes on with what is known when it does not tell. */
-    void learnCommands() throws IOException {
-        book = book.asToldBy(session.call(List.of(ShellWords.bytes("COMMAND"), ShellWords.bytes("DOCS"))));
+    /** Loads command syntax with {@code COMMAND DOCS}. Keeps the built-in list if the node returns none. */
+    void loadCommandDocs() throws IOException {
+        catalog = catalog.withServerDocs(session.call(List.of(ShellWords.bytes("COMMAND"), ShellWords.bytes("DOCS"))));
     }
 
     /**
-     * Carries out a line.
+     * Runs one input line.
      *
-     * @throws IOException when there is nobody to write to
+     * @throws IOException if the output cannot be written
      */
     Outcome run(String line) throws IOException {
         return switch (ShellWords.of(line)) {
-            case ShellWords.Open ignored -> Outcome.OPEN;
-            case ShellWords.Wrong wrong -> complain(wrong.why());
-            case ShellWords.Whole whole
+            case ShellWords.UnclosedQuote ignored -> Outcome.OPEN;
+            case ShellWords.Invalid wrong -> printError(wrong.reason());
+            case ShellWords.Complete whole
             when whole.words().isEmpty() || line.stripLeading().startsWith("#") -> Outcome.DONE;
-            case ShellWords.Whole whole -> run(whole.words());
+            case ShellWords.Complete whole -> run(whole.words());
         };
     }
 
@@ -73,7 +73,7 @@ final class Shell {
         List<String> texts = words.stream().map(ShellWords::text).toList();
         String name = texts.get(0).toLowerCase(Locale.ROOT);
         if (name.startsWith("\\")) {
-            return own(name, texts.subList(1, texts.size()));
+            return runShellCommand(name, texts.subList(1, texts.size()));
         }
         if (words.size() == 1 && (name.equals("quit") || name.equals("exit"))) {
             return Outcome.QUIT;
@@ -84,27 +84,30 @@ final class Shell {
         return send(words);
     }
 
-    private Outcome own(String name, List<String> arguments) throws IOException {
+    private Outcome runShellCommand(String name, List<String> arguments) throws IOException {
         return switch (name) {
             case "\\quit", "\\q" -> Outcome.QUIT;
             case "\\help", "\\?" -> help(arguments);
             case "\\timing" -> timing(arguments);
             case "\\level" -> level(arguments);
             case "\\connect" -> connect(arguments);
-            default -> complain("there is no " + name + "; \\help tells what there is");
+            default -> printError("unknown shell command " + name + "; type \\help for a list");
         };
     }
 
     private Outcome timing(List<String> arguments) throws IOException {
         if (arguments.size() > 1
                 || (arguments.size() == 1 && !Set.of("on", "off").contains(arguments.get(0)))) {
-            return complain("\\timing on, or \\timing off");
+            return printError("usage: \\timing on|off");
         }
         timed = arguments.isEmpty() ? !timed : arguments.get(0).equals("on");
-        return say("timing is " + (timed ? "on" : "off"));
+        return print("timing is " + (timed ? "on" : "off"));
     }
 
-    /** {@code \level quorum} is for reads and writes, {@code \level read one write quorum} for each; alone it tells. */
+    /**
+     * Sets the consistency levels: {@code \level quorum} or {@code \level read one write quorum}. Prints them if there
+     * are no arguments.
+     */
     private Outcome level(List<String> arguments) throws IOException {
         List<String> words = new ArrayList<>(List.of("MURMUR", "LEVEL"));
         if (arguments.size() == 1) {
@@ -116,34 +119,34 @@ final class Shell {
 
     private Outcome connect(List<String> arguments) throws IOException {
         if (arguments.size() != 1) {
-            return complain("\\connect HOST:PORT");
+            return printError("usage: \\connect HOST:PORT");
         }
         try {
             session.connect(Address.parse(arguments.get(0)));
             return Outcome.DONE;
         } catch (IllegalArgumentException | IOException e) {
-            return complain(e.getMessage());
+            return printError(e.getMessage());
         }
     }
 
     private Outcome help(List<String> arguments) throws IOException {
         if (arguments.isEmpty()) {
-            return say("""
-                    \\connect HOST:PORT            speak to another node
-                    \\level [read] L [write L]     at which levels this connection reads and writes
-                    \\timing on|off                tell how long each command took
-                    \\help COMMAND                 how a command is said
-                    \\quit                         leave (as Ctrl-D does)
-                    Anything else is a command for the node. Tab completes, Ctrl-R searches what was typed before.""");
+            return print("""
+                    \\connect HOST:PORT            connect to another node
+                    \\level [read] L [write L]     set this connection's consistency levels
+                    \\timing on|off                show how long each command took
+                    \\help COMMAND                 show a command's syntax
+                    \\quit                         exit (or press Ctrl-D)
+                    Anything else is a command for the node. Tab completes, Ctrl-R searches the history.""");
         }
-        List<CommandBook.Entry> found = book.about(arguments);
+        List<CommandSyntaxCatalog.Entry> found = catalog.find(arguments);
         if (found.isEmpty()) {
-            return complain("nothing is known of '" + String.join(" ", arguments) + "'");
+            return printError("no help for '" + String.join(" ", arguments) + "'");
         }
-        for (CommandBook.Entry entry : found) {
-            say((entry.name() + " " + entry.syntax()).strip());
+        for (CommandSyntaxCatalog.Entry entry : found) {
+            print((entry.name() + " " + entry.syntax()).strip());
             if (!entry.summary().isEmpty()) {
-                say("    " + entry.summary());
+                print("    " + entry.summary());
             }
         }
         return Outcome.DONE;
@@ -151,24 +154,24 @@ final class Shell {
 
     private Outcome send(List<byte[]> words) throws IOException {
         String name = ShellWords.text(words.get(0)).toUpperCase(Locale.ROOT);
-        if (WITHOUT_END.contains(name)) {
-            return complain(name + " has no one answer, which is what this shell waits for");
+        if (STREAMING_COMMANDS.contains(name)) {
+            return printError(name + " is not supported: the shell expects one reply per command");
         }
         if (name.equals("CLIENT")
                 && words.size() > 1
                 && ShellWords.text(words.get(1)).equalsIgnoreCase("REPLY")) {
-            return complain("CLIENT REPLY would have this shell wait for ever");
+            return printError("CLIENT REPLY is not supported: the shell expects one reply per command");
         }
         long start = System.nanoTime();
-        ServerAnswer answer;
+        ServerReply reply;
         try {
-            answer = session.call(words);
+            reply = session.call(words);
         } catch (IOException e) {
-            return complain(e.getMessage());
+            return printError(e.getMessage());
         }
         long nanos = System.nanoTime() - start;
-        boolean failed = answer instanceof ServerAnswer.Failed;
-        write(failed ? errors() : out, format.of(answer, words));
+        boolean failed = reply instanceof ServerReply.ErrorReply;
+        write(failed ? errors() : out, format.of(reply, words));
         if (timed) {
             double millis = (double) nanos / TimeUnit.MILLISECONDS.toNanos(1);
             write(errors(), ShellWords.bytes(String.format(Locale.ROOT, "(%.2f ms)%n", millis)));
@@ -176,27 +179,30 @@ final class Shell {
         return failed ? Outcome.FAILED : Outcome.DONE;
     }
 
-    /** What people read in place is not to stand among what a program reads. */
+    /**
+     * Returns the stream for error replies and timings. Raw format keeps them out of standard output, which scripts
+     * parse.
+     */
     private OutputStream errors() {
-        return format == Format.TERMINAL ? out : err;
+        return format == ReplyFormat.TERMINAL ? out : err;
     }
 
-    private Outcome say(String text) throws IOException {
+    private Outcome print(String text) throws IOException {
         write(out, ShellWords.bytes(text + "\n"));
         return Outcome.DONE;
     }
 
-    private Outcome complain(@Nullable String text) throws IOException {
+    private Outcome printError(@Nullable String text) throws IOException {
         write(err, ShellWords.bytes(text + "\n"));
         return Outcome.FAILED;
     }
 
-    /** Goes on with whichever node is there; says so when none is. */
+    /** Reconnects to any reachable node, or prints an error. */
     void reconnect() throws IOException {
         try {
             session.connect();
         } catch (IOException e) {
-            complain(e.getMessage());
+            printError(e.getMessage());
         }
     }
 

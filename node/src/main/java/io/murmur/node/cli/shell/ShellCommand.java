@@ -20,18 +20,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** An interactive prompt, or a script of commands. */
+/** Implements {@code murmur shell}: runs Redis commands interactively or from a script. */
 @Command(
         name = "shell",
         mixinStandardHelpOptions = true,
         description = {
-            "Speak to a node as Redis clients do: a prompt with completion, hints and history.",
-            "Commands of -c, or of lines on the standard input when that is no terminal, are carried out one after another;"
-                    + " the first that fails ends it with exit code 1."
+            "Run Redis commands at a prompt with completion, syntax hints and history.",
+            "Commands from -c or from redirected standard input run in order. The first failure exits" + " with code 1."
         },
         footer = {
             "",
-            "At the prompt, \\help tells the shell's own commands. Where the output is no terminal, answers are written raw.",
+            "Type \\help at the prompt for shell commands. Redirected output uses raw format.",
             "",
             "Examples:",
             "  ./murmur shell",
@@ -43,36 +42,36 @@ public final class ShellCommand implements Callable<Integer> {
             names = "--host",
             paramLabel = "HOST",
             defaultValue = "127.0.0.1",
-            description = "the node to speak to first (default: ${DEFAULT-VALUE})")
+            description = "the node to connect to first (default: ${DEFAULT-VALUE})")
     private String host = "127.0.0.1";
 
     @Option(
             names = {"-p", "--port"},
             paramLabel = "PORT",
             defaultValue = "6379",
-            description = "its port for Redis clients (default: ${DEFAULT-VALUE})")
+            description = "the node's Redis port (default: ${DEFAULT-VALUE})")
     private int port;
 
     @Option(
             names = {"-c", "--command"},
             paramLabel = "COMMAND",
-            description = "a command to carry out in the place of a prompt; repeat for more")
+            description = "run this command instead of showing a prompt; repeatable")
     private List<String> commands = List.of();
 
     @Option(
             names = "--level",
             paramLabel = "LEVEL",
-            description = "the level of reads and writes, as \\level sets it (default: the cache's)")
+            description = "consistency level for reads and writes, as for \\level (default: the cache's)")
     private @Nullable String level;
 
     @Option(
             names = "--resp",
             paramLabel = "VERSION",
             defaultValue = "3",
-            description = "the version of the protocol to ask for, 2 or 3 (default: ${DEFAULT-VALUE})")
+            description = "RESP protocol version, 2 or 3 (default: ${DEFAULT-VALUE})")
     private int protocol;
 
-    @Option(names = "--password-stdin", description = "the password is the first line of the standard input")
+    @Option(names = "--password-stdin", description = "read the password from the first line of standard input")
     private boolean passwordFromInput;
 
     @Mixin
@@ -85,20 +84,19 @@ public final class ShellCommand implements Callable<Integer> {
         Path trust = login.trust();
         Credentials.Password user = login.login(name -> password(name, console, in));
         if (user != null && trust == null) {
-            throw new IOException(
-                    "a password is not sent in the clear; name the authorities of the nodes with --tls-trust FILE");
+            throw new IOException("a password requires TLS; pass the CA certificates with --tls-trust FILE");
         }
         OutputStream out = System.out;
         OutputStream err = System.err;
-        Format format = Boolean.getBoolean("murmur.terminal") ? Format.TERMINAL : Format.RAW;
-        Wire.Manner manner =
-                new Wire.Manner(trust == null ? null : Tls.context(Pem.certificates(trust)), user, protocol);
+        ReplyFormat format = Boolean.getBoolean("murmur.terminal") ? ReplyFormat.TERMINAL : ReplyFormat.RAW;
+        ShellConnection.Settings settings = new ShellConnection.Settings(
+                trust == null ? null : Tls.context(Pem.certificates(trust)), user, protocol);
         try (ShellSession session = new ShellSession(
                 new Address(host, port),
-                address -> Wire.open(address, manner),
+                address -> ShellConnection.open(address, settings),
                 line -> System.err.println("murmur shell: " + line))) {
             session.connect();
-            Shell shell = new Shell(session, format, out, err, CommandBook.builtIn());
+            Shell shell = new Shell(session, format, out, err, CommandSyntaxCatalog.builtIn());
             if (level != null && shell.run("\\level " + level) != Shell.Outcome.DONE) {
                 return 1;
             }
@@ -114,14 +112,17 @@ public final class ShellCommand implements Callable<Integer> {
                                 terminal,
                                 session,
                                 history(),
-                                screen -> new Shell(session, format, screen, screen, CommandBook.builtIn()))
+                                screen -> new Shell(session, format, screen, screen, CommandSyntaxCatalog.builtIn()))
                         .run();
             }
             return 0;
         }
     }
 
-    /** The launcher sees to it ({@code jdk.console}) that there is a console on a terminal alone, as it was up to Java 21. */
+    /**
+     * Returns the console, or null without a terminal. The launcher sets {@code jdk.console} to keep this Java 21
+     * behaviour.
+     */
     @SuppressWarnings("SystemConsoleNull")
     private static @Nullable Console console() {
         return System.console();
@@ -135,7 +136,7 @@ public final class ShellCommand implements Callable<Integer> {
         return typed == null ? null : new String(typed);
     }
 
-    /** Where programs keep what they may lose (XDG base directories). */
+    /** Returns the path of the history file in the XDG state directory. */
     private static Path history() {
         String state = System.getenv("XDG_STATE_HOME");
         Path folder = state == null || state.isEmpty()

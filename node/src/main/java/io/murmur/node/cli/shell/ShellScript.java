@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/** Lines that nobody types: carried out one after another until one fails, which is named. */
+/** Runs commands non-interactively, in order. Stops at the first failure and reports its position. */
 final class ShellScript {
 
     private final Shell shell;
@@ -16,7 +16,7 @@ final class ShellScript {
         this.err = err;
     }
 
-    /** Whether all went well. */
+    /** Runs the commands, and returns whether all succeeded. */
     boolean run(List<String> commands) throws IOException {
         for (int i = 0; i < commands.size(); i++) {
             Shell.Outcome outcome = shell.run(commands.get(i));
@@ -30,7 +30,7 @@ final class ShellScript {
         return true;
     }
 
-    /** Whether all went well. A quote that is open at the end of a line goes on in the next. */
+    /** Runs one command per line, and returns whether all succeeded. An unclosed quote continues on the next line. */
     boolean run(BufferedReader lines) throws IOException {
         int number = 1;
         int first = 1;

@@ -15,68 +15,70 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node that is spoken to, and when it is gone the next of those it has told of. What was said of the connection (user, levels, ...) is
- * said again to the next. A command is never sent again once it may have been sent. For one thread, but for {@link #interrupt}.
+ * The shell's connection to the cluster, with failover to other known nodes. Restores connection state, such as the
+ * user and consistency levels, after reconnecting. Never retries a command that may have been sent.
+ *
+ * <p>Not thread-safe, except for {@link #interrupt}.
  */
 final class ShellSession implements Closeable {
 
     /** Opens connections. */
-    interface Dialling {
-        Wire open(Address address) throws IOException;
+    interface Connector {
+        ShellConnection open(Address address) throws IOException;
     }
 
-    /** The connection broke before the answer. */
-    static final class Lost extends IOException {
+    /** Thrown when the connection closes before the reply arrives. */
+    static final class ConnectionLostException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        Lost(String message, IOException cause) {
+        ConnectionLostException(String message, IOException cause) {
             super(message, cause);
         }
     }
 
     private static final List<byte[]> CLUSTER_SLOTS = List.of(ShellWords.bytes("CLUSTER"), ShellWords.bytes("SLOTS"));
 
-    /** What of their beginnings names commands that a connection keeps in mind. */
-    private static final Set<String> KEPT_IN_MIND =
+    /** Commands that change connection state and are replayed after reconnecting. */
+    private static final Set<String> STATE_COMMANDS =
             Set.of("AUTH", "SELECT", "READONLY", "READWRITE", "CLIENT SETNAME", "MURMUR LEVEL", "MURMUR CACHE");
 
-    private final Dialling dialling;
-    private final Consumer<String> tell;
+    private final Connector connector;
+    private final Consumer<String> onNotice;
     private final Set<Address> known = new LinkedHashSet<>();
-    private final Map<String, List<byte[]>> keptInMind = new LinkedHashMap<>();
-    private Address at;
-    private volatile @Nullable Wire wire;
+    private final Map<String, List<byte[]>> commandsToReplay = new LinkedHashMap<>();
+    private Address currentAddress;
+    private volatile @Nullable ShellConnection connection;
     private volatile boolean interrupted;
 
     /**
-     * @param first where to go first
-     * @param tell is told in one line of each change that nobody has asked for
+     * @param first the node to try first
+     * @param onNotice receives one-line notices, such as of a failover
      */
-    ShellSession(Address first, Dialling dialling, Consumer<String> tell) {
-        this.at = first;
-        this.dialling = dialling;
-        this.tell = tell;
+    ShellSession(Address first, Connector connector, Consumer<String> onNotice) {
+        this.currentAddress = first;
+        this.connector = connector;
+        this.onNotice = onNotice;
         known.add(first);
     }
 
-    /** The node that is, or was last, spoken to. */
-    Address at() {
-        return at;
+    /** Returns the address of the current or most recent node. */
+    Address currentAddress() {
+        return currentAddress;
     }
 
     boolean isConnected() {
-        return wire != null;
+        return connection != null;
     }
 
     /**
-     * Goes to this node, and stays where it is when that cannot be reached.
+     * Switches to the given node.
      *
-     * @throws IOException says why it cannot
+     * @throws IOException if the node is unreachable, in which case the current connection is kept
      */
     void connect(Address address) throws IOException {
-        Wire fresh;
+        ShellConnection fresh;
         try {
-            fresh = dialling.open(address);
+            fresh = connector.open(address);
         } catch (IOException e) {
             throw new IOException(address + " cannot be reached: " + e.getMessage(), e);
         }
@@ -84,38 +86,38 @@ final class ShellSession implements Closeable {
         use(address, fresh);
     }
 
-    private void use(Address address, Wire fresh) throws IOException {
-        at = address;
+    private void use(Address address, ShellConnection fresh) throws IOException {
+        currentAddress = address;
         known.add(address);
-        wire = fresh;
-        for (List<byte[]> command : keptInMind.values()) {
-            if (fresh.call(command) instanceof ServerAnswer.Failed failed) {
-                tell.accept(address + " refuses " + name(command) + ": " + failed.text());
+        connection = fresh;
+        for (List<byte[]> command : commandsToReplay.values()) {
+            if (fresh.call(command) instanceof ServerReply.ErrorReply failed) {
+                onNotice.accept(address + " rejected " + name(command) + ": " + failed.text());
             }
         }
         known.addAll(nodes(fresh.call(CLUSTER_SLOTS), address));
     }
 
     /**
-     * Goes to the node it was at, or else to any other that it knows.
+     * Connects to the most recent node or, failing that, to any other known node.
      *
-     * @throws IOException says of each why it cannot be reached
+     * @throws IOException with each node's error if none is reachable
      */
     void connect() throws IOException {
-        Address before = at;
+        Address before = currentAddress;
         Set<Address> candidates = new LinkedHashSet<>(List.of(before));
         candidates.addAll(known);
         StringJoiner reasons = new StringJoiner("; ");
         for (Address candidate : candidates) {
             try {
-                use(candidate, dialling.open(candidate));
+                use(candidate, connector.open(candidate));
             } catch (IOException e) {
                 close();
                 reasons.add(candidate + ": " + e.getMessage());
                 continue;
             }
             if (!candidate.equals(before)) {
-                tell.accept("now at " + candidate + " (" + reasons + ")");
+                onNotice.accept("switched to " + candidate + " (" + reasons + ")");
             }
             return;
         }
@@ -123,40 +125,41 @@ final class ShellSession implements Closeable {
     }
 
     /**
-     * Carries out a command, once it is connected.
+     * Runs a command, connecting first if necessary.
      *
-     * @throws Lost when it may have been sent and was not answered: whether it was carried out is not known
-     * @throws IOException when it was not sent, since no node can be reached
+     * @throws ConnectionLostException if the connection closed and the command's outcome is unknown
+     * @throws IOException if no node is reachable and the command was not sent
      */
-    ServerAnswer call(List<byte[]> command) throws IOException {
-        Wire used = wire;
+    ServerReply call(List<byte[]> command) throws IOException {
+        ShellConnection used = connection;
         if (used != null && used.isClosed()) {
             close();
             used = null;
         }
         if (used == null) {
             connect();
-            used = wire;
+            used = connection;
         }
         if (used == null) {
             throw new IOException("not connected");
         }
         interrupted = false;
-        ServerAnswer answer;
+        ServerReply reply;
         try {
-            answer = used.call(command);
+            reply = used.call(command);
         } catch (IOException e) {
             close();
-            String why = interrupted ? "interrupted" : "lost the connection to " + at + ": " + e.getMessage();
-            throw new Lost(why + "; whether " + name(command) + " was carried out is not known", e);
+            String why =
+                    interrupted ? "interrupted" : "lost the connection to " + currentAddress + ": " + e.getMessage();
+            throw new ConnectionLostException(why + "; whether " + name(command) + " was executed is unknown", e);
         }
-        if (!(answer instanceof ServerAnswer.Failed)) {
-            keepInMind(command);
+        if (!(reply instanceof ServerReply.ErrorReply)) {
+            recordForReplay(command);
         }
-        return answer;
+        return reply;
     }
 
-    /** Gives up the command that is being waited for. From any thread. */
+    /** Stops waiting for the current command by closing the connection. Thread-safe. */
     void interrupt() {
         interrupted = true;
         close();
@@ -164,18 +167,21 @@ final class ShellSession implements Closeable {
 
     @Override
     public void close() {
-        Wire open = wire;
-        wire = null;
+        ShellConnection open = connection;
+        connection = null;
         if (open != null) {
             open.close();
         }
     }
 
-    /** Each once, the latest last: a level for reads may be followed by one for both. */
-    private void keepInMind(List<byte[]> command) {
+    /**
+     * Records the latest state-changing command of each kind for replay. Order matters: a level for both reads and
+     * writes overrides an earlier read level.
+     */
+    private void recordForReplay(List<byte[]> command) {
         String name = name(command);
-        if (KEPT_IN_MIND.contains(name) && command.size() > 1) {
-            String which = name.equals("MURMUR LEVEL")
+        if (STATE_COMMANDS.contains(name) && command.size() > 1) {
+            String kind = name.equals("MURMUR LEVEL")
                     ? name
                             + command.stream()
                                     .skip(2)
@@ -186,46 +192,46 @@ final class ShellSession implements Closeable {
                     : name;
             if (name.equals("SELECT") && ShellWords.text(command.get(1)).matches("\\d+")) {
                 // A database number refers to the cache that was selected before it.
-                which = "SELECT DATABASE";
+                kind = "SELECT DATABASE";
             }
-            keptInMind.remove(which);
-            keptInMind.put(which, command);
+            commandsToReplay.remove(kind);
+            commandsToReplay.put(kind, command);
         }
     }
 
-    /** The first word, or two of a command that holds others; in capitals. */
+    /** Returns the upper-case command name, including the subcommand if it changes connection state. */
     private static String name(List<byte[]> command) {
         String first = ShellWords.text(command.get(0)).toUpperCase(Locale.ROOT);
         String both = command.size() > 1
                 ? first + " " + ShellWords.text(command.get(1)).toUpperCase(Locale.ROOT)
                 : first;
-        return KEPT_IN_MIND.contains(both) ? both : first;
+        return STATE_COMMANDS.contains(both) ? both : first;
     }
 
-    /** The nodes in an answer to CLUSTER SLOTS; none in what is no such answer, as that of a node without a cluster. */
-    static List<Address> nodes(ServerAnswer slots, Address asked) {
+    /** Returns the node addresses in a {@code CLUSTER SLOTS} reply, or an empty list for any other reply. */
+    static List<Address> nodes(ServerReply slots, Address queried) {
         List<Address> nodes = new ArrayList<>();
-        if (slots instanceof ServerAnswer.Items ranges) {
-            for (ServerAnswer range : ranges.items()) {
-                if (range instanceof ServerAnswer.Items fields) {
-                    // The first and the last slot, and then the nodes that serve them.
-                    fields.items().stream().skip(2).forEach(node -> addNode(node, asked, nodes));
+        if (slots instanceof ServerReply.ArrayReply ranges) {
+            for (ServerReply range : ranges.items()) {
+                if (range instanceof ServerReply.ArrayReply fields) {
+                    // Each range lists its first slot, its last slot and then its nodes.
+                    fields.items().stream().skip(2).forEach(node -> addNode(node, queried, nodes));
                 }
             }
         }
         return nodes;
     }
 
-    private static void addNode(ServerAnswer node, Address asked, List<Address> nodes) {
-        if (node instanceof ServerAnswer.Items fields
+    private static void addNode(ServerReply node, Address queried, List<Address> nodes) {
+        if (node instanceof ServerReply.ArrayReply fields
                 && fields.items().size() > 1
-                && fields.items().get(1) instanceof ServerAnswer.Int port
+                && fields.items().get(1) instanceof ServerReply.Int port
                 && port.value() > 0
                 && port.value() < 65_536) {
-            // A node that does not know its own host leaves it out: it is the one that was asked.
-            String host = fields.items().get(0) instanceof ServerAnswer.Bulk name && name.bytes().length > 0
+            // An empty host means the host that was queried.
+            String host = fields.items().get(0) instanceof ServerReply.Bulk name && name.bytes().length > 0
                     ? ShellWords.text(name.bytes())
-                    : asked.host();
+                    : queried.host();
             Address address = new Address(host, (int) port.value());
             if (!nodes.contains(address)) {
                 nodes.add(address);

@@ -7,25 +7,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line taken apart into the words of a command, by the rules of redis-cli: spaces separate; in double quotes {@code \n \r \t \b \a} and
- * {@code \xHH} are bytes and a backslash takes any other character as it is; in single quotes only {@code \'} is special. Text is UTF-8.
+ * The result of splitting a UTF-8 line into arguments by the rules of redis-cli. Spaces separate arguments. Double
+ * quotes support the escapes {@code \n \r \t \b \a} and {@code \xHH}, and a backslash makes any other character
+ * literal. Single quotes support only {@code \'}.
  */
 sealed interface ShellWords {
 
-    /** All of it. */
-    record Whole(List<byte[]> words) implements ShellWords {}
+    /** The arguments of a complete line. */
+    record Complete(List<byte[]> words) implements ShellWords {}
 
-    /** A quote is open at its end: it goes on in the next line. */
-    record Open(char quote) implements ShellWords {}
+    /** The line has an unclosed quote and continues on the next line. */
+    record UnclosedQuote(char quote) implements ShellWords {}
 
-    /** No words. */
-    record Wrong(String why) implements ShellWords {}
+    /** The line has a syntax error. */
+    record Invalid(String reason) implements ShellWords {}
 
     static ShellWords of(String line) {
         return new Splitter(line.getBytes(StandardCharsets.UTF_8)).split();
     }
 
-    /** One that is a name, as text. */
+    /** Decodes an argument as UTF-8. */
     static String text(byte[] word) {
         return new String(word, StandardCharsets.UTF_8);
     }
@@ -34,14 +35,14 @@ sealed interface ShellWords {
         return word.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Reads from left to right, once. */
+    /** Single-pass tokenizer for one line. */
     final class Splitter {
 
         private static final String ESCAPES = "nrtba";
         private static final String ESCAPED = "\n\r\t\b\u0007";
 
         private final byte[] line;
-        private int at;
+        private int position;
 
         private Splitter(byte[] line) {
             this.line = line;
@@ -50,11 +51,11 @@ sealed interface ShellWords {
         private ShellWords split() {
             List<byte[]> words = new ArrayList<>();
             while (true) {
-                while (at < line.length && isSpace(line[at])) {
-                    at++;
+                while (position < line.length && isSpace(line[position])) {
+                    position++;
                 }
-                if (at == line.length) {
-                    return new Whole(words);
+                if (position == line.length) {
+                    return new Complete(words);
                 }
                 ByteArrayOutputStream word = new ByteArrayOutputStream();
                 ShellWords problem = word(word);
@@ -66,47 +67,47 @@ sealed interface ShellWords {
         }
 
         private @Nullable ShellWords word(ByteArrayOutputStream word) {
-            while (at < line.length && !isSpace(line[at])) {
-                byte next = line[at++];
+            while (position < line.length && !isSpace(line[position])) {
+                byte next = line[position++];
                 if (next != '"' && next != '\'') {
                     word.write(next);
                 } else if (!quoted(next, word)) {
-                    return new Open((char) next);
-                } else if (at < line.length && !isSpace(line[at])) {
-                    return new Wrong("a closing quote must be followed by a space");
+                    return new UnclosedQuote((char) next);
+                } else if (position < line.length && !isSpace(line[position])) {
+                    return new Invalid("a closing quote must be followed by a space");
                 }
             }
             return null;
         }
 
-        /** Whether the quote ends. */
+        /** Reads a quoted string into {@code word}, and returns whether the closing quote was found. */
         private boolean quoted(byte quote, ByteArrayOutputStream word) {
-            while (at < line.length) {
-                byte next = line[at++];
+            while (position < line.length) {
+                byte next = line[position++];
                 if (next == quote) {
                     return true;
                 }
-                boolean escapes = next == '\\' && at < line.length && (quote == '"' || line[at] == '\'');
+                boolean escapes = next == '\\' && position < line.length && (quote == '"' || line[position] == '\'');
                 word.write(escapes ? escaped(quote) : next);
             }
             return false;
         }
 
         private byte escaped(byte quote) {
-            byte next = line[at++];
+            byte next = line[position++];
             if (quote == '\'') {
                 return next;
             }
-            if (next == 'x' && at + 1 < line.length && digit(at) >= 0 && digit(at + 1) >= 0) {
-                at += 2;
-                return (byte) (digit(at - 2) << 4 | digit(at - 1));
+            if (next == 'x' && position + 1 < line.length && digit(position) >= 0 && digit(position + 1) >= 0) {
+                position += 2;
+                return (byte) (digit(position - 2) << 4 | digit(position - 1));
             }
             int known = ESCAPES.indexOf(next);
             return known < 0 ? next : (byte) ESCAPED.charAt(known);
         }
 
-        private int digit(int place) {
-            return Character.digit((char) line[place], 16);
+        private int digit(int index) {
+            return Character.digit((char) line[index], 16);
         }
 
         private static boolean isSpace(byte next) {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.cache.eviction.CacheUse;
+import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
@@ -12,9 +12,9 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
-import io.murmur.node.http.pages.CacheJson;
-import io.murmur.node.http.pages.ClusterJson;
-import io.murmur.node.http.pages.RepairJson;
+import io.murmur.node.http.endpoints.CacheJson;
+import io.murmur.node.http.endpoints.ClusterJson;
+import io.murmur.node.http.endpoints.RepairJson;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,20 +22,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Feed of what the dashboard is drawn from: the {@link #ring}, told once, and the {@link #state}, told each second, the first time whole and then
- * {@link #news}. Pure.
+ * Builds the JSON of the dashboard's events: the {@link #ring}, the full {@link #state}, and the per-second deltas
+ * ({@link #delta}). Performs no I/O.
  */
 public final class DashboardFeed {
 
-    /** Of a node: what moves with the clock alone, and tells nothing new. */
-    private static final List<String> FLEETING = List.of("phi", "sinceMillis");
+    /** Node fields that change with time alone, and are ignored when computing deltas. */
+    private static final List<String> TIME_DEPENDENT_FIELDS = List.of("phi", "sinceMillis");
 
     private final ClusterJson cluster;
     private final RepairJson repairs;
     private final NodeId self;
     private final Caches caches;
 
-    /** @param caches that there are */
     public DashboardFeed(ClusterJson cluster, RepairJson repairs, NodeId self, Caches caches) {
         this.cluster = cluster;
         this.repairs = repairs;
@@ -43,42 +42,42 @@ public final class DashboardFeed {
         this.caches = caches;
     }
 
-    /** A shard's part of it. */
-    public record OfShard(Optional<RepairJson.HintsOfShard> hints, RepairJson.SyncOfShard sync) {
+    /** One shard's hint and anti-entropy statistics. */
+    public record ShardSample(Optional<RepairJson.HintsOfShard> hints, RepairJson.SyncOfShard sync) {
 
-        /** On the shard's loop. */
-        static OfShard of(EngineShard shard) {
-            return new OfShard(RepairJson.HintsOfShard.of(shard), RepairJson.SyncOfShard.of(shard));
+        /** Samples a shard. Must run on the shard's event loop. */
+        static ShardSample of(EngineShard shard) {
+            return new ShardSample(RepairJson.HintsOfShard.of(shard), RepairJson.SyncOfShard.of(shard));
         }
     }
 
     /**
-     * All that is known at a moment.
+     * A snapshot of the node's state.
      *
-     * @param atMillis of the wall clock
-     * @param awaited what this node is not ready for yet; null when it serves
-     * @param load this node's own, newer than it is gossiped; null when it was not measured
-     * @param uses of the caches through this node, by name
+     * @param atMillis wall-clock time of the snapshot
+     * @param notReadyReason why the node is not ready, or null if it is
+     * @param load the local load, fresher than the gossiped value; null if not yet measured
+     * @param uses local usage statistics, keyed by cache name
      */
-    public record Moment(
+    public record Snapshot(
             long atMillis,
             ClusterView view,
-            @Nullable String awaited,
+            @Nullable String notReadyReason,
             @Nullable EndpointLoad load,
-            List<OfShard> shards,
-            Map<String, CacheUse> uses) {}
+            List<ShardSample> shards,
+            Map<String, CacheUsage> uses) {}
 
-    /** Owners are told as places in the list of members, which makes a ring of 1024 partitions one of 10 KB. */
+    /** Encodes the ring. Owners are indexes into the member list, so 1024 partitions take about 10 KB. */
     public ObjectNode ring(Ring ring) {
         ObjectNode page = JsonNodeFactory.instance.objectNode();
         page.put("epoch", ring.epoch());
         page.put("partitions", ring.partitions());
         page.put("slotsPerPartition", ring.slotsPerPartition());
         page.put("replicas", ring.replicas());
-        Map<NodeId, Integer> places = new HashMap<>();
+        Map<NodeId, Integer> indexes = new HashMap<>();
         ArrayNode members = page.putArray("members");
         for (Member member : ring.participants()) {
-            places.put(member.id(), places.size());
+            indexes.put(member.id(), indexes.size());
             members.addObject()
                     .put("id", member.id().toString())
                     .put("name", member.name())
@@ -88,41 +87,43 @@ public final class DashboardFeed {
         ArrayNode owners = page.putArray("owners");
         ObjectNode next = page.putObject("nextOwners");
         for (int partition = 0; partition < ring.partitions(); partition++) {
-            places(owners.addArray(), ring.owners(partition), places);
+            indexes(owners.addArray(), ring.owners(partition), indexes);
             if (ring.isMoving(partition)) {
-                places(next.putArray(Integer.toString(partition)), ring.nextOwners(partition), places);
+                indexes(next.putArray(Integer.toString(partition)), ring.nextOwners(partition), indexes);
             }
         }
         return page;
     }
 
-    private static void places(ArrayNode line, List<NodeId> nodes, Map<NodeId, Integer> places) {
-        nodes.forEach(node -> line.add(places.get(node)));
+    private static void indexes(ArrayNode line, List<NodeId> nodes, Map<NodeId, Integer> indexes) {
+        nodes.forEach(node -> line.add(indexes.get(node)));
     }
 
-    /** As {@code /cluster} has it, with what this node does and waits for beside it. */
-    public ObjectNode state(Moment moment) {
-        ObjectNode page = cluster.cluster(moment.view());
-        Ring ring = moment.view().ring();
-        page.put("at", moment.atMillis());
+    /** Returns the {@code /cluster} JSON, extended with readiness, cache, hint and repair statistics. */
+    public ObjectNode state(Snapshot snapshot) {
+        ObjectNode page = cluster.cluster(snapshot.view());
+        Ring ring = snapshot.view().ring();
+        page.put("at", snapshot.atMillis());
         page.put("self", self.toString());
-        page.put("awaited", moment.awaited());
-        page.set("caches", CacheJson.lines(caches, moment.uses()));
-        ObjectNode hints =
-                repairs.hints(ring, moment.shards().stream().map(OfShard::hints).toList());
+        page.put("awaited", snapshot.notReadyReason());
+        page.set("caches", CacheJson.lines(caches, snapshot.uses()));
+        ObjectNode hints = repairs.hints(
+                ring, snapshot.shards().stream().map(ShardSample::hints).toList());
         page.set("hints", hints);
         page.set(
                 "sync",
-                repairs.antiEntropy(moment.shards().stream().map(OfShard::sync).toList())
+                repairs.antiEntropy(snapshot.shards().stream()
+                                .map(ShardSample::sync)
+                                .toList())
                         .without(List.of("node", "shards")));
         Map<String, JsonNode> hinted = new HashMap<>();
         hints.path("targets").forEach(target -> hinted.put(target.path("id").asText(), target));
         for (JsonNode each : page.path("nodes")) {
             ObjectNode line = (ObjectNode) each;
             String id = line.path("id").asText();
-            EndpointLoad own = moment.load();
-            if (own != null && id.equals(self.toString())) {
-                ClusterJson.describe(line, own);
+            EndpointLoad localLoad = snapshot.load();
+            if (localLoad != null && id.equals(self.toString())) {
+                ClusterJson.describe(line, localLoad);
             }
             line.put(
                     "hintsHere",
@@ -131,26 +132,23 @@ public final class DashboardFeed {
         return page;
     }
 
-    /**
-     * What is to be told to one who knows a former state: everything but the nodes that are as they were, with {@code gone} naming those that
-     * are no more.
-     */
-    public ObjectNode news(ObjectNode former, ObjectNode now) {
+    /** Returns the delta from a previous state. Omits unchanged nodes and lists removed nodes under {@code gone}. */
+    public ObjectNode delta(ObjectNode previous, ObjectNode now) {
         Map<String, JsonNode> before = new HashMap<>();
-        former.path("nodes").forEach(line -> before.put(line.path("id").asText(), line));
-        ObjectNode news = now.deepCopy();
-        ArrayNode nodes = news.putArray("nodes");
+        previous.path("nodes").forEach(line -> before.put(line.path("id").asText(), line));
+        ObjectNode delta = now.deepCopy();
+        ArrayNode nodes = delta.putArray("nodes");
         for (JsonNode line : now.path("nodes")) {
             JsonNode known = before.remove(line.path("id").asText());
-            if (known == null || !lasting(line).equals(lasting(known))) {
+            if (known == null || !stableFields(line).equals(stableFields(known))) {
                 nodes.add(line);
             }
         }
-        before.keySet().forEach(news.putArray("gone")::add);
-        return news;
+        before.keySet().forEach(delta.putArray("gone")::add);
+        return delta;
     }
 
-    private static JsonNode lasting(JsonNode line) {
-        return ((ObjectNode) line.deepCopy()).without(FLEETING);
+    private static JsonNode stableFields(JsonNode line) {
+        return ((ObjectNode) line.deepCopy()).without(TIME_DEPENDENT_FIELDS);
     }
 }

@@ -1,8 +1,8 @@
 package io.murmur.node.http.dashboard;
 
-import io.murmur.node.http.HttpAnswer;
-import io.murmur.node.http.PageRequest;
-import io.murmur.node.http.Pages;
+import io.murmur.node.http.EndpointRequest;
+import io.murmur.node.http.HttpEndpointGroup;
+import io.murmur.node.http.HttpResponder;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 
-/** The page at {@code /} that draws the picture of the ring, and what it is made of. */
-public final class DashboardFiles implements Pages {
+/** Serves the dashboard's HTML at {@code /}, and its static assets. */
+public final class DashboardFiles implements HttpEndpointGroup {
 
-    /** Nothing comes from elsewhere, and nothing that is only text can become more. */
+    /** Content Security Policy that allows only same-origin resources and no inline scripts. */
     private static final String POLICY =
             "default-src 'self'; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
 
@@ -34,35 +34,38 @@ public final class DashboardFiles implements Pages {
         FILES.forEach((name, type) -> routes.get("/static/" + name, File.read(name, type)::serve));
     }
 
-    /** A file of the page, as it is in the jar. */
-    private record File(Response whole, String tag) {
+    /** A static file loaded from the jar, with its ETag. */
+    private record File(Response fullResponse, String etag) {
 
         static File read(String name, String type) {
-            try (InputStream in = DashboardPages.class.getResourceAsStream("picture/" + name)) {
+            try (InputStream in = DashboardEventsEndpoint.class.getResourceAsStream("picture/" + name)) {
                 byte[] bytes = Objects.requireNonNull(in, name).readAllBytes();
                 CRC32C checksum = new CRC32C();
                 checksum.update(bytes);
-                String tag = String.format(Locale.ROOT, "\"%x-%08x\"", bytes.length, checksum.getValue());
-                return new File(described(Response.bytes(type, bytes), tag), tag);
+                String etag = String.format(Locale.ROOT, "\"%x-%08x\"", bytes.length, checksum.getValue());
+                return new File(withHeaders(Response.bytes(type, bytes), etag), etag);
             } catch (IOException e) {
                 throw new UncheckedIOException("the jar is damaged", e);
             }
         }
 
-        private static Response described(Response response, String tag) {
-            return response.with("etag", tag)
-                    .with("cache-control", "no-cache")
-                    .with("content-security-policy", POLICY)
-                    .with("referrer-policy", "no-referrer");
+        private static Response withHeaders(Response response, String etag) {
+            return response.withHeader("etag", etag)
+                    .withHeader("cache-control", "no-cache")
+                    .withHeader("content-security-policy", POLICY)
+                    .withHeader("referrer-policy", "no-referrer");
         }
 
-        void serve(PageRequest request, HttpAnswer answer) {
-            boolean isKnown = tag.equals(request.headers().get(HttpHeaderNames.IF_NONE_MATCH));
-            answer.with(
-                    isKnown
+        void serve(EndpointRequest request, HttpResponder responder) {
+            boolean isCached = etag.equals(request.headers().get(HttpHeaderNames.IF_NONE_MATCH));
+            responder.respond(
+                    isCached
                             ? new Response(
-                                    HttpResponseStatus.NOT_MODIFIED, whole.contentType(), new byte[0], whole.headers())
-                            : whole);
+                                    HttpResponseStatus.NOT_MODIFIED,
+                                    fullResponse.contentType(),
+                                    new byte[0],
+                                    fullResponse.headers())
+                            : fullResponse);
         }
     }
 }

@@ -1,11 +1,7 @@
 /**
- * Dashboard at {@code /}.
- *
- * <ul>
- *   <li>{@link io.murmur.node.http.dashboard.DashboardFiles}: the page, its script and its pictures.
- *   <li>{@link io.murmur.node.http.dashboard.DashboardPages}: the events that the page is drawn from;
- *       {@link io.murmur.node.http.dashboard.DashboardFeed}: what is in them.
- * </ul>
+ * The web dashboard at {@code /}. {@link io.murmur.node.http.dashboard.DashboardFiles} serves its static files, and
+ * {@link io.murmur.node.http.dashboard.DashboardEventsEndpoint} streams the updates that
+ * {@link io.murmur.node.http.dashboard.DashboardFeed} builds.
  */
 @NullMarked
 package io.murmur.node.http.dashboard;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.murmur.node.backup.Backup;
-import io.murmur.node.backup.BackupFolder;
+import io.murmur.node.backup.BackupRepository;
 import io.murmur.node.backup.TestBucket;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -33,7 +33,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** Backups of three HTTP ports that fail where they are told to. Each has two files, and all own the only partition. */
+/**
+ * Tests backups against three fake HTTP servers with injected failures. Each has two files, and all own the only
+ * partition.
+ */
 @Timeout(60)
 class BackupCreateCommandTest {
 
@@ -45,7 +48,7 @@ class BackupCreateCommandTest {
     private final Map<String, HttpServer> servers = new TreeMap<>();
     private final StringWriter out = new StringWriter();
 
-    /** A request is a node's name and the last part of the path, as "c renew". */
+    /** Received requests, as node name and last path segment, such as "c renew". */
     private final List<String> requests = new CopyOnWriteArrayList<>();
 
     private final Set<String> hanging = ConcurrentHashMap.newKeySet();
@@ -67,11 +70,11 @@ class BackupCreateCommandTest {
     private int create(String location) throws IOException {
         for (String name : needsAAndC ? List.of("a", "b", "c", "d") : List.of("a", "b", "c")) {
             HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-            server.createContext("/", exchange -> answer(name, exchange));
+            server.createContext("/", exchange -> respond(name, exchange));
             servers.put(name, server);
         }
         servers.values().forEach(HttpServer::start);
-        // Unless a node hangs, none is left out for being slow.
+        // Use a long grace period unless a node hangs, so that no node is skipped for being slow.
         String grace = hanging.isEmpty() ? "600000" : "500";
         return new CommandLine(new BackupCreateCommand())
                 .setOut(new PrintWriter(out))
@@ -84,7 +87,7 @@ class BackupCreateCommandTest {
                 + Objects.requireNonNull(servers.get(name)).getAddress().getPort();
     }
 
-    private void answer(String name, HttpExchange exchange) throws IOException {
+    private void respond(String name, HttpExchange exchange) throws IOException {
         String last = exchange.getRequestURI().getPath().replaceAll(".*/", "");
         String request = name + " " + last;
         requests.add(request);
@@ -129,76 +132,78 @@ class BackupCreateCommandTest {
         return "{'name': '%s', 'bytes': %d, 'crc32c': %d}".formatted(name, CONTENT.length(), checksum.getValue());
     }
 
-    private void assertMadeWithoutB(String why) throws IOException {
+    private void assertBackupSkipsB(String reason) throws IOException {
         assertThat(create()).as(out.toString()).isZero();
-        assertThat(out.toString()).containsPattern("without b: .*" + why).contains("2 nodes");
-        Backup backup = new BackupFolder(folder).read(null);
+        assertThat(out.toString())
+                .containsPattern("skipped node b: .*" + reason)
+                .contains("2 nodes");
+        Backup backup = new BackupRepository(folder).read(null);
         assertThat(backup.files())
                 .extracting(file -> file.name().charAt(0))
                 .containsExactlyInAnyOrder('a', 'a', 'c', 'c');
-        assertThat(new BackupFolder(folder).damaged(backup)).isEmpty();
+        assertThat(new BackupRepository(folder).damaged(backup)).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"b pause", "b renew"})
-    void aNodeThatHangsDoesNotHoldUpThePauseOfTheOthers(String request) throws IOException {
+    void hungNodeDoesNotExtendPause(String request) throws IOException {
         hanging.add(request);
         needsAAndC = true;
         failing.add("d snapshots");
 
-        assertMadeWithoutB("did not answer within 500 ms of the others");
+        assertBackupSkipsB("no response within 500 ms of the other nodes");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"b renew", "b resume", "b 1.facts"})
-    void aNodeThatFailsIsLeftOutAndStillToldToGoOn(String request) throws IOException {
+    void failedNodeIsSkippedButStillResumed(String request) throws IOException {
         failing.add(request);
 
-        assertMadeWithoutB("no room");
+        assertBackupSkipsB("no room");
         assertThat(requests).contains("b resume", "b end");
     }
 
     @Test
-    void aNodeWithADamagedTableIsLeftOut() throws IOException {
+    void skipsNodeWithDamagedSsTable() throws IOException {
         damaged.add("b 1.facts");
 
-        assertMadeWithoutB("1.facts came with a wrong checksum");
+        assertBackupSkipsB("1.facts was downloaded with a wrong checksum");
     }
 
     @Test
-    void noBackupIsMadeWhenASecondOwnerFailsWhileItsFilesAreFetched() throws IOException {
+    void failsWhenSecondReplicaFailsDuringDownload() throws IOException {
         failing.addAll(List.of("b renew", "c 1.facts"));
 
         assertThat(create()).isEqualTo(1);
-        assertThat(out.toString()).contains("no backup was made: of some keys of cache 'default'");
-        assertThat(new BackupFolder(folder).names()).isEmpty();
+        assertThat(out.toString()).contains("backup failed: some keys of cache 'default'");
+        assertThat(new BackupRepository(folder).names()).isEmpty();
     }
 
     @Test
     @ExtendWith(TestBucket.Extension.class)
     @Timeout(180)
     @Tag("slow")
-    void aBackupThatEndsEarlyLeavesOnlyWholeTablesInABucketAndNoList(TestBucket bucket) throws IOException {
+    void failedS3BackupLeavesOnlyCompleteFilesAndNoManifest(TestBucket bucket) throws IOException {
         damaged.addAll(List.of("b 1.facts", "c 1.facts"));
 
         assertThat(create(bucket.url("shop"))).isEqualTo(1);
-        assertThat(out.toString()).contains("no backup was made");
+        assertThat(out.toString()).contains("backup failed");
         assertThat(bucket.keys("")).isNotEmpty().allMatch(key -> key.matches("shop/tables/(a-.*|[bc]-.*mapdb)"));
     }
 
     @Test
-    void aGraceOfNoTimeIsRefused() {
+    void rejectsZeroGracePeriod() {
         CommandLine line = new CommandLine(new BackupCreateCommand()).setErr(new PrintWriter(out, true));
 
         assertThat(line.execute(folder.toString(), "--grace", "0")).isEqualTo(2);
-        assertThat(out.toString()).contains("--grace is at least 1 ms");
+        assertThat(out.toString()).contains("--grace must be at least 1 ms");
     }
 
     @Test
-    void theOwnersAreThoseFromBeforeTheSnapshots() throws IOException {
+    void recordsOwnersFromBeforeSnapshots() throws IOException {
         assertThat(create()).as(out.toString()).isZero();
 
-        assertThat(new BackupFolder(folder).read(null).owners().isOwner("a", 0, 3))
+        assertThat(new BackupRepository(folder).read(null).owners().isOwner("a", 0, 3))
                 .isTrue();
     }
 }

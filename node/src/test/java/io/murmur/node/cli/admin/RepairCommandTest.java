@@ -20,10 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Who is chosen to lead, against HTTP ports that say what they are told to: two partitions, owned by b and a, and by b alone. */
+/**
+ * Tests the choice of repair coordinators against fake HTTP servers. Nodes b and a own partition 0; only b owns
+ * partition 1.
+ */
 class RepairCommandTest {
 
-    private static final String OVER =
+    private static final String FINISHED =
             "{\"id\": 1, \"partitions\": %d, \"done\": %d, \"over\": true, \"completed\": %d, \"keysPulled\": 2}";
 
     @TempDir
@@ -45,25 +48,25 @@ class RepairCommandTest {
         server.start();
         Path data = Files.createDirectory(folder.resolve("data-" + servers.size()));
         Files.writeString(data.resolve("http-token"), token(server));
-        says(server, "/config", 200, "{\"node\": \"it\", \"data\": \"" + data + "\"}");
+        stub(server, "/config", 200, "{\"node\": \"it\", \"data\": \"" + data + "\"}");
         return server;
     }
 
-    /** Each node has its own. */
+    /** Returns a token that is unique to the server. */
     private static String token(HttpServer server) {
         return "token-" + server.getAddress().getPort();
     }
 
-    private static void says(HttpServer server, String path, int status, String page) {
-        server.createContext(path, exchange -> answer(server, exchange, status, page));
+    private static void stub(HttpServer server, String path, int status, String page) {
+        server.createContext(path, exchange -> respond(server, exchange, status, page));
     }
 
-    private static void answer(HttpServer server, HttpExchange exchange, int status, String page) throws IOException {
-        boolean isLetIn = exchange.getRequestMethod().equals("GET")
+    private static void respond(HttpServer server, HttpExchange exchange, int status, String page) throws IOException {
+        boolean isAuthorized = exchange.getRequestMethod().equals("GET")
                 || ("Bearer " + token(server))
                         .equals(exchange.getRequestHeaders().getFirst("Authorization"));
-        byte[] bytes = (isLetIn ? page : "{\"error\": \"this is not the token\"}").getBytes(StandardCharsets.UTF_8);
-        exchange.sendResponseHeaders(isLetIn ? status : 401, bytes.length);
+        byte[] bytes = (isAuthorized ? page : "{\"error\": \"invalid token\"}").getBytes(StandardCharsets.UTF_8);
+        exchange.sendResponseHeaders(isAuthorized ? status : 401, bytes.length);
         exchange.getResponseBody().write(bytes);
         exchange.close();
     }
@@ -77,13 +80,13 @@ class RepairCommandTest {
         return "127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /** Repairs both, as node a is asked, who sees b so. */
+    /** Repairs both partitions through node a, which reports node b with the given JSON. */
     private int repair(HttpServer a, String b) {
-        says(a, "/cluster", 200, "{\"node\": \"a\", \"nodes\": [" + member("a", "alive", "") + ", " + b + "]}");
-        says(a, "/ring", 200, "{\"partitions\": 2, \"owners\": [[\"b\", \"a\"], [\"b\"]]}");
+        stub(a, "/cluster", 200, "{\"node\": \"a\", \"nodes\": [" + member("a", "alive", "") + ", " + b + "]}");
+        stub(a, "/ring", 200, "{\"partitions\": 2, \"owners\": [[\"b\", \"a\"], [\"b\"]]}");
         a.createContext("/repairs", exchange -> {
             postedToA.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-            answer(a, exchange, 202, OVER.formatted(1, 1, 1));
+            respond(a, exchange, 202, FINISHED.formatted(1, 1, 1));
         });
         return new CommandLine(new RepairCommand())
                 .setOut(new PrintWriter(out))
@@ -92,20 +95,20 @@ class RepairCommandTest {
     }
 
     @Test
-    void theFirstOwnerLeads() throws IOException {
+    void firstOwnerCoordinatesRepair() throws IOException {
         HttpServer b = server();
-        says(b, "/repairs", 202, OVER.formatted(2, 2, 2));
+        stub(b, "/repairs", 202, FINISHED.formatted(2, 2, 2));
 
         assertThat(repair(server(), member("b", "alive", address(b)))).isZero();
 
         assertThat(postedToA).isEmpty();
         assertThat(out.toString())
-                .contains("2 of 2 partitions compared among all their owners")
+                .contains("2 of 2 partitions compared across all replicas")
                 .contains("2 pulled");
     }
 
     @Test
-    void anotherOwnerLeadsWhenTheFirstCannotBeAsked() throws IOException {
+    void usesNextOwnerWhenFirstIsUnreachable() throws IOException {
         HttpServer gone = server();
         gone.stop(0);
 
@@ -114,45 +117,45 @@ class RepairCommandTest {
         assertThat(postedToA).containsExactly("{\"partitions\":[0]}");
         assertThat(out.toString())
                 .contains("1 of 2 partitions compared")
-                .contains("incomplete: 1 partitions (1): no owner can be asked: 'b' gives no answer from http://")
-                .contains("nothing listens there");
+                .contains("incomplete: 1 partitions (1): no replica is available: 'b' failed: no response from http://")
+                .contains("connection refused");
     }
 
     @Test
-    void whoIsDeadIsNotAsked() throws IOException {
+    void skipsDeadNode() throws IOException {
         HttpServer b = server();
 
         assertThat(repair(server(), member("b", "dead", address(b)))).isEqualTo(1);
 
-        assertThat(out.toString()).contains("incomplete: 1 partitions (1): no owner can be asked: 'b' is dead");
+        assertThat(out.toString()).contains("incomplete: 1 partitions (1): no replica is available: 'b' is dead");
     }
 
     @Test
-    void anotherOwnerLeadsWhenTheFirstHasEnoughToDo() throws IOException {
+    void usesNextOwnerWhenFirstIsBusy() throws IOException {
         HttpServer b = server();
-        says(b, "/repairs", 429, "{\"error\": \"4 repairs are under way\"}");
+        stub(b, "/repairs", 429, "{\"error\": \"4 repairs are in progress\"}");
 
         assertThat(repair(server(), member("b", "alive", address(b)))).isEqualTo(1);
 
         assertThat(postedToA).containsExactly("{\"partitions\":[0]}");
-        assertThat(out.toString()).contains("'b' refuses: 4 repairs are under way");
+        assertThat(out.toString()).contains("'b' rejected the repair: 4 repairs are in progress");
     }
 
     @Test
-    void aLeaderThatForgetsWhatItWasAtIsToldOf() throws IOException {
+    void reportsCoordinatorThatLostItsRepair() throws IOException {
         HttpServer b = server();
-        says(b, "/repairs", 202, "{\"id\": 1, \"partitions\": 2, \"done\": 1, \"over\": false, \"completed\": 1}");
-        says(b, "/repairs/1", 404, "{\"error\": \"no repair '1' has been asked for\"}");
+        stub(b, "/repairs", 202, "{\"id\": 1, \"partitions\": 2, \"done\": 1, \"over\": false, \"completed\": 1}");
+        stub(b, "/repairs/1", 404, "{\"error\": \"no repair '1' is known\"}");
 
         assertThat(repair(server(), member("b", "alive", address(b)))).isEqualTo(1);
 
         assertThat(out.toString())
                 .contains(
-                        "incomplete: 1 partitions: 'b' led them and is out of sight: no repair '1' has been asked for");
+                        "incomplete: 1 partitions: 'b' became unreachable while coordinating the repair: no repair '1' is known");
     }
 
     @Test
-    void membersOfOneNameCannotBeToldApart() throws IOException {
+    void rejectsDuplicateMemberNames() throws IOException {
         HttpServer a = server();
         String b = member("b", "alive", "127.0.0.1:1");
 

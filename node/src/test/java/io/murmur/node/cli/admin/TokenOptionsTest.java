@@ -31,49 +31,52 @@ class TokenOptionsTest {
     }
 
     private ObjectNode config(String token) {
-        ObjectNode page = NodeHttp.JSON.createObjectNode().put("node", "a").put("data", folder.toString());
+        ObjectNode page =
+                AdminHttpClient.JSON.createObjectNode().put("node", "a").put("data", folder.toString());
         page.putObject("settings").putObject("http.token").put("value", token).put("from", "MURMUR_HTTP_TOKEN");
         return page;
     }
 
     @Test
-    void whatIsGivenIsTaken() throws IOException {
+    void usesTokenFromOptionOrFile() throws IOException {
         Path file = Files.writeString(folder.resolve("mine"), "of-the-file\n");
 
-        assertThat(typed("--token", "of-the-flag").given()).isEqualTo("of-the-flag");
-        assertThat(typed("--token-file", file.toString()).given()).isEqualTo("of-the-file");
-        assertThat(typed().given()).isNull();
-        assertThatThrownBy(() -> typed("--token-file", folder + "/missing").given())
+        assertThat(typed("--token", "of-the-flag").configured()).isEqualTo("of-the-flag");
+        assertThat(typed("--token-file", file.toString()).configured()).isEqualTo("of-the-file");
+        assertThat(typed().configured()).isNull();
+        assertThatThrownBy(() -> typed("--token-file", folder + "/missing").configured())
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("there is no file " + folder + "/missing");
+                .hasMessageContaining("the token file " + folder + "/missing");
     }
 
     @Test
-    void otherwiseItIsReadFromTheNodesDataFolder() throws IOException {
+    void readsTokenFromLocalDataDirectory() throws IOException {
         Files.writeString(folder.resolve("http-token"), "of-the-node\n");
 
-        assertThat(TokenOptions.keptAt("127.0.0.1", config(""))).isEqualTo("of-the-node");
-        assertThat(TokenOptions.keptAt("[::1]", config(""))).isEqualTo("of-the-node");
+        assertThat(TokenOptions.readLocalToken("127.0.0.1", config(""))).isEqualTo("of-the-node");
+        assertThat(TokenOptions.readLocalToken("[::1]", config(""))).isEqualTo("of-the-node");
     }
 
-    /** Whose word would otherwise have the token of a node on this machine sent there. */
+    /** A remote node could otherwise name a local data directory and receive its token. */
     @Test
-    void aNodeElsewhereIsNotSentWhatIsHere() throws IOException {
+    void neverSendsLocalTokenToRemoteNode() throws IOException {
         Files.writeString(folder.resolve("http-token"), "of-the-node\n");
 
-        assertThatThrownBy(() -> TokenOptions.keptAt("192.0.2.1", config("")))
+        assertThatThrownBy(() -> TokenOptions.readLocalToken("192.0.2.1", config("")))
                 .isInstanceOf(IOException.class)
-                .hasMessage("the token of node 'a' is in its data folder on another machine, 192.0.2.1; give it with"
-                        + " --token-file FILE, --token TOKEN or MURMUR_HTTP_TOKEN");
+                .hasMessage(
+                        "the token of node 'a' is in its data directory on another machine, 192.0.2.1; pass the token with"
+                                + " --token-file FILE, --token TOKEN or MURMUR_HTTP_TOKEN");
     }
 
     @Test
-    void whoeverHasToGiveItIsTold() {
-        assertThatThrownBy(() -> TokenOptions.keptAt("127.0.0.1", config("********")))
+    void explainsHowToSupplyMissingToken() {
+        assertThatThrownBy(() -> TokenOptions.readLocalToken("127.0.0.1", config("********")))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("is said by its setting http.token (from MURMUR_HTTP_TOKEN); give it with");
-        assertThatThrownBy(() -> TokenOptions.keptAt("127.0.0.1", config("")))
+                .hasMessageContaining(
+                        "is configured by the setting http.token (from MURMUR_HTTP_TOKEN); pass the token with");
+        assertThatThrownBy(() -> TokenOptions.readLocalToken("127.0.0.1", config("")))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("there is no file " + folder + "/http-token that holds the node's token");
+                .hasMessageContaining("the token file " + folder + "/http-token does not exist");
     }
 }

@@ -15,28 +15,31 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** A server on loopback that says what a test tells it to, to each command by its first words; {@code -ERR unknown} to others. */
+/**
+ * A RESP server on loopback with stubbed replies, matched by command prefix. Other commands get
+ * {@code -ERR unknown command}.
+ */
 final class FakeServer implements AutoCloseable {
 
-    /** In the place of an answer: the connection breaks. */
-    static final String BREAKS = "";
+    /** Stub value that closes the connection instead of replying. */
+    static final String DISCONNECT = "";
 
-    /** In the place of an answer: the connection breaks, and there is no further one. */
-    static final String DIES = "dies";
+    /** Stub value that closes the connection and stops listening. */
+    static final String SHUT_DOWN = "dies";
 
-    /** In the place of an answer: none. */
-    static final String SILENCE = "silence";
+    /** Stub value that never replies. */
+    static final String NO_REPLY = "silence";
 
     private final ServerSocket listening;
     private final Thread accepting;
-    private final Map<String, String> answers = new ConcurrentHashMap<>();
+    private final Map<String, String> replies = new ConcurrentHashMap<>();
     private final Queue<String> received = new ConcurrentLinkedQueue<>();
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
 
     FakeServer() throws IOException {
         listening = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
-        answers.put("HELLO", "%1\r\n+proto\r\n:3\r\n");
-        answers.put("PING", "+PONG\r\n");
+        replies.put("HELLO", "%1\r\n+proto\r\n:3\r\n");
+        replies.put("PING", "+PONG\r\n");
         accepting = Thread.ofVirtual().start(this::accept);
     }
 
@@ -44,18 +47,18 @@ final class FakeServer implements AutoCloseable {
         return new Address("127.0.0.1", listening.getLocalPort());
     }
 
-    /** To commands that begin with these words this is the answer; the longest of them counts. */
-    FakeServer answer(String words, String bytes) {
-        answers.put(words, bytes);
+    /** Stubs the reply to commands that start with these words. The longest prefix wins. */
+    FakeServer reply(String words, String bytes) {
+        replies.put(words, bytes);
         return this;
     }
 
-    /** All commands, their words with spaces between them, in order. */
+    /** Returns all received commands in order, with arguments joined by spaces. */
     List<String> received() {
         return List.copyOf(received);
     }
 
-    /** Those but for what a connection begins with. */
+    /** Returns the received commands, excluding the handshake. */
     List<String> commands() {
         return received.stream()
                 .filter(command -> !command.startsWith("HELLO") && !command.equals("CLUSTER SLOTS"))
@@ -70,47 +73,47 @@ final class FakeServer implements AutoCloseable {
                 Thread.ofVirtual().start(() -> serve(socket));
             }
         } catch (IOException e) {
-            // It was closed.
+            // The server socket was closed.
         }
     }
 
     private void serve(Socket socket) {
         try (socket) {
-            AnswerReader in = new AnswerReader(new BufferedInputStream(socket.getInputStream()));
-            while (in.read() instanceof ServerAnswer.Items words) {
+            ServerReplyReader in = new ServerReplyReader(new BufferedInputStream(socket.getInputStream()));
+            while (in.read() instanceof ServerReply.ArrayReply words) {
                 String command = String.join(
                         " ",
                         words.items().stream()
-                                .map(word -> ShellWords.text(((ServerAnswer.Bulk) word).bytes()))
+                                .map(word -> ShellWords.text(((ServerReply.Bulk) word).bytes()))
                                 .toList());
                 received.add(command);
-                String answer = answerTo(command);
-                if (answer.equals(DIES)) {
+                String reply = replyTo(command);
+                if (reply.equals(SHUT_DOWN)) {
                     stopListening();
                     return;
                 }
-                if (answer.equals(BREAKS)) {
+                if (reply.equals(DISCONNECT)) {
                     return;
                 }
-                if (!answer.equals(SILENCE)) {
-                    socket.getOutputStream().write(answer.getBytes(StandardCharsets.ISO_8859_1));
+                if (!reply.equals(NO_REPLY)) {
+                    socket.getOutputStream().write(reply.getBytes(StandardCharsets.ISO_8859_1));
                 }
             }
         } catch (IOException e) {
-            // It was broken.
+            // The connection was closed.
         }
     }
 
-    private String answerTo(String command) {
-        return answers.keySet().stream()
+    private String replyTo(String command) {
+        return replies.keySet().stream()
                 .filter(words -> (command + " ").startsWith(words + " "))
                 .max(Comparator.comparingInt(String::length))
-                .map(answers::get)
+                .map(replies::get)
                 .orElse("-ERR unknown command\r\n");
     }
 
-    /** Breaks all connections, and goes on listening. */
-    void breakAll() {
+    /** Closes all connections but keeps listening. */
+    void disconnectAll() {
         for (Socket socket : connections) {
             try {
                 socket.close();
@@ -124,7 +127,7 @@ final class FakeServer implements AutoCloseable {
     private void stopListening() throws IOException {
         listening.close();
         try {
-            // Until then the port may still take connections.
+            // The port may accept connections until the accepting thread exits.
             accepting.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -134,6 +137,6 @@ final class FakeServer implements AutoCloseable {
     @Override
     public void close() throws IOException {
         stopListening();
-        breakAll();
+        disconnectAll();
     }
 }

@@ -19,7 +19,7 @@ class ShellSessionTest {
 
     private final FakeServer first = new FakeServer();
     private final FakeServer second = new FakeServer();
-    private final List<String> told = new ArrayList<>();
+    private final List<String> notices = new ArrayList<>();
     private final ShellSession session = session(null);
 
     ShellSessionTest() throws IOException {}
@@ -32,21 +32,21 @@ class ShellSessionTest {
     }
 
     private ShellSession session(Credentials.@Nullable Password user) {
-        Wire.Manner manner = new Wire.Manner(null, user, 3);
-        return new ShellSession(first.address(), address -> Wire.open(address, manner), told::add);
+        ShellConnection.Settings settings = new ShellConnection.Settings(null, user, 3);
+        return new ShellSession(first.address(), address -> ShellConnection.open(address, settings), notices::add);
     }
 
     private static List<byte[]> words(String command) {
         return Arrays.stream(command.split(" ")).map(ShellWords::bytes).toList();
     }
 
-    private ServerAnswer call(String command) throws IOException {
+    private ServerReply call(String command) throws IOException {
         return session.call(words(command));
     }
 
-    /** The first node tells of itself and the second. */
-    private void knowBoth() throws IOException {
-        first.answer(
+    /** Connects to the first server, whose CLUSTER SLOTS reply lists both servers. */
+    private void discoverBothNodes() throws IOException {
+        first.reply(
                 "CLUSTER SLOTS",
                 "*1\r\n*4\r\n:0\r\n:16383\r\n" + node(first.address().port())
                         + node(second.address().port()));
@@ -58,60 +58,60 @@ class ShellSessionTest {
     }
 
     @Test
-    void aCommandIsSentOnceAndAnswered() throws IOException {
-        assertThat(call("PING")).isEqualTo(new ServerAnswer.Status("PONG"));
-        assertThat(call("NONE")).isEqualTo(new ServerAnswer.Failed("ERR unknown command"));
+    void sendsCommandOnceAndReturnsReply() throws IOException {
+        assertThat(call("PING")).isEqualTo(new ServerReply.Status("PONG"));
+        assertThat(call("NONE")).isEqualTo(new ServerReply.ErrorReply("ERR unknown command"));
         assertThat(first.commands()).containsExactly("PING", "NONE");
     }
 
     @Test
-    void aCommandWhoseConnectionBreaksIsUnknownAndNotSentAgain() throws IOException {
-        knowBoth();
-        first.answer("INCR", FakeServer.BREAKS);
+    void doesNotRetryCommandAfterConnectionLoss() throws IOException {
+        discoverBothNodes();
+        first.reply("INCR", FakeServer.DISCONNECT);
 
         assertThatThrownBy(() -> call("INCR k"))
-                .isInstanceOf(ShellSession.Lost.class)
+                .isInstanceOf(ShellSession.ConnectionLostException.class)
                 .hasMessageContaining(first.address().toString())
-                .hasMessageEndingWith("whether INCR was carried out is not known");
+                .hasMessageEndingWith("whether INCR was executed is unknown");
         assertThat(session.isConnected()).isFalse();
         assertThat(second.commands()).isEmpty();
     }
 
     @Test
-    void whenANodeIsGoneTheNextCommandGoesToAnotherItHasToldOf() throws IOException {
-        knowBoth();
+    void failsOverToDiscoveredNode() throws IOException {
+        discoverBothNodes();
         first.close();
 
-        assertThat(call("PING")).isEqualTo(new ServerAnswer.Status("PONG"));
+        assertThat(call("PING")).isEqualTo(new ServerReply.Status("PONG"));
 
-        assertThat(session.at()).isEqualTo(second.address());
+        assertThat(session.currentAddress()).isEqualTo(second.address());
         assertThat(second.commands()).containsExactly("PING");
-        assertThat(told)
+        assertThat(notices)
                 .singleElement()
                 .asString()
-                .contains("now at " + second.address())
-                .contains(first.address() + ": nothing listens there");
+                .contains("switched to " + second.address())
+                .contains(first.address() + ": connection refused");
     }
 
     @Test
-    void aNodeThatClosedTheConnectionIsConnectedToAgainWithoutAWord() throws IOException {
+    void reconnectsSilentlyToSameNode() throws IOException {
         session.connect();
-        first.breakAll();
+        first.disconnectAll();
 
-        assertThat(call("PING")).isEqualTo(new ServerAnswer.Status("PONG"));
+        assertThat(call("PING")).isEqualTo(new ServerReply.Status("PONG"));
 
-        assertThat(told).isEmpty();
+        assertThat(notices).isEmpty();
         assertThat(first.commands()).containsExactly("PING");
     }
 
     @Test
-    void whatWasSaidOfAConnectionIsSaidOfTheNext() throws IOException {
-        knowBoth();
+    void restoresConnectionStateAfterFailover() throws IOException {
+        discoverBothNodes();
         for (String words : List.of("MURMUR LEVEL", "AUTH", "CLIENT SETNAME")) {
-            first.answer(words, "+OK\r\n");
-            second.answer(words, "+OK\r\n");
+            first.reply(words, "+OK\r\n");
+            second.reply(words, "+OK\r\n");
         }
-        second.answer("AUTH", "-WRONGPASS no\r\n");
+        second.reply("AUTH", "-WRONGPASS no\r\n");
         call("MURMUR LEVEL READ one");
         call("MURMUR LEVEL LEVEL quorum");
         call("MURMUR LEVEL READ two");
@@ -124,7 +124,7 @@ class ShellSessionTest {
         call("PING");
 
         assertThat(second.commands())
-                .as("each once, in the order of the last time; not what was refused")
+                .as("successful commands are replayed once each, in order of last use")
                 .containsExactly(
                         "MURMUR LEVEL LEVEL quorum",
                         "MURMUR LEVEL READ two",
@@ -132,25 +132,25 @@ class ShellSessionTest {
                         "AUTH secret",
                         "CLIENT SETNAME me",
                         "PING");
-        assertThat(told).anyMatch(line -> line.endsWith("refuses AUTH: WRONGPASS no"));
-        assertThat(told).noneMatch(line -> line.contains("secret"));
+        assertThat(notices).anyMatch(line -> line.endsWith("rejected AUTH: WRONGPASS no"));
+        assertThat(notices).noneMatch(line -> line.contains("secret"));
     }
 
     @Test
-    void whenNobodyIsThereEachIsNamed() throws IOException {
-        knowBoth();
+    void reportsEveryUnreachableNode() throws IOException {
+        discoverBothNodes();
         first.close();
         second.close();
 
         assertThatThrownBy(() -> call("PING"))
-                .isNotInstanceOf(ShellSession.Lost.class)
+                .isNotInstanceOf(ShellSession.ConnectionLostException.class)
                 .hasMessageContaining("no node can be reached")
-                .hasMessageContaining(first.address() + ": nothing listens there")
-                .hasMessageContaining(second.address() + ": nothing listens there");
+                .hasMessageContaining(first.address() + ": connection refused")
+                .hasMessageContaining(second.address() + ": connection refused");
     }
 
     @Test
-    void oneGoesWhereOneIsToldAndStaysWhenThatIsNotThere() throws IOException {
+    void keepsCurrentNodeWhenSwitchFails() throws IOException {
         session.connect();
         session.connect(second.address());
         call("PING");
@@ -158,14 +158,14 @@ class ShellSessionTest {
 
         first.close();
         assertThatThrownBy(() -> session.connect(first.address())).hasMessageContaining("cannot be reached");
-        assertThat(session.at()).isEqualTo(second.address());
-        assertThat(call("PING")).isEqualTo(new ServerAnswer.Status("PONG"));
+        assertThat(session.currentAddress()).isEqualTo(second.address());
+        assertThat(call("PING")).isEqualTo(new ServerReply.Status("PONG"));
     }
 
     @Test
-    void aCommandCanBeGivenUp() throws Exception {
+    void interruptAbortsPendingCommand() throws Exception {
         session.connect();
-        first.answer("SLOW", FakeServer.SILENCE);
+        first.reply("SLOW", FakeServer.NO_REPLY);
         CountDownLatch ended = new CountDownLatch(1);
         List<Throwable> failures = new ArrayList<>();
         Thread.ofVirtual().start(() -> {
@@ -183,29 +183,26 @@ class ShellSessionTest {
         session.interrupt();
         ended.await();
 
-        assertThat(failures)
-                .singleElement()
-                .asString()
-                .contains("interrupted; whether SLOW was carried out is not known");
+        assertThat(failures).singleElement().asString().contains("interrupted; whether SLOW was executed is unknown");
     }
 
     @Test
-    void aUserIsSaidInTheGreetingAndARefusalIsTold() throws IOException {
+    void handshakeSendsUserAndReportsAuthFailure() throws IOException {
         Credentials.Password user = new Credentials.Password("alice", "secret");
         try (ShellSession alice = session(user)) {
             alice.connect();
             assertThat(first.received().get(0)).isEqualTo("HELLO 3 AUTH alice secret");
         }
 
-        first.answer("HELLO", "-WRONGPASS invalid username-password pair\r\n");
+        first.reply("HELLO", "-WRONGPASS invalid username-password pair\r\n");
         try (ShellSession alice = session(user)) {
             assertThatThrownBy(alice::connect).hasMessageContaining("WRONGPASS");
         }
     }
 
     @Test
-    void aServerThatKnowsNoGreetingIsToldTheUserAlone() throws IOException {
-        first.answer("HELLO", "-ERR unknown command\r\n").answer("AUTH", "+OK\r\n");
+    void fallsBackToAuthWhenHelloIsUnsupported() throws IOException {
+        first.reply("HELLO", "-ERR unknown command\r\n").reply("AUTH", "+OK\r\n");
         try (ShellSession alice = session(new Credentials.Password("alice", "secret"))) {
             alice.connect();
         }
@@ -214,29 +211,29 @@ class ShellSessionTest {
     }
 
     @Test
-    void whatIsSaidUnaskedIsNoAnswer() throws IOException {
-        first.answer("GET", ">2\r\n+invalidate\r\n*0\r\n$1\r\nv\r\n");
+    void skipsPushMessages() throws IOException {
+        first.reply("GET", ">2\r\n+invalidate\r\n*0\r\n$1\r\nv\r\n");
 
-        assertThat(((ServerAnswer.Bulk) call("GET k")).bytes()).asString().isEqualTo("v");
+        assertThat(((ServerReply.Bulk) call("GET k")).bytes()).asString().isEqualTo("v");
     }
 
     @Test
-    void nodesAreReadOutOfTheAnswerAboutSlots() {
-        ServerAnswer bulk = new ServerAnswer.Bulk(ShellWords.bytes("10.0.0.1"));
-        ServerAnswer node = new ServerAnswer.Items(List.of(bulk, new ServerAnswer.Int(7)));
-        ServerAnswer itself = new ServerAnswer.Items(List.of(new ServerAnswer.Nil(), new ServerAnswer.Int(8)));
-        ServerAnswer broken = new ServerAnswer.Items(List.of(bulk, new ServerAnswer.Int(70_000)));
-        ServerAnswer range = new ServerAnswer.Items(
-                List.of(new ServerAnswer.Int(0), new ServerAnswer.Int(9), node, itself, broken, node));
+    void parsesNodesFromClusterSlots() {
+        ServerReply bulk = new ServerReply.Bulk(ShellWords.bytes("10.0.0.1"));
+        ServerReply node = new ServerReply.ArrayReply(List.of(bulk, new ServerReply.Int(7)));
+        ServerReply itself = new ServerReply.ArrayReply(List.of(new ServerReply.Nil(), new ServerReply.Int(8)));
+        ServerReply broken = new ServerReply.ArrayReply(List.of(bulk, new ServerReply.Int(70_000)));
+        ServerReply range = new ServerReply.ArrayReply(
+                List.of(new ServerReply.Int(0), new ServerReply.Int(9), node, itself, broken, node));
 
-        assertThat(ShellSession.nodes(new ServerAnswer.Items(List.of(range)), new Address("here", 1)))
+        assertThat(ShellSession.nodes(new ServerReply.ArrayReply(List.of(range)), new Address("here", 1)))
                 .containsExactly(new Address("10.0.0.1", 7), new Address("here", 8));
-        assertThat(ShellSession.nodes(new ServerAnswer.Failed("ERR no cluster"), new Address("here", 1)))
+        assertThat(ShellSession.nodes(new ServerReply.ErrorReply("ERR no cluster"), new Address("here", 1)))
                 .isEmpty();
     }
 
     @Test
-    void addressesAreReadAsTheyAreWritten() {
+    void parsesAndFormatsAddresses() {
         assertThat(Address.parse("[::1]:6379"))
                 .isEqualTo(new Address("::1", 6379))
                 .hasToString("[::1]:6379");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Lines in, text out, to a server that is a fake. */
+/** Tests the shell's input and output against a fake server. */
 @Timeout(30)
 class ShellTest {
 
@@ -28,12 +28,12 @@ class ShellTest {
     private Path folder = Path.of(".");
 
     private final FakeServer server =
-            new FakeServer().answer("GET", "$1\r\nv\r\n").answer("SET", "+OK\r\n");
+            new FakeServer().reply("GET", "$1\r\nv\r\n").reply("SET", "+OK\r\n");
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final ShellSession session = new ShellSession(
             server.address(),
-            address -> Wire.open(address, new Wire.Manner(null, null, 3)),
+            address -> ShellConnection.open(address, new ShellConnection.Settings(null, null, 3)),
             line -> err.writeBytes(ShellWords.bytes(line + "\n")));
 
     ShellTest() throws IOException {}
@@ -44,18 +44,18 @@ class ShellTest {
         server.close();
     }
 
-    private Shell shell(Format format) {
-        return new Shell(session, format, out, err, CommandBook.builtIn());
+    private Shell shell(ReplyFormat format) {
+        return new Shell(session, format, out, err, CommandSyntaxCatalog.builtIn());
     }
 
     private boolean script(String lines) throws IOException {
-        return new ShellScript(shell(Format.RAW), err).run(new BufferedReader(new StringReader(lines)));
+        return new ShellScript(shell(ReplyFormat.RAW), err).run(new BufferedReader(new StringReader(lines)));
     }
 
     // Scripts.
 
     @Test
-    void aScriptIsCarriedOutLineByLine() throws IOException {
+    void runsScriptLineByLine() throws IOException {
         assertThat(script("SET k v\n\n# nothing\n  GET k\n")).isTrue();
 
         assertThat(server.commands()).containsExactly("SET k v", "GET k");
@@ -64,8 +64,8 @@ class ShellTest {
     }
 
     @Test
-    void aScriptEndsWithTheFirstErrorWhichIsNamed() throws IOException {
-        server.answer("GET bad", "-WRONGTYPE not that\r\n");
+    void scriptStopsAtFirstErrorAndReportsLine() throws IOException {
+        server.reply("GET bad", "-WRONGTYPE not that\r\n");
 
         assertThat(script("SET k v\nGET bad\nGET k\n")).isFalse();
 
@@ -75,7 +75,7 @@ class ShellTest {
     }
 
     @Test
-    void aQuoteGoesOnInTheNextLineAndMustEnd() throws IOException {
+    void quotesSpanLinesAndMustBeClosed() throws IOException {
         assertThat(script("SET k \"a\nb\"\nGET k\n")).isTrue();
         assertThat(server.commands()).containsExactly("SET k a\nb", "GET k");
 
@@ -84,30 +84,30 @@ class ShellTest {
     }
 
     @Test
-    void aScriptOfWhichTheNodeIsLostFails() throws IOException {
-        server.answer("INCR", FakeServer.BREAKS);
+    void scriptFailsOnConnectionLoss() throws IOException {
+        server.reply("INCR", FakeServer.DISCONNECT);
 
         assertThat(script("INCR k\nGET k\n")).isFalse();
         assertThat(err.toString(StandardCharsets.UTF_8))
-                .contains("whether INCR was carried out is not known")
+                .contains("whether INCR was executed is unknown")
                 .endsWith("murmur shell: line 1 (INCR) failed\n");
     }
 
     @Test
-    void aScriptMayQuit() throws IOException {
+    void quitEndsScript() throws IOException {
         assertThat(script("quit\nGET k\n")).isTrue();
         assertThat(server.commands()).isEmpty();
     }
 
     @Test
-    void commandsOfTheCommandLineHaveAnExitCode() {
+    void commandOptionsDetermineExitCode() {
         String[] before = {"shell", "--port", String.valueOf(server.address().port()), "-c", "PING", "-c"};
 
         assertThat(execute(before, "GET k")).isZero();
         assertThat(execute(before, "NONE")).isEqualTo(1);
         assertThat(execute(before, "\"open")).isEqualTo(1);
         assertThat(execute(new String[] {"shell", "--port", "x"}, "-c")).isEqualTo(2);
-        server.answer("MURMUR LEVEL", "+OK\r\n");
+        server.reply("MURMUR LEVEL", "+OK\r\n");
         assertThat(execute(before, "GET level", "--level", "quorum")).isZero();
         assertThat(server.commands()).contains("MURMUR LEVEL LEVEL quorum");
     }
@@ -121,9 +121,9 @@ class ShellTest {
     // The shell's own commands.
 
     @Test
-    void levelsAreSaidInShort() throws IOException {
-        server.answer("MURMUR", "+OK\r\n");
-        Shell shell = shell(Format.TERMINAL);
+    void levelShortcutSendsMurmurLevel() throws IOException {
+        server.reply("MURMUR", "+OK\r\n");
+        Shell shell = shell(ReplyFormat.TERMINAL);
 
         shell.run("\\level quorum");
         shell.run("\\level read one write quorum");
@@ -134,8 +134,8 @@ class ShellTest {
     }
 
     @Test
-    void aCommandIsTimedWhenThatIsWanted() throws IOException {
-        Shell shell = shell(Format.TERMINAL);
+    void printsTimingWhenEnabled() throws IOException {
+        Shell shell = shell(ReplyFormat.TERMINAL);
 
         shell.run("\\timing on");
         shell.run("GET k");
@@ -147,8 +147,8 @@ class ShellTest {
     }
 
     @Test
-    void itIsToldWhichCommandsItCannotCarryOut() throws IOException {
-        Shell shell = shell(Format.TERMINAL);
+    void rejectsUnsupportedCommands() throws IOException {
+        Shell shell = shell(ReplyFormat.TERMINAL);
 
         for (String line : List.of("SUBSCRIBE c", "monitor", "CLIENT reply off", "\\nothing", "\\timing maybe")) {
             err.reset();
@@ -159,8 +159,8 @@ class ShellTest {
     }
 
     @Test
-    void helpTellsASyntaxAndOtherwiseWhatIsItsOwn() throws IOException {
-        Shell shell = shell(Format.TERMINAL);
+    void helpShowsSyntaxOrShellCommands() throws IOException {
+        Shell shell = shell(ReplyFormat.TERMINAL);
 
         shell.run("\\help getex");
         assertThat(out.toString(StandardCharsets.UTF_8)).startsWith("GETEX key [EX seconds");
@@ -175,9 +175,9 @@ class ShellTest {
     }
 
     @Test
-    void oneConnectsElsewhere() throws IOException {
+    void connectSwitchesNode() throws IOException {
         try (FakeServer other = new FakeServer()) {
-            Shell shell = shell(Format.TERMINAL);
+            Shell shell = shell(ReplyFormat.TERMINAL);
 
             shell.run("\\connect " + other.address());
             shell.run("PING");
@@ -187,7 +187,7 @@ class ShellTest {
         }
     }
 
-    // The prompt, on a terminal that can do nothing.
+    // The interactive prompt, on a dumb terminal.
 
     private Path history() {
         return folder.resolve("state").resolve("murmur").resolve("shell-history");
@@ -201,14 +201,14 @@ class ShellTest {
                             terminal,
                             session,
                             history(),
-                            to -> new Shell(session, Format.TERMINAL, to, to, CommandBook.builtIn()))
+                            to -> new Shell(session, ReplyFormat.TERMINAL, to, to, CommandSyntaxCatalog.builtIn()))
                     .run();
         }
         return screen.toString(StandardCharsets.UTF_8).replace("\r", "");
     }
 
     @Test
-    void whatIsTypedIsCarriedOutUntilItEnds() throws IOException {
+    void promptRunsCommandsUntilEof() throws IOException {
         String screen = prompt("SET k v\nGET k\nNONE\nSET k \"a\nb\"\n");
 
         assertThat(server.commands()).containsExactly("COMMAND DOCS", "SET k v", "GET k", "NONE", "SET k a\nb");
@@ -220,14 +220,14 @@ class ShellTest {
     }
 
     @Test
-    void anErrorEndsNoPromptAndQuitDoes() throws IOException {
+    void promptSurvivesErrorsAndExitsOnQuit() throws IOException {
         prompt("NONE\nGET k\n\\quit\nGET other\n");
 
         assertThat(server.commands()).containsExactly("COMMAND DOCS", "NONE", "GET k");
     }
 
     @Test
-    void historyKeepsWhatWasTypedButNoPasswordsAndIsItsOwnersAlone() throws IOException {
+    void historyIsPrivateAndOmitsPasswords() throws IOException {
         prompt("SET k v\nAUTH secret\nHELLO 3 AUTH alice secret\nGET k\n");
 
         String kept = Files.readString(history());
@@ -238,8 +238,8 @@ class ShellTest {
     }
 
     @Test
-    void aNodeThatIsLostIsSaidToAndTheNextCommandGoesOn() throws IOException {
-        server.answer("INCR", FakeServer.BREAKS);
+    void promptReportsConnectionLossAndReconnects() throws IOException {
+        server.reply("INCR", FakeServer.DISCONNECT);
 
         String screen = prompt("INCR k\nGET k\n");
 
@@ -251,13 +251,13 @@ class ShellTest {
     }
 
     @Test
-    void thatNoNodeIsThereIsSaidAndTheShellStays() throws IOException {
-        server.answer("INCR", FakeServer.DIES);
+    void promptStaysOpenWhenNoNodeIsReachable() throws IOException {
+        server.reply("INCR", FakeServer.SHUT_DOWN);
 
         String screen = prompt("INCR k\n\\timing on\n");
 
         assertThat(screen)
-                .contains("no node can be reached: " + server.address() + ": nothing listens there\n")
+                .contains("no node can be reached: " + server.address() + ": connection refused\n")
                 .contains("not connected> ")
                 .contains("timing is on\n");
     }

@@ -10,23 +10,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ShellWordsTest {
 
-    /** Bytes as characters of the same number. */
+    /** Splits a line and decodes the arguments as ISO-8859-1, one character per byte. */
     private static List<String> words(String line) {
-        return ((ShellWords.Whole) ShellWords.of(line))
+        return ((ShellWords.Complete) ShellWords.of(line))
                 .words().stream()
                         .map(word -> new String(word, StandardCharsets.ISO_8859_1))
                         .toList();
     }
 
     @Test
-    void spacesSeparate() {
+    void splitsAtWhitespace() {
         assertThat(words("  SET\tkey  value ")).containsExactly("SET", "key", "value");
         assertThat(words("")).isEmpty();
         assertThat(words(" \t ")).isEmpty();
     }
 
     @Test
-    void inDoubleQuotesABackslashEscapes() {
+    void doubleQuotesSupportEscapes() {
         assertThat(words("\"a b\"")).containsExactly("a b");
         assertThat(words("\"\\n\\r\\t\\b\\a\"")).containsExactly("\n\r\t\b\u0007");
         assertThat(words("\"\\x00\\xfF\\x7e\"")).containsExactly("\u0000\u00ff~");
@@ -36,56 +36,57 @@ class ShellWordsTest {
     }
 
     @Test
-    void inSingleQuotesOnlyTheQuoteIsEscaped() {
+    void singleQuotesEscapeOnlyQuote() {
         assertThat(words("'a b'")).containsExactly("a b");
         assertThat(words("'it\\'s'")).containsExactly("it's");
         assertThat(words("'\\n\\x00\"'")).containsExactly("\\n\\x00\"");
     }
 
     @Test
-    void outsideOfQuotesABackslashIsOne() {
+    void backslashIsLiteralOutsideQuotes() {
         assertThat(words("a\\nb \\connect")).containsExactly("a\\nb", "\\connect");
     }
 
     @Test
-    void anEmptyWordIsOneAndAQuoteMayBeginWithinAWord() {
+    void supportsEmptyArgumentsAndMidWordQuotes() {
         assertThat(words("SET key \"\" ''")).containsExactly("SET", "key", "", "");
         assertThat(words("a\"b c\"")).containsExactly("ab c");
     }
 
     @Test
-    void textIsUtf8() {
-        assertThat(ShellWords.text(
-                        ((ShellWords.Whole) ShellWords.of("'grüße' ☃")).words().get(0)))
+    void encodesTextAsUtf8() {
+        assertThat(ShellWords.text(((ShellWords.Complete) ShellWords.of("'grüße' ☃"))
+                        .words()
+                        .get(0)))
                 .isEqualTo("grüße");
     }
 
     @Test
-    void whatWasFormattedForPeopleCanBeTyped() {
+    void quotedOutputParsesToSameBytes() {
         byte[] all = new byte[256];
         for (int i = 0; i < all.length; i++) {
             all[i] = (byte) i;
         }
 
-        assertThat(((ShellWords.Whole) ShellWords.of(Format.quoted(all))).words())
+        assertThat(((ShellWords.Complete) ShellWords.of(ReplyFormat.quoted(all))).words())
                 .singleElement()
                 .isEqualTo(all);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"SET key \"", "\"a\\\"", "a\"b", "\"a\nb", "\"\\"})
-    void aDoubleQuoteMayBeOpen(String line) {
-        assertThat(ShellWords.of(line)).isEqualTo(new ShellWords.Open('"'));
+    void detectsUnclosedDoubleQuote(String line) {
+        assertThat(ShellWords.of(line)).isEqualTo(new ShellWords.UnclosedQuote('"'));
     }
 
     @Test
-    void aSingleQuoteMayBeOpen() {
-        assertThat(ShellWords.of("'a\\'")).isEqualTo(new ShellWords.Open('\''));
+    void detectsUnclosedSingleQuote() {
+        assertThat(ShellWords.of("'a\\'")).isEqualTo(new ShellWords.UnclosedQuote('\''));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"\"a\"b", "'a''b'", "\"a\"\"\""})
-    void nothingButSpaceFollowsAClosingQuote(String line) {
-        assertThat(ShellWords.of(line)).isInstanceOf(ShellWords.Wrong.class);
+    void requiresSpaceAfterClosingQuote(String line) {
+        assertThat(ShellWords.of(line)).isInstanceOf(ShellWords.Invalid.class);
     }
 }

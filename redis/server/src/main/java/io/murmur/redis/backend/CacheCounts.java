@@ -1,6 +1,6 @@
 package io.murmur.redis.backend;
 
-/** Counts of one cache that INFO tells, and that CONFIG RESETSTAT begins anew. */
+/** The per-cache counters that {@code INFO} reports and {@code CONFIG RESETSTAT} resets. */
 public record CacheCounts(long hits, long misses, long expired, long evicted) {
 
     public static final CacheCounts NONE = new CacheCounts(0, 0, 0, 0);
@@ -15,8 +15,11 @@ public record CacheCounts(long hits, long misses, long expired, long evicted) {
                 hits - other.hits, misses - other.misses, expired - other.expired, evicted - other.evicted);
     }
 
-    /** Returns these counts, with 0 for each that is greater than the later one: that counter has begun again. */
-    public CacheCounts stillIn(CacheCounts later) {
+    /**
+     * Returns these counts as a baseline for {@code later}. A counter that has decreased was restarted, so its baseline
+     * is 0.
+     */
+    public CacheCounts asBaselineFor(CacheCounts later) {
         return new CacheCounts(
                 hits > later.hits ? 0 : hits,
                 misses > later.misses ? 0 : misses,

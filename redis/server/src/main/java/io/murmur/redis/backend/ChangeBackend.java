@@ -36,7 +36,7 @@ public interface ChangeBackend {
         void lost();
     }
 
-    /** A change that no later read can miss. */
+    /** A change to a key that is visible to all later reads. */
     record Change(Key key, Version version) {}
 
     /**

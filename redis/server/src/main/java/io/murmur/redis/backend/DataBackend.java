@@ -2,7 +2,7 @@ package io.murmur.redis.backend;
 
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.GroupFunction;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.Version;
@@ -49,7 +49,7 @@ public interface DataBackend {
             List<Key> keys,
             long sinceNanos,
             long deadlineNanos,
-            GroupFunction<R> change,
+            TransactionFunction<R> change,
             Executor home,
             Consumer<CasOutcome<R>> callback);
 

@@ -52,7 +52,7 @@ public interface NodeFacts {
      *
      * @param release the version of Murmur
      * @param host the address that the node listens on
-     * @param data the data folder
+     * @param data the data directory
      * @param slowThreshold the initial threshold of the slow log
      */
     record Profile(

@@ -12,7 +12,9 @@ public interface PubSubBackend {
         /** Delivers a message. The messages of one node arrive in the order in which they were published. */
         void received(Publication message);
 
-        /** Reports that messages from the named node may have been lost, before any later message from it is delivered. */
+        /**
+         * Reports that messages from the named node may have been lost, before any later message from it is delivered.
+         */
         void lost(String node);
     }
 
@@ -22,6 +24,8 @@ public interface PubSubBackend {
     /** Sends a message to all other nodes, at most once. */
     void broadcast(Publication message);
 
-    /** Returns a future that completes when publishers may send more. If they do not wait for it, messages may be lost. */
+    /**
+     * Returns a future that completes when publishers may send more. If they do not wait for it, messages may be lost.
+     */
     CompletableFuture<?> capacity();
 }

@@ -10,30 +10,33 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster as this node sees it.
+ * This node's view of the cluster, from which the {@code CLUSTER} and {@code SENTINEL} replies are built.
  *
  * @param self this node
- * @param ring null while there is none
- * @param places of all who take part in the ring, and of whom it is known that they are to
+ * @param ring null until this node has a ring
+ * @param endpoints the status of each ring member and of each node known to be joining
  */
-public record RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, Place> places) {
+public record RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, NodeEndpoint> endpoints) {
 
     /**
-     * Where a node is.
+     * The address and liveness of a node.
      *
-     * @param respPort its port for Redis clients, 0 when it has none or has not been heard of
-     * @param isAlive whether this node believes so
-     * @param isStopping whether it still answers, to send clients to other nodes
-     * @param startedSeconds when its process started, in seconds since the Unix epoch, as it says itself; 0 when it has not been heard of
+     * @param respPort the Redis port, or 0 if it is disabled or unknown
+     * @param isAlive whether the local node considers the node alive
+     * @param isStopping whether the node is shutting down but still redirecting clients
+     * @param startedSeconds the start time that the node reports, in seconds since the Unix epoch, or 0 if unknown
      */
-    public record Place(Member member, int respPort, boolean isAlive, boolean isStopping, long startedSeconds) {
+    public record NodeEndpoint(Member member, int respPort, boolean isAlive, boolean isStopping, long startedSeconds) {
 
-        /** One that does not stop. */
-        public Place(Member member, int respPort, boolean isAlive, long startedSeconds) {
+        /** Creates the status of a node that is not shutting down. */
+        public NodeEndpoint(Member member, int respPort, boolean isAlive, long startedSeconds) {
             this(member, respPort, isAlive, false, startedSeconds);
         }
 
-        /** By the id alone: {@code SlotMasters} looks places up some ten thousand times for a map, in a node that may just have started. */
+        /**
+         * Hashes only the node id, for speed: {@code SlotMasters} makes tens of thousands of lookups per slot map,
+         * possibly before JIT warm-up.
+         */
         @Override
         public int hashCode() {
             return member.id().hashCode();
@@ -42,7 +45,7 @@ public record RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, Place>
         @Override
         public boolean equals(@Nullable Object other) {
             return this == other
-                    || (other instanceof Place that
+                    || (other instanceof NodeEndpoint that
                             && member.id().equals(that.member.id())
                             && member.equals(that.member)
                             && respPort == that.respPort
@@ -51,7 +54,7 @@ public record RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, Place>
                             && startedSeconds == that.startedSeconds);
         }
 
-        /** Forty hexadecimal digits, as clients expect them. */
+        /** Returns the node id in Redis' format of 40 hexadecimal digits. */
         public String id() {
             return RedisTopology.id(member.id());
         }
@@ -62,49 +65,52 @@ public record RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, Place>
     }
 
     /**
-     * The same, in which nobody is alive whom this node does not reach: a process that has been killed is unreachable long before it is convicted
-     * by rumour, and until then clients would be led to it.
+     * Returns a copy in which unreachable nodes are marked down. A killed node is unreachable long before gossip
+     * declares it dead, and clients must not be routed to it meanwhile.
      *
-     * @param isConnected whether there is a connection to a node that stops: it ends with its process
+     * @param isConnected tests whether a stopping node is still connected, that is, has not exited yet
      */
-    public RedisTopology reaching(Predicate<NodeId> isReached, Predicate<NodeId> isConnected) {
-        Map<NodeId, Place> reached = new LinkedHashMap<>();
-        places.forEach((node, place) -> reached.put(
+    public RedisTopology withReachability(Predicate<NodeId> isReachable, Predicate<NodeId> isConnected) {
+        Map<NodeId, NodeEndpoint> reached = new LinkedHashMap<>();
+        endpoints.forEach((node, endpoint) -> reached.put(
                 node,
-                new Place(
-                        place.member(),
-                        place.respPort(),
-                        place.isAlive() && isReached.test(node),
-                        place.isStopping() && isConnected.test(node),
-                        place.startedSeconds())));
+                new NodeEndpoint(
+                        endpoint.member(),
+                        endpoint.respPort(),
+                        endpoint.isAlive() && isReachable.test(node),
+                        endpoint.isStopping() && isConnected.test(node),
+                        endpoint.startedSeconds())));
         return new RedisTopology(self, ring, reached);
     }
 
-    /** Whether at least half of the nodes are alive, this one among them: else it is rather this one that is cut off. */
-    public boolean hasHalf() {
-        return 2 * places.values().stream().filter(Place::isAlive).count() >= places.size();
+    /**
+     * Returns whether at least half of the nodes, including this one, are alive. If not, this node is probably the
+     * isolated one.
+     */
+    public boolean isAtLeastHalfAlive() {
+        return 2 * endpoints.values().stream().filter(NodeEndpoint::isAlive).count() >= endpoints.size();
     }
 
-    /** Whether all nodes serve clients, or all but one; not as long as this one has heard of no other. */
-    public boolean isNearlyWhole() {
-        long serving = places.values().stream().filter(Place::serves).count();
-        return serving > 1 && serving >= places.size() - 1;
+    /** Returns whether at least two nodes serve clients and at most one does not. */
+    public boolean isMostlyHealthy() {
+        long serving = endpoints.values().stream().filter(NodeEndpoint::serves).count();
+        return serving > 1 && serving >= endpoints.size() - 1;
     }
 
-    /** The ring's; 0 while there is none. */
+    /** Returns the ring's epoch, or 0 if there is no ring yet. */
     public long epoch() {
         return ring == null ? 0 : ring.epoch();
     }
 
-    /** Whoever knows. */
+    /** Supplies the current topology. */
     @FunctionalInterface
     public interface Source {
 
-        /** Completes on any loop. From any thread. */
-        CompletableFuture<RedisTopology> look();
+        /** Fetches the topology. Thread-safe; the future completes on any event loop. */
+        CompletableFuture<RedisTopology> fetch();
     }
 
-    /** A node's id as clients expect it: a UUID has 32 digits, and those of Redis have 40. */
+    /** Formats a node id as Redis does, by padding the UUID's 32 hexadecimal digits to 40. */
     public static String id(NodeId node) {
         return node.toString().replace("-", "") + "00000000";
     }

@@ -1,6 +1,6 @@
 package io.murmur.redis.command;
 
-/** Kinds of commands, as Redis' documentation and its access lists tell them apart. */
+/** The command groups of Redis' documentation, each with its ACL category. */
 public enum CommandFamily {
     STRING("string", "@string"),
     BITMAP("bitmap", "@bitmap"),
@@ -25,12 +25,12 @@ public enum CommandFamily {
         this.category = category;
     }
 
-    /** Its name in COMMAND DOCS. */
+    /** Returns the group name shown by COMMAND DOCS. */
     public String group() {
         return group;
     }
 
-    /** Its category in access lists; empty for none. */
+    /** Returns the ACL category, or an empty string if the group has none. */
     public String category() {
         return category;
     }

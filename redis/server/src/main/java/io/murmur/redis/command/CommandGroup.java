@@ -3,7 +3,7 @@ package io.murmur.redis.command;
 import io.murmur.redis.session.Command;
 import java.util.List;
 
-/** Commands that belong together. */
+/** Implements a set of related Redis commands. */
 public interface CommandGroup {
 
     CommandFamily family();

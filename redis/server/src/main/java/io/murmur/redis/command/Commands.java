@@ -1,6 +1,6 @@
 package io.murmur.redis.command;
 
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.Command;
 import java.nio.charset.StandardCharsets;
@@ -13,17 +13,19 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** All commands there are, by name. Immutable; from any thread. */
+/** The registry of all supported Redis commands. Immutable and thread-safe. */
 public final class Commands {
 
     private final Map<String, Command> byName = new TreeMap<>();
     private final Map<String, CommandFamily> families = new TreeMap<>();
 
-    /** Those without a bar in their names, where the hash of the name says or behind; more than half of it is empty. */
+    /** Hash table of top-level commands, with linear probing and a load factor below 0.5. */
     private final @Nullable Command[] table;
 
     /**
-     * @throws IllegalArgumentException when two have one name
+     * Registers the commands of all groups.
+     *
+     * @throws IllegalArgumentException if two commands have the same name
      */
     public Commands(List<? extends CommandGroup> groups) {
         for (CommandGroup group : groups) {
@@ -31,23 +33,23 @@ public final class Commands {
         }
         this.table = new @Nullable Command[Integer.highestOneBit(byName.size() + 1) * 4];
         for (Command command : all()) {
-            int place = hash(command.name().getBytes(StandardCharsets.US_ASCII)) & (table.length - 1);
-            while (table[place] != null) {
-                place = (place + 1) & (table.length - 1);
+            int index = hash(command.name().getBytes(StandardCharsets.US_ASCII)) & (table.length - 1);
+            while (table[index] != null) {
+                index = (index + 1) & (table.length - 1);
             }
-            table[place] = command;
+            table[index] = command;
         }
     }
 
     private void add(Command command, CommandFamily family) {
         if (byName.put(command.name(), command) != null) {
-            throw new IllegalArgumentException("two commands are called " + command.name());
+            throw new IllegalArgumentException("duplicate command name: " + command.name());
         }
         families.put(command.name(), family);
-        command.subcommands().forEach(part -> add(part, family));
+        command.subcommands().forEach(subcommand -> add(subcommand, family));
     }
 
-    /** Equal for names that differ in their case alone. */
+    /** Computes a case-insensitive hash of a command name. */
     private static int hash(byte[] name) {
         int hash = 0;
         for (byte letter : name) {
@@ -56,93 +58,94 @@ public final class Commands {
         return hash ^ (hash >>> 15);
     }
 
-    /** The command of this name in small letters, subcommands behind a bar. */
+    /** Returns the command with a lowercase name such as {@code get} or {@code config|get}, or null if unknown. */
     public @Nullable Command named(String name) {
         return byName.get(name);
     }
 
-    /** Returns the family of one of these commands. */
+    /** Returns the family of a registered command. */
     public CommandFamily family(Command command) {
         return Objects.requireNonNull(families.get(command.name()), command.name());
     }
 
-    /** All but subcommands, by name. */
+    /** Returns the top-level commands, sorted by name. */
     public Collection<Command> all() {
         return byName.values().stream()
                 .filter(command -> command.name().indexOf('|') < 0)
                 .toList();
     }
 
-    /** All, subcommands included, by name. */
+    /** Returns all commands and subcommands, sorted by name. */
     public Collection<Command> allWithSubcommands() {
         return Collections.unmodifiableCollection(byName.values());
     }
 
-    private @Nullable Command called(CommandRequest request) {
-        int place = hash(request.word(0)) & (table.length - 1);
+    private @Nullable Command findTopLevel(CommandRequest request) {
+        int index = hash(request.argument(0)) & (table.length - 1);
         while (true) {
-            Command command = table[place];
+            Command command = table[index];
             if (command == null || request.is(0, command.name())) {
                 return command;
             }
-            place = (place + 1) & (table.length - 1);
+            index = (index + 1) & (table.length - 1);
         }
     }
 
     /**
-     * The command that a request is, or its subcommand.
+     * Resolves a request to its command or subcommand, and checks the arity.
      *
-     * @throws CommandRefusal when there is none, or its number of words is wrong
+     * @throws CommandException if the command is unknown or the number of arguments is wrong
      */
     public Command of(CommandRequest request) {
         Command command = named(request);
-        check(command, request);
+        checkArity(command, request);
         return command;
     }
 
     /**
-     * Checks a request's number of words.
+     * Checks that a request matches the command's arity.
      *
-     * @throws CommandRefusal when it is wrong
+     * @throws CommandException if the number of arguments is wrong
      */
-    public static void check(Command command, CommandRequest request) {
-        if (!command.takes(request.size())) {
-            throw new CommandRefusal("ERR wrong number of arguments for '" + command.name() + "' command");
+    public static void checkArity(Command command, CommandRequest request) {
+        if (!command.acceptsArgumentCount(request.size())) {
+            throw new CommandException("ERR wrong number of arguments for '" + command.name() + "' command");
         }
     }
 
     /**
-     * As {@link #of}, whatever the number of words.
+     * Resolves a request like {@link #of}, but does not check the arity.
      *
-     * @throws CommandRefusal when there is none
+     * @throws CommandException if the command is unknown
      */
     public Command named(CommandRequest request) {
-        Command command = called(request);
+        Command command = findTopLevel(request);
         if (command == null) {
-            throw new CommandRefusal(unknown(request));
+            throw new CommandException(unknownCommandError(request));
         }
         if (!command.subcommands().isEmpty() && request.size() > 1) {
-            Command held = byName.get(command.name() + "|" + request.text(1).toLowerCase(Locale.ROOT));
-            if (held == null) {
-                throw new CommandRefusal("ERR unknown subcommand '" + request.clipped(1) + "'. Try "
+            Command subcommand =
+                    byName.get(command.name() + "|" + request.text(1).toLowerCase(Locale.ROOT));
+            if (subcommand == null) {
+                throw new CommandException("ERR unknown subcommand '" + request.truncated(1) + "'. Try "
                         + command.name().toUpperCase(Locale.ROOT) + " HELP.");
             }
-            return held;
+            return subcommand;
         }
         return command;
     }
 
-    private static String unknown(CommandRequest request) {
-        String why = NotOffered.why(request.name());
-        if (why != null) {
-            return "ERR unknown command '" + request.name() + "': " + why;
+    private static String unknownCommandError(CommandRequest request) {
+        String reason = UnsupportedCommands.reason(request.name());
+        if (reason != null) {
+            return "ERR unknown command '" + request.name() + "': " + reason;
         }
         StringBuilder error = new StringBuilder("ERR unknown command '")
-                .append(request.clipped(0))
+                .append(request.truncated(0))
                 .append("', with args beginning with: ");
-        int end = error.length() + CommandRequest.MAX_REPEATED;
-        for (int place = 1; place < request.size() && error.length() < end; place++) {
-            String shown = request.clipped(place);
+        int end = error.length() + CommandRequest.MAX_ECHOED_BYTES;
+        for (int index = 1; index < request.size() && error.length() < end; index++) {
+            String shown = request.truncated(index);
             error.append('\'')
                     .append(shown, 0, Math.min(shown.length(), Math.max(0, end - error.length())))
                     .append("' ");

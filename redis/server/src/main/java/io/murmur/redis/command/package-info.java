@@ -1,8 +1,8 @@
 /**
  * The command table. {@link io.murmur.redis.command.Commands} looks up the commands that the
  * {@link io.murmur.redis.command.CommandGroup}s in the subpackages define,
- * {@link io.murmur.redis.command.CommandRights} checks who may run them, and
- * {@link io.murmur.redis.command.NotOffered} explains why some Redis commands are missing.
+ * {@link io.murmur.redis.command.CommandPermissions} checks who may run them, and
+ * {@link io.murmur.redis.command.UnsupportedCommands} explains why some Redis commands are missing.
  */
 @NullMarked
 package io.murmur.redis.command;

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Keyspace of each call: the cluster's, or the one that a transaction or a script has staged. */
+/** Routes each command to the staged keyspace of its transaction or script, or otherwise to the cluster. */
 public final class CallKeyspace implements Keyspace {
 
     private final Keyspace cluster;
@@ -20,86 +20,87 @@ public final class CallKeyspace implements Keyspace {
         this.databases = databases;
     }
 
-    private Keyspace of(CommandCall call) {
+    private Keyspace keyspaceFor(CommandCall call) {
         return call.stage() instanceof StagedKeyspace staged ? staged : cluster;
     }
 
     /** Creates the command's database if necessary, and runs an operation. GET and SET avoid allocating the lambda. */
     private void run(CommandCall call, Consumer<Keyspace> operation) {
-        if (!call.isStaged() && databases.isUnused(call)) {
+        if (!call.isStaged() && databases.needsCreation(call)) {
             databases.create(call, () -> operation.accept(cluster));
         } else {
-            operation.accept(of(call));
+            operation.accept(keyspaceFor(call));
         }
     }
 
     @Override
-    public void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> then) {
-        if (databases.isUnused(call)) {
-            run(call, keyspace -> keyspace.get(call, key, then));
+    public void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> callback) {
+        if (databases.needsCreation(call)) {
+            run(call, keyspace -> keyspace.get(call, key, callback));
         } else {
-            of(call).get(call, key, then);
+            keyspaceFor(call).get(call, key, callback);
         }
     }
 
     @Override
-    public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> then) {
-        run(call, keyspace -> keyspace.getAll(call, keys, then));
+    public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback) {
+        run(call, keyspace -> keyspace.getAll(call, keys, callback));
     }
 
     @Override
-    public void count(CommandCall call, List<byte[]> keys, LongConsumer then) {
-        run(call, keyspace -> keyspace.count(call, keys, then));
+    public void count(CommandCall call, List<byte[]> keys, LongConsumer callback) {
+        run(call, keyspace -> keyspace.count(call, keys, callback));
     }
 
     @Override
-    public void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable then) {
-        if (databases.isUnused(call)) {
-            run(call, keyspace -> keyspace.put(call, key, value, timeToLiveMillis, then));
+    public void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable callback) {
+        if (databases.needsCreation(call)) {
+            run(call, keyspace -> keyspace.put(call, key, value, timeToLiveMillis, callback));
         } else {
-            of(call).put(call, key, value, timeToLiveMillis, then);
+            keyspaceFor(call).put(call, key, value, timeToLiveMillis, callback);
         }
     }
 
     @Override
-    public void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable then) {
-        run(call, keyspace -> keyspace.putAll(call, pairs, timeToLiveMillis, then));
+    public void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable callback) {
+        run(call, keyspace -> keyspace.putAll(call, pairs, timeToLiveMillis, callback));
     }
 
     @Override
-    public void delete(CommandCall call, byte[] key, Runnable then) {
-        run(call, keyspace -> keyspace.delete(call, key, then));
+    public void delete(CommandCall call, byte[] key, Runnable callback) {
+        run(call, keyspace -> keyspace.delete(call, key, callback));
     }
 
     @Override
-    public void clear(CommandCall call, Runnable then) {
-        run(call, keyspace -> keyspace.clear(call, then));
+    public void clear(CommandCall call, Runnable callback) {
+        run(call, keyspace -> keyspace.clear(call, callback));
     }
 
     @Override
-    public <R> void change(CommandCall call, byte[] key, ChangeFunction<R> change, Consumer<R> then) {
-        run(call, keyspace -> keyspace.change(call, key, change, then));
+    public <R> void change(CommandCall call, byte[] key, ChangeFunction<R> change, Consumer<R> callback) {
+        run(call, keyspace -> keyspace.change(call, key, change, callback));
     }
 
     @Override
-    public <R> void changeAll(CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> then) {
-        run(call, keyspace -> keyspace.changeAll(call, keys, change, then));
+    public <R> void changeAll(
+            CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> callback) {
+        run(call, keyspace -> keyspace.changeAll(call, keys, change, callback));
     }
 
     @Override
-    public <R> void together(CommandCall call, List<byte[]> keys, Work<R> work, Consumer<R> then) {
-        run(call, keyspace -> keyspace.together(call, keys, work, then));
+    public <R> void transact(CommandCall call, List<byte[]> keys, TransactionBody<R> work, Consumer<R> callback) {
+        run(call, keyspace -> keyspace.transact(call, keys, work, callback));
     }
 
     @Override
     public void list(
-            CommandCall call, int firstSlot, int lastSlot, @Nullable Key after, int most, Consumer<Listed> then) {
-        run(call, keyspace -> keyspace.list(call, firstSlot, lastSlot, after, most, then));
+            CommandCall call, int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<Page> callback) {
+        run(call, keyspace -> keyspace.list(call, firstSlot, lastSlot, after, limit, callback));
     }
 
     @Override
-    public int lastListedWith(int slot) {
-        return cluster.lastListedWith(slot);
+    public int lastSlotOfPartition(int slot) {
+        return cluster.lastSlotOfPartition(slot);
     }
 
     @Override

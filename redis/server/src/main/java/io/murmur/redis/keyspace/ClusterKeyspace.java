@@ -2,7 +2,7 @@ package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.GroupFunction;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
@@ -16,9 +16,9 @@ import io.murmur.protocol.Failure;
 import io.murmur.redis.backend.DataBackend;
 import io.murmur.redis.backend.NodeFacts;
 import io.murmur.redis.pubsub.KeyChange;
-import io.murmur.redis.pubsub.KeyNotices;
+import io.murmur.redis.pubsub.KeyspaceNotifier;
 import io.murmur.redis.resp.ClusterErrors;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
 import java.util.ArrayDeque;
@@ -33,39 +33,44 @@ import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Implements the keyspace with requests to the cluster, and reports the changes to subscribers and waiting commands. */
+/**
+ * Implements the keyspace with requests to the cluster, and reports the changes to subscribers and waiting commands.
+ */
 public final class ClusterKeyspace implements Keyspace {
 
     private static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
 
-    /** A page of keys, or a clear, may be a matter of thousands of cells, and many of them are asked for side by side. */
-    private static final long MIN_PAGE_NANOS = 5_000_000_000L;
+    /**
+     * Minimum timeout for listing keys or clearing a cache. These requests can touch thousands of cells, and many run
+     * concurrently.
+     */
+    private static final long MIN_BULK_TIMEOUT_NANOS = 5_000_000_000L;
 
     private final DataBackend data;
     private final Clock clock;
-    private final long readNanos;
-    private final long writeNanos;
+    private final long readTimeoutNanos;
+    private final long writeTimeoutNanos;
     private final int maxKeyBytes;
-    private final KeyNotices notices;
-    private final Waiters waiters = new Waiters();
+    private final KeyspaceNotifier notifier;
+    private final BlockedCommands waiters = new BlockedCommands();
 
-    public ClusterKeyspace(DataBackend data, NodeFacts node, KeyNotices notices) {
+    public ClusterKeyspace(DataBackend data, NodeFacts node, KeyspaceNotifier notifier) {
         this.data = data;
         this.clock = node.clock();
-        this.readNanos = node.profile().readTimeout().toNanos();
-        this.writeNanos = node.profile().writeTimeout().toNanos();
+        this.readTimeoutNanos = node.profile().readTimeout().toNanos();
+        this.writeTimeoutNanos = node.profile().writeTimeout().toNanos();
         this.maxKeyBytes = node.profile().limits().maxKeyBytes();
-        this.notices = notices;
+        this.notifier = notifier;
     }
 
-    /** Those who wait for keys to be written. */
-    public Waiters waiters() {
+    /** Returns the registry of blocked commands, such as {@code BLPOP}. */
+    public BlockedCommands waiters() {
         return waiters;
     }
 
-    /** Tells what becomes of keys. */
-    KeyNotices notices() {
-        return notices;
+    /** Returns the publisher of keyspace notifications. */
+    KeyspaceNotifier notifier() {
+        return notifier;
     }
 
     @Override
@@ -80,8 +85,8 @@ public final class ClusterKeyspace implements Keyspace {
 
     private Key key(CommandCall call, byte[] bytes) {
         if (bytes.length > maxKeyBytes) {
-            throw new CommandRefusal("ERR bad request: a key of " + bytes.length + " bytes; at most " + maxKeyBytes
-                    + " are allowed (limits.max-key-bytes)");
+            throw new CommandException("ERR bad request: key too large: " + bytes.length + " bytes; at most "
+                    + maxKeyBytes + " are allowed (limits.max-key-bytes)");
         }
         return call.session().key(call.cache().name(), bytes);
     }
@@ -91,55 +96,59 @@ public final class ClusterKeyspace implements Keyspace {
      *
      * @param cacheOf the name of the cache that a key is in
      */
-    public void expect(ClientSession session, List<byte[]> keys, Function<byte[], String> cacheOf) {
+    public void prefetch(ClientSession session, List<byte[]> keys, Function<byte[], String> cacheOf) {
         List<Key> expected = new ArrayList<>(keys.size());
         keys.forEach(bytes -> expected.add(new Key(cacheOf.apply(bytes), bytes)));
-        session.expect(expected);
+        session.setPrefetchedKeys(expected);
         data.prefetch(expected);
     }
 
     private long readDeadline(CommandCall call) {
-        return call.nanos() + readNanos;
+        return call.nanos() + readTimeoutNanos;
     }
 
     private long writeDeadline(CommandCall call) {
-        return call.nanosOfWrite() + writeNanos;
+        return call.nanosForWrite() + writeTimeoutNanos;
     }
 
-    private static void refuse(CommandCall call, Failure failure) {
-        call.answer(ClusterErrors.reply(failure, call.hasChanged()));
+    private static void fail(CommandCall call, Failure failure) {
+        call.reply(ClusterErrors.reply(failure, call.hasChanged()));
     }
 
-    /** Of what failed, that of which it is unknown whether it was done: it is not to hide behind what certainly was not. */
-    private static Failure worse(@Nullable Failure one, Failure other) {
-        return one == null || (!ClusterErrors.isUnknown(one) && ClusterErrors.isUnknown(other)) ? other : one;
+    /**
+     * Chooses which of two failures to report. An unknown outcome takes precedence over a failure that had no effect.
+     */
+    private static Failure moreSevere(@Nullable Failure current, Failure other) {
+        return current == null || (!ClusterErrors.isOutcomeUnknown(current) && ClusterErrors.isOutcomeUnknown(other))
+                ? other
+                : current;
     }
 
-    private void dispatch(CommandCall call, ClientRequest request, Consumer<ClientReply> then) {
-        data.call(request, call.nanos(), call.session().loop(), reply -> call.goOn(() -> then.accept(reply)));
+    private void dispatch(CommandCall call, ClientRequest request, Consumer<ClientReply> callback) {
+        data.call(request, call.nanos(), call.session().loop(), reply -> call.runStep(() -> callback.accept(reply)));
     }
 
     @Override
-    public void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> then) {
+    public void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> callback) {
         ClientRequest.Get get = new ClientRequest.Get(
                 0, 0, readDeadline(call), key(call, key), call.levels().read());
         dispatch(call, get, reply -> {
             switch (((ClientReply.One) reply).result()) {
                 case ClientReply.Value value -> {
                     if (value.cell() == null) {
-                        notices.missed(call, key);
+                        notifier.missed(call, key);
                     }
-                    call.session().tracking().found(get.key(), value.seen(), value.cell());
-                    then.accept(value.cell());
+                    call.session().tracking().readVersion(get.key(), value.seen(), value.cell());
+                    callback.accept(value.cell());
                 }
-                case ClientReply.Failed failed -> refuse(call, failed.failure());
+                case ClientReply.Failed failed -> fail(call, failed.failure());
                 default -> throw new IllegalStateException("answered to a read: " + reply);
             }
         });
     }
 
     @Override
-    public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> then) {
+    public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback) {
         List<Cell.@Nullable Live> found = new ArrayList<Cell.@Nullable Live>(Collections.nCopies(keys.size(), null));
         long[] bytes = {0};
         readAll(
@@ -149,46 +158,47 @@ public final class ClusterKeyspace implements Keyspace {
                     found.set(index, cell);
                     bytes[0] += cell == null ? 0 : cell.value().length;
                     if (bytes[0] > MAX_VALUE_BYTES) {
-                        throw new CommandRefusal("ERR the values are more than " + MAX_VALUE_BYTES
-                                + " bytes together; ask for fewer keys at a time");
+                        throw new CommandException("ERR the requested values exceed " + MAX_VALUE_BYTES
+                                + " bytes in total; request fewer keys at a time");
                     }
                 },
-                () -> then.accept(found));
+                () -> callback.accept(found));
     }
 
     @Override
-    public void count(CommandCall call, List<byte[]> keys, LongConsumer then) {
+    public void count(CommandCall call, List<byte[]> keys, LongConsumer callback) {
         long[] count = {0};
-        readAll(call, keys, (cell, index) -> count[0] += cell == null ? 0 : 1, () -> then.accept(count[0]));
+        readAll(call, keys, (cell, index) -> count[0] += cell == null ? 0 : 1, () -> callback.accept(count[0]));
     }
 
     /** Passes each value and the index of its key to {@code each}, in any order. */
-    private void readAll(CommandCall call, List<byte[]> keys, ObjIntConsumer<Cell.@Nullable Live> each, Runnable then) {
+    private void readAll(
+            CommandCall call, List<byte[]> keys, ObjIntConsumer<Cell.@Nullable Live> each, Runnable callback) {
         List<Key> all = keys.stream().map(bytes -> key(call, bytes)).toList();
-        batches(
+        sendInBatches(
                 call,
                 all,
                 batch -> new ClientRequest.GetAll(
                         0, 0, readDeadline(call), batch, call.levels().read()),
                 (result, index) -> {
                     ClientReply.Value value = (ClientReply.Value) result;
-                    call.session().tracking().found(all.get(index), value.seen(), value.cell());
+                    call.session().tracking().readVersion(all.get(index), value.seen(), value.cell());
                     each.accept(value.cell(), index);
                 },
-                then);
+                callback);
     }
 
     @Override
-    public void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable then) {
-        if (KeyEvent.needFormer(call.cache().events())) {
-            // Whether there was one only an atomic change can tell.
+    public void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable callback) {
+        if (KeyEvent.needPreviousValue(call.cache().events())) {
+            // The enabled notifications depend on the previous value, which only an atomic operation can provide.
             long expiresAtMillis = StagedKeyspace.expiresAtMillis(call, timeToLiveMillis, wallMillis());
             call.session().tracking().wrote(key(call, key), timeToLiveMillis, clock);
             change(
                     call,
                     key,
                     (current, now) -> new ChangeFunction.Step.Put<>(value, expiresAtMillis, value),
-                    done -> then.run());
+                    done -> callback.run());
             return;
         }
         Key to = key(call, key);
@@ -204,52 +214,52 @@ public final class ClusterKeyspace implements Keyspace {
                 call,
                 put,
                 reply -> written(call, to, reply, () -> {
-                    notices.changed(call, key, KeyChange.overwritten(timeToLiveMillis));
+                    notifier.changed(call, key, KeyChange.overwritten(timeToLiveMillis));
                     call.session().tracking().wrote(to, timeToLiveMillis, clock);
-                    then.run();
+                    callback.run();
                 }));
     }
 
     @Override
-    public void delete(CommandCall call, byte[] key, Runnable then) {
+    public void delete(CommandCall call, byte[] key, Runnable callback) {
         Key of = key(call, key);
         ClientRequest.Delete delete = new ClientRequest.Delete(
                 0, 0, writeDeadline(call), of, call.levels().write());
-        dispatch(call, delete, reply -> written(call, of, reply, then));
+        dispatch(call, delete, reply -> written(call, of, reply, callback));
     }
 
     @Override
-    public void clear(CommandCall call, Runnable then) {
+    public void clear(CommandCall call, Runnable callback) {
         String cache = call.cache().name();
-        long deadline = call.nanosOfWrite() + Math.max(writeNanos, MIN_PAGE_NANOS);
+        long deadline = call.nanosForWrite() + Math.max(writeTimeoutNanos, MIN_BULK_TIMEOUT_NANOS);
         dispatch(call, new ClientRequest.Clear(0, 0, deadline, cache, null), reply -> {
             int partitionEnd = data.ring().slotsPerPartition() - 1;
-            // One partition's mark stands for all: it is what WAIT asks for.
-            written(call, ClearMark.key(cache, 0, partitionEnd), reply, then);
+            // WAIT checks the clear mark of the first partition as a proxy for all partitions.
+            written(call, ClearMark.key(cache, 0, partitionEnd), reply, callback);
         });
     }
 
-    private static void written(CommandCall call, Key key, ClientReply reply, Runnable then) {
+    private static void written(CommandCall call, Key key, ClientReply reply, Runnable callback) {
         switch (((ClientReply.One) reply).result()) {
             case ClientReply.Written written -> {
-                note(call, key, written);
-                then.run();
+                recordWrite(call, key, written);
+                callback.run();
             }
-            case ClientReply.Failed failed -> refuse(call, failed.failure());
+            case ClientReply.Failed failed -> fail(call, failed.failure());
             default -> throw new IllegalStateException("answered to a write: " + reply);
         }
     }
 
-    /** Stand-ins hold it for owners that are away, and are none. */
-    private static void note(CommandCall call, Key key, ClientReply.Written written) {
-        call.changed();
-        call.session().wrote(key, written.version(), written.acknowledged() - written.standIns());
+    /** Records a write in the session, for {@code WAIT}. Fallback nodes do not count as replicas. */
+    private static void recordWrite(CommandCall call, Key key, ClientReply.Written written) {
+        call.markChanged();
+        call.session().recordWrite(key, written.version(), written.acknowledged() - written.hintedAcks());
     }
 
     @Override
-    public void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable then) {
-        if (KeyEvent.needFormer(call.cache().events()) && !pairs.isEmpty()) {
-            Runnable others = () -> putAll(call, pairs.subList(2, pairs.size()), timeToLiveMillis, then);
+    public void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable callback) {
+        if (KeyEvent.needPreviousValue(call.cache().events()) && !pairs.isEmpty()) {
+            Runnable others = () -> putAll(call, pairs.subList(2, pairs.size()), timeToLiveMillis, callback);
             put(call, pairs.get(0), pairs.get(1), timeToLiveMillis, others);
             return;
         }
@@ -257,7 +267,7 @@ public final class ClusterKeyspace implements Keyspace {
         for (int i = 0; i < pairs.size(); i += 2) {
             entries.add(new ClientRequest.Entry(key(call, pairs.get(i)), pairs.get(i + 1)));
         }
-        batches(
+        sendInBatches(
                 call,
                 entries,
                 batch -> new ClientRequest.PutAll(
@@ -270,11 +280,11 @@ public final class ClusterKeyspace implements Keyspace {
                 (result, index) -> {
                     if (result instanceof ClientReply.Written written) {
                         Key key = entries.get(index).key();
-                        note(call, key, written);
-                        notices.changed(call, key.bytes(), KeyChange.overwritten(timeToLiveMillis));
+                        recordWrite(call, key, written);
+                        notifier.changed(call, key.bytes(), KeyChange.overwritten(timeToLiveMillis));
                     }
                 },
-                then);
+                callback);
     }
 
     /**
@@ -282,12 +292,12 @@ public final class ClusterKeyspace implements Keyspace {
      *
      * @param each receives each successful result, with the index of its item
      */
-    private <T> void batches(
+    private <T> void sendInBatches(
             CommandCall call,
             List<T> items,
             Function<List<T>, ClientRequest> request,
             ObjIntConsumer<Result> each,
-            Runnable then) {
+            Runnable callback) {
         Deque<Integer> pending = new ArrayDeque<>(items.size());
         for (int index = 0; index < items.size(); index++) {
             pending.add(index);
@@ -298,7 +308,7 @@ public final class ClusterKeyspace implements Keyspace {
                 ClientRequest.MAX_BATCH,
                 indexes -> request.apply(indexes.stream().map(items::get).toList()),
                 each,
-                then);
+                callback);
     }
 
     private void batch(
@@ -307,7 +317,7 @@ public final class ClusterKeyspace implements Keyspace {
             int maxSize,
             Function<List<Integer>, ClientRequest> request,
             ObjIntConsumer<Result> each,
-            Runnable then) {
+            Runnable callback) {
         List<Integer> indexes = new ArrayList<>();
         while (indexes.size() < maxSize && !pending.isEmpty()) {
             indexes.add(pending.remove());
@@ -315,59 +325,61 @@ public final class ClusterKeyspace implements Keyspace {
         dispatch(call, request.apply(indexes), reply -> {
             List<Result> results = ((ClientReply.Many) reply).results();
             Failure failure = null;
-            int answered = 0;
+            int succeeded = 0;
             for (int i = 0; i < results.size(); i++) {
                 if (!(results.get(i) instanceof ClientReply.Failed failed)) {
-                    answered++;
+                    succeeded++;
                     each.accept(results.get(i), indexes.get(i));
                 } else if (failed.equals(ClientReply.Failed.REPLY_FULL)) {
                     pending.addFirst(indexes.get(i));
                 } else {
-                    failure = worse(failure, failed.failure());
+                    failure = moreSevere(failure, failed.failure());
                 }
             }
             if (failure == null && pending.isEmpty()) {
-                then.run();
+                callback.run();
             } else if (failure == null) {
                 // All requested values are read, so request only about as many as fit into a reply.
-                int size = answered < results.size() ? answered : Math.min(2 * answered, ClientRequest.MAX_BATCH);
-                // A new task, because replies from memory arrive at once and would overflow the stack.
-                call.session().loop().execute(() -> call.goOn(() -> batch(call, pending, size, request, each, then)));
+                int size = succeeded < results.size() ? succeeded : Math.min(2 * succeeded, ClientRequest.MAX_BATCH);
+                // A new task, because replies from memory arrive synchronously and would overflow the stack.
+                call.session()
+                        .loop()
+                        .execute(() -> call.runStep(() -> batch(call, pending, size, request, each, callback)));
             } else {
-                refuse(call, failure);
+                fail(call, failure);
             }
         });
     }
 
     @Override
-    public <R> void change(CommandCall call, byte[] key, ChangeFunction<R> change, Consumer<R> then) {
+    public <R> void change(CommandCall call, byte[] key, ChangeFunction<R> change, Consumer<R> callback) {
         change(
                 call,
                 key(call, key),
                 change,
-                outcome -> tell(call, outcome, done -> {
-                    notices.changed(call, key, done.change());
-                    then.accept(done.answer());
+                outcome -> handleOutcome(call, outcome, done -> {
+                    notifier.changed(call, key, done.change());
+                    callback.accept(done.result());
                 }));
     }
 
     private <R> void change(
-            CommandCall call, Key key, ChangeFunction<R> change, Consumer<CasOutcome<Applied<R>>> then) {
-        data.<Applied<R>>change(
+            CommandCall call, Key key, ChangeFunction<R> change, Consumer<CasOutcome<AppliedChange<R>>> callback) {
+        data.<AppliedChange<R>>change(
                 key,
                 call.nanos(),
                 writeDeadline(call),
-                Applied.of(change),
+                AppliedChange.of(change),
                 call.session().loop(),
-                outcome -> call.goOn(() -> {
-                    if (outcome instanceof CasOutcome.Done<Applied<R>> done) {
-                        rethrow(done.answer().thrown());
-                        if (done.answer().change() != null) {
-                            call.changed();
-                            note(call, key, done);
+                outcome -> call.runStep(() -> {
+                    if (outcome instanceof CasOutcome.Done<AppliedChange<R>> done) {
+                        rethrow(done.result().thrown());
+                        if (done.result().change() != null) {
+                            call.markChanged();
+                            recordWrite(call, key, done);
                         }
                     }
-                    then.accept(outcome);
+                    callback.accept(outcome);
                 }));
     }
 
@@ -378,31 +390,34 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     @Override
-    public <R> void together(CommandCall call, List<byte[]> keys, Work<R> work, Consumer<R> then) {
+    public <R> void transact(CommandCall call, List<byte[]> keys, TransactionBody<R> work, Consumer<R> callback) {
         List<Key> all = keys.stream().map(bytes -> key(call, bytes)).toList();
         checkSlot(new TreeSet<>(all));
-        new StagedCall<>(this, call, all, work, then).begin();
+        new StagedCall<>(this, call, all, work, callback).start();
     }
 
-    /** @throws CommandRefusal when the keys are of several slots */
+    /** Throws a {@code CROSSSLOT} error unless all keys are in the same slot. */
     static void checkSlot(TreeSet<Key> keys) {
         if (!keys.isEmpty() && keys.first().slot() != keys.last().slot()) {
-            throw new CommandRefusal(CROSS_SLOT);
+            throw new CommandException(CROSS_SLOT);
         }
     }
 
-    /** Changes one key or several of one slot, and tells what came of it, or answers why it failed. */
-    <R> void decide(
+    /**
+     * Atomically changes one or more keys of a slot. Passes the outcome to the callback, or fails the command with an
+     * error reply.
+     */
+    <R> void commit(
             CommandCall call,
             List<Key> all,
-            GroupFunction<StagedCall.Outcome<R>> change,
-            Consumer<StagedCall.Outcome<R>> told) {
+            TransactionFunction<StagedCall.Outcome<R>> change,
+            Consumer<StagedCall.Outcome<R>> callback) {
         if (all.size() == 1) {
             change(
                     call,
                     all.get(0),
-                    StagedCall.alone(change),
-                    outcome -> tell(call, outcome, done -> told.accept(done.answer())));
+                    StagedCall.forSingleKey(change),
+                    outcome -> handleOutcome(call, outcome, done -> callback.accept(done.result())));
             return;
         }
         data.changeAll(
@@ -411,59 +426,60 @@ public final class ClusterKeyspace implements Keyspace {
                 writeDeadline(call),
                 change,
                 call.session().loop(),
-                outcome -> call.goOn(() -> {
+                outcome -> call.runStep(() -> {
                     if (outcome instanceof CasOutcome.Done<StagedCall.Outcome<R>> done
-                            && done.answer().thrown() == null) {
-                        call.changed();
-                        all.forEach(key -> note(call, key, done));
+                            && done.result().thrown() == null) {
+                        call.markChanged();
+                        all.forEach(key -> recordWrite(call, key, done));
                     }
-                    tell(call, outcome, told);
+                    handleOutcome(call, outcome, callback);
                 }));
     }
 
-    private static <R> void tell(CommandCall call, CasOutcome<R> outcome, Consumer<R> then) {
+    private static <R> void handleOutcome(CommandCall call, CasOutcome<R> outcome, Consumer<R> callback) {
         switch (outcome) {
-            case CasOutcome.Done<R> done -> then.accept(done.answer());
-            case CasOutcome.Failed<R> failed -> refuse(call, failed.failure());
+            case CasOutcome.Done<R> done -> callback.accept(done.result());
+            case CasOutcome.Failed<R> failed -> fail(call, failed.failure());
         }
     }
 
     @Override
-    public int lastListedWith(int slot) {
+    public int lastSlotOfPartition(int slot) {
         Ring now = data.ring();
         return now.firstSlot(now.partitionOf(slot)) + now.slotsPerPartition() - 1;
     }
 
     @Override
     public void list(
-            CommandCall call, int firstSlot, int lastSlot, @Nullable Key after, int most, Consumer<Listed> then) {
+            CommandCall call, int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<Page> callback) {
         DataBackend.KeyQuery query = new DataBackend.KeyQuery(
                 call.cache().name(),
                 firstSlot,
                 lastSlot,
                 after,
-                most,
+                limit,
                 call.levels().read(),
-                call.nanos() + Math.max(readNanos, MIN_PAGE_NANOS));
+                call.nanos() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS));
         data.listKeys(
                 query,
                 call.session().loop(),
-                page -> call.goOn(() -> then.accept(new Listed(page.keys(), page.last()))),
-                failure -> call.goOn(() -> refuse(call, failure)));
+                page -> call.runStep(() -> callback.accept(new Page(page.keys(), page.last()))),
+                failure -> call.runStep(() -> fail(call, failure)));
     }
 
-    private void note(CommandCall call, Key key, CasOutcome.Done<?> done) {
+    private void recordWrite(CommandCall call, Key key, CasOutcome.Done<?> done) {
         waiters.written(key);
         if (done.version() != null) {
-            call.session().wrote(key, done.version(), done.holders());
+            call.session().recordWrite(key, done.version(), done.holders());
         }
     }
 
     @Override
-    public <R> void changeAll(CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> then) {
+    public <R> void changeAll(
+            CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> callback) {
         List<Key> all = new ArrayList<>(keys.size());
         keys.forEach(bytes -> all.add(key(call, bytes)));
-        changeFrom(call, all, 0, change, new ArrayList<>(), then);
+        changeFrom(call, all, 0, change, new ArrayList<>(), callback);
     }
 
     private <R> void changeFrom(
@@ -471,19 +487,19 @@ public final class ClusterKeyspace implements Keyspace {
             List<Key> keys,
             int from,
             ChangeFunction<R> change,
-            List<R> answers,
-            Consumer<List<R>> then) {
+            List<R> results,
+            Consumer<List<R>> callback) {
         if (from >= keys.size()) {
-            then.accept(answers);
+            callback.accept(results);
             return;
         }
         int to = Math.min(keys.size(), from + ClientRequest.MAX_BATCH);
         List<Key> part = keys.subList(from, to);
-        List<CasOutcome<Applied<R>>> outcomes = new ArrayList<>(Collections.nCopies(part.size(), null));
+        List<CasOutcome<AppliedChange<R>>> outcomes = new ArrayList<>(Collections.nCopies(part.size(), null));
         int[] missing = {part.size()};
-        for (int place = 0; place < part.size(); place++) {
-            int at = place;
-            change(call, part.get(place), change, outcome -> {
+        for (int index = 0; index < part.size(); index++) {
+            int at = index;
+            change(call, part.get(index), change, outcome -> {
                 outcomes.set(at, outcome);
                 if (--missing[0] > 0) {
                     return;
@@ -491,19 +507,20 @@ public final class ClusterKeyspace implements Keyspace {
                 Failure failure = null;
                 for (int each = 0; each < part.size(); each++) {
                     switch (outcomes.get(each)) {
-                        case CasOutcome.Done<Applied<R>> done -> {
+                        case CasOutcome.Done<AppliedChange<R>> done -> {
                             byte[] key = part.get(each).bytes();
-                            notices.changed(call, key, done.answer().change());
-                            answers.add(done.answer().answer());
+                            notifier.changed(call, key, done.result().change());
+                            results.add(done.result().result());
                         }
-                        case CasOutcome.Failed<Applied<R>> failed -> failure = worse(failure, failed.failure());
+                        case CasOutcome.Failed<AppliedChange<R>> failed ->
+                            failure = moreSevere(failure, failed.failure());
                     }
                 }
                 if (failure != null) {
-                    refuse(call, failure);
+                    fail(call, failure);
                     return;
                 }
-                changeFrom(call, keys, to, change, answers, then);
+                changeFrom(call, keys, to, change, results, callback);
             });
         }
     }

@@ -3,10 +3,10 @@ package io.murmur.redis.keyspace;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Database;
 import io.murmur.model.ring.Caches;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.security.Right;
+import io.murmur.security.Permission;
 import io.murmur.security.User;
 import java.util.List;
 import java.util.Map;
@@ -46,15 +46,15 @@ public final class Databases {
     /**
      * Returns another database of the cache that a connection has selected.
      *
-     * @throws CommandRefusal if there is no database of this index
+     * @throws CommandException if there is no database of this index
      */
     public CacheSettings get(CacheSettings selected, long index) {
         if (index < 0 || index >= Database.COUNT) {
-            throw new CommandRefusal("ERR DB index is out of range");
+            throw new CommandException("ERR DB index is out of range");
         }
         String name = Database.of(selected.name()).sibling((int) index).cache();
         if (!CacheSettings.isValidName(name)) {
-            throw new CommandRefusal(
+            throw new CommandException(
                     "ERR the name '" + name + "' is too long for a database; use a cache with a shorter name");
         }
         CacheSettings cache = caches.getOrUnusedDatabase(name);
@@ -64,7 +64,7 @@ public final class Databases {
     /**
      * Returns the cache to which {@code MOVE} or {@code COPY} writes a key.
      *
-     * @throws CommandRefusal if the command may not write to the database of this index
+     * @throws CommandException if the command may not write to the database of this index
      */
     public CacheSettings destination(CommandCall call, long index, byte[] key) {
         if (isCurrent(call, index)) {
@@ -76,23 +76,23 @@ public final class Databases {
     /**
      * Returns whether a command runs in the database of this index.
      *
-     * @throws CommandRefusal if it does not and is part of a script
+     * @throws CommandException if it does not and is part of a script
      */
     public static boolean isCurrent(CommandCall call, long index) {
         boolean isCurrent = Database.of(call.cache().name()).index() == index;
         if (!isCurrent && call.isStaged()) {
-            throw new CommandRefusal("ERR a script can access only the database in which it was started");
+            throw new CommandException("ERR a script can access only the database in which it was started");
         }
         return isCurrent;
     }
 
     /** Returns whether a {@code MOVE} or {@code COPY} names a database other than {@code cache}. */
-    public static boolean leaves(CacheSettings cache, CommandRequest request) {
+    public static boolean targetsOtherDatabase(CacheSettings cache, CommandRequest request) {
         if (request.name().equals("copy")) {
             String current = Integer.toString(Database.of(cache.name()).index());
             return IntStream.range(3, request.size() - 1)
-                    .anyMatch(place ->
-                            request.is(place, "DB") && !request.text(place + 1).equals(current));
+                    .anyMatch(index ->
+                            request.is(index, "DB") && !request.text(index + 1).equals(current));
         }
         return request.name().equals("move");
     }
@@ -100,7 +100,7 @@ public final class Databases {
     /**
      * Returns the databases that {@code FLUSHALL} clears.
      *
-     * @throws CommandRefusal if the user may not write to one of them
+     * @throws CommandException if the user may not write to one of them
      */
     public List<CacheSettings> allWritable(CommandCall call) {
         return caches.databases(call.cache().name()).stream()
@@ -110,28 +110,30 @@ public final class Databases {
 
     private static CacheSettings writable(CommandCall call, CacheSettings cache) {
         User user = call.session().user();
-        if (user != null && !user.may(Right.WRITE, cache.name())) {
-            throw new CommandRefusal(
-                    "NOPERM User " + user.name() + " has no right to write cache '" + cache.name() + "'");
+        if (user != null && !user.hasPermission(Permission.WRITE, cache.name())) {
+            throw new CommandException(
+                    "NOPERM User " + user.name() + " has no permission to write to cache '" + cache.name() + "'");
         }
         return cache;
     }
 
     /** Returns whether the database of a command has yet to be created. */
-    boolean isUnused(CommandCall call) {
+    boolean needsCreation(CommandCall call) {
         return caches.unusedDatabase(call.cache().name()) != null;
     }
 
-    /** Creates the database of a command and runs {@code callback} on the connection's loop, or answers with an error. */
+    /**
+     * Creates the database of a command and runs {@code callback} on the connection's loop, or answers with an error.
+     */
     void create(CommandCall call, Runnable callback) {
         String name = call.cache().name();
         CompletableFuture<Optional<String>> creation = creations.computeIfAbsent(name, creator);
         creation.thenAcceptAsync(
-                failure -> call.goOn(() -> {
+                failure -> call.runStep(() -> {
                     creations.remove(name, creation);
                     // The creation also fails if another node was first.
-                    if (failure.isPresent() && isUnused(call)) {
-                        throw new CommandRefusal("CLUSTERDOWN cache '" + name
+                    if (failure.isPresent() && needsCreation(call)) {
+                        throw new CommandException("CLUSTERDOWN cache '" + name
                                 + "' could not be created for this database: " + failure.get());
                     }
                     callback.run();

@@ -15,136 +15,149 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a session's cache, as commands work on them.
+ * The operations on keys from which Redis commands are built.
  *
- * <p>Every method is called on the loop of the call's connection, does not block, and tells the result there: at once or later. When the
- * cluster cannot do it, the call is answered with the error, and nobody is told a result; so a command only says what follows when it is
- * done. Reads and plain writes are at the call's {@linkplain CommandCall#levels levels}; {@link #change} is linearizable whatever they are.
+ * <p>All methods are called on the connection's event loop and do not block. The callback runs on the same loop,
+ * possibly synchronously. If an operation fails, the command receives an error reply and the callback is not invoked,
+ * so handlers only implement the success path. Reads and plain writes use the command's
+ * {@linkplain CommandCall#levels consistency levels}; {@link #change} is always linearizable.
  *
- * <p>Of several keys each is on its own: there is no snapshot over them, and when some fail the others may have been changed.
+ * <p>Except in {@link #transact}, multi-key operations are neither isolated nor atomic: if some keys fail, others may
+ * have been changed.
  */
 public interface Keyspace {
 
-    /** Reads; null when there is no value. */
-    void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> then);
+    /** Reads a key. The callback receives null if the key does not exist. */
+    void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> callback);
 
-    /** The values of one command together, in bytes; more are refused. */
+    /** Maximum total size, in bytes, of the values that one command may read. */
     long MAX_VALUE_BYTES = 64 << 20;
 
-    /** Reads many, told in their order; null where there is no value. More than {@link #MAX_VALUE_BYTES} of values are refused. */
-    void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> then);
-
-    /** Counts those that hold a value, one that is named twice twice. */
-    void count(CommandCall call, List<byte[]> keys, LongConsumer then);
-
     /**
-     * Puts, whatever was there.
-     *
-     * @param timeToLiveMillis as of {@link ClientRequest.Put}: milliseconds, {@link ClientRequest#TTL_OF_CACHE} or {@link
-     *     ClientRequest#TTL_NONE}
+     * Reads several keys. The results match the order of the keys, with null for a missing key. Fails if the values
+     * exceed {@link #MAX_VALUE_BYTES} in total.
      */
-    void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable then);
+    void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback);
+
+    /** Counts the keys that exist. A repeated key is counted each time. */
+    void count(CommandCall call, List<byte[]> keys, LongConsumer callback);
 
     /**
-     * Puts many, whatever was there.
+     * Writes a value unconditionally.
      *
-     * @param pairs keys and values in turn
+     * @param timeToLiveMillis as in {@link ClientRequest.Put}: milliseconds, {@link ClientRequest#TTL_CACHE_DEFAULT} or
+     *     {@link ClientRequest#TTL_NONE}
      */
-    void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable then);
-
-    /** Deletes, whatever was there. */
-    void delete(CommandCall call, byte[] key, Runnable then);
-
-    /** Clears the call's cache: nothing that was written before is there any more. As fast for many keys as for few. */
-    void clear(CommandCall call, Runnable then);
-
-    /** Changes a key atomically: linearizable among all changes of this key. */
-    <R> void change(CommandCall call, byte[] key, ChangeFunction<R> change, Consumer<R> then);
-
-    /** Changes several keys, each on its own, told in their order. */
-    <R> void changeAll(CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> then);
+    void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable callback);
 
     /**
-     * What is done with several keys together.
+     * Writes several values unconditionally.
      *
-     * @param <R> what it answers
+     * @param pairs alternating keys and values
+     */
+    void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable callback);
+
+    /** Deletes a key unconditionally. */
+    void delete(CommandCall call, byte[] key, Runnable callback);
+
+    /** Removes all keys from the command's cache. The cost does not depend on the number of keys. */
+    void clear(CommandCall call, Runnable callback);
+
+    /** Applies a function to a key as a linearizable read-modify-write operation. */
+    <R> void change(CommandCall call, byte[] key, ChangeFunction<R> change, Consumer<R> callback);
+
+    /** Applies a function to each key in a separate atomic operation. The results match the order of the keys. */
+    <R> void changeAll(CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> callback);
+
+    /**
+     * The body of a transaction on keys of one slot.
+     *
+     * @param <R> the result type
      */
     @FunctionalInterface
-    interface Work<R> {
+    interface TransactionBody<R> {
 
         /**
-         * May be called more than once, and on any thread; only the last time counts.
+         * Runs the transaction body. It may run on any thread and may be retried; only the last attempt is committed.
          *
-         * @param staged the keys, on which everything is done at once
+         * @param staged an in-memory view of the keys, whose operations complete synchronously
          */
-        R on(StagedKeyspace staged);
+        R run(StagedKeyspace staged);
 
         /**
-         * Returns whether it is worth beginning with a key, which costs as much as changing it. What is needed after all is added, and the work begins anew.
+         * Returns whether to include a key in the first attempt, which costs as much as writing it. If the body
+         * accesses an omitted key, the transaction restarts with that key.
          *
-         * @param place of the key among those that it is about
+         * @param index the index in the list of declared keys
          */
-        default boolean isLikelyToNeed(int place) {
+        default boolean isLikelyToNeed(int index) {
             return true;
         }
     }
 
     /**
-     * Works on several keys of one slot: all that is done takes effect together or not at all, and nobody sees a part of it. A key that the work needs and that is
-     * not among them is taken as well, if it is of the same slot.
+     * Runs an atomic, isolated transaction on keys of one slot. The body may also access undeclared keys of that slot.
      */
-    <R> void together(CommandCall call, List<byte[]> keys, Work<R> work, Consumer<R> then);
+    <R> void transact(CommandCall call, List<byte[]> keys, TransactionBody<R> work, Consumer<R> callback);
 
     /**
-     * Returns a handler that runs {@code command} atomically if all its keys are in one slot and database, and as usual otherwise.
+     * Returns a handler that runs {@code command} atomically if all its keys are in one slot and database, and as usual
+     * otherwise.
      */
     default Command.Handler atomically(Command command) {
         return call -> {
             List<byte[]> keys = command.keys().of(call.request());
             if (call.isStaged()
-                    || Databases.leaves(call.cache(), call.request())
+                    || Databases.targetsOtherDatabase(call.cache(), call.request())
                     || keys.stream().map(Slots::of).distinct().count() > 1) {
                 command.handler().run(call);
                 return;
             }
             ResolvedCommand resolved =
                     new ResolvedCommand(command, call.request(), call.levels(), call.cache(), new int[0]);
-            together(call, keys, staged -> resolved.answerOn(staged, call.session()), call::answer);
+            transact(call, keys, staged -> resolved.runUnrecorded(staged, call.session()), call::reply);
         };
     }
 
     /**
-     * Lists keys that hold a value, in key order, as a read sees them.
+     * Lists one page of existing keys, in key order, with the consistency of a read.
      *
-     * @param firstSlot where to begin
-     * @param lastSlot where to end; of one {@linkplain #lastListedWith part}
-     * @param after a key of the first slot to go on behind; null to begin with its first
-     * @param most about so many keys, at least one; those that hold no value any more may count
+     * @param firstSlot the first slot to scan
+     * @param lastSlot the last slot to scan, in the same {@linkplain #lastSlotOfPartition partition}
+     * @param after the key in the first slot to resume after, or null to start at the beginning
+     * @param limit the approximate page size, at least 1; deleted and expired keys may count towards it
      */
-    void list(CommandCall call, int firstSlot, int lastSlot, @Nullable Key after, int most, Consumer<Listed> then);
+    void list(CommandCall call, int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<Page> callback);
 
     /**
-     * Some keys.
+     * A page of keys.
      *
-     * @param keys those that hold a value; there may be none although there are more
-     * @param last so far has been looked, to go on behind; null when there is nothing behind
+     * @param keys the existing keys; may be empty even though more pages follow
+     * @param last the key to resume after, or null if this is the last page
      */
-    record Listed(List<Key> keys, @Nullable Key last) {}
+    record Page(List<Key> keys, @Nullable Key last) {}
 
-    /** The last of the slots that can be listed together with this one, all of which are owned by the same nodes. */
-    int lastListedWith(int slot);
+    /**
+     * Returns the last slot of the partition that contains {@code slot}. One listing request cannot span partitions.
+     */
+    int lastSlotOfPartition(int slot);
 
-    /** Returns whether a key has been found twice with the same value and the same expiry, or without any. */
-    static boolean isSame(Cell.@Nullable Live one, Cell.@Nullable Live other) {
-        if (one == null || other == null) {
-            return one == null && other == null;
+    /** Returns whether two cells have the same value and expiry time, or are both null. */
+    static boolean isSame(Cell.@Nullable Live first, Cell.@Nullable Live second) {
+        if (first == null || second == null) {
+            return first == null && second == null;
         }
-        return one.expiresAtMillis() == other.expiresAtMillis() && Arrays.equals(one.value(), other.value());
+        return first.expiresAtMillis() == second.expiresAtMillis() && Arrays.equals(first.value(), second.value());
     }
 
-    /** Now, in milliseconds since the Unix epoch: what {@link Cell.Live#expiresAtMillis} is compared with. */
+    /**
+     * Returns the current time in milliseconds since the Unix epoch, for comparison with
+     * {@link Cell.Live#expiresAtMillis}.
+     */
     long wallMillis();
 
-    /** Returns how many milliseconds {@link #wallMillis} is ahead of the Unix times in commands and replies; usually 0. */
+    /**
+     * Returns how many milliseconds {@link #wallMillis} is ahead of the Unix times in commands and replies; usually 0.
+     */
     long leadMillis();
 }

@@ -1,14 +1,14 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.GroupFunction;
-import io.murmur.cluster.atomic.GroupFunction.Changed;
 import io.murmur.cluster.atomic.KeySnapshot;
+import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.TransactionFunction.Changed;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.LongWork;
+import io.murmur.redis.session.CommandWorkerPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -16,68 +16,80 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work on keys of one slot, until it has taken effect. It is done in the shard that decides about them: anew when somebody else was quicker, and with one more
- * key when it lacks one. What would hold up the shard is done beside it, on what the keys held, and counts if they hold the same still.
+ * Runs and commits a transaction or script on keys of one slot.
  *
- * @param <R> what the work answers
+ * <p>The body runs on the coordinating shard. It is retried after a conflict, or when it accesses a key that was not
+ * loaded. A slow body runs on a worker thread against a snapshot instead, and commits only if the keys have not changed
+ * since.
+ *
+ * @param <R> the result type
  */
 final class StagedCall<R> {
 
-    /** So often is long work done anew because the keys were written meanwhile. */
-    private static final int MOST_TIMES = 20;
+    /** Maximum number of attempts on a worker thread. Each concurrent write to the keys forces another attempt. */
+    private static final int MAX_WORKER_ATTEMPTS = 20;
 
     /**
-     * Result of the one time that counts.
+     * The result of an attempt.
      *
-     * @param afterwards to be run then
-     * @param thrown why nothing was changed; null when it was done
+     * @param afterCommit the tasks to run after the commit
+     * @param thrown the exception that aborted the attempt, or null on success
      */
     record Outcome<R>(
-            @Nullable R answer,
-            List<Runnable> afterwards,
+            @Nullable R result,
+            List<Runnable> afterCommit,
             @Nullable RuntimeException thrown) {}
 
-    /** It takes too long for a shard, which found this in the keys. */
-    private static final class Postponed extends RuntimeException {
+    /** Signals that the body is too slow for the shard's event loop. Carries the snapshot for the worker thread. */
+    private static final class Offloaded extends RuntimeException {
         private static final long serialVersionUID = 1L;
-        final transient List<Cell> found;
+        final transient List<Cell> cells;
         final long wallMillis;
 
-        Postponed(List<Cell> found, long wallMillis) {
+        Offloaded(List<Cell> cells, long wallMillis) {
             super(null, null, false, false);
-            this.found = found;
+            this.cells = cells;
             this.wallMillis = wallMillis;
         }
     }
 
     private final ClusterKeyspace keyspace;
     private final CommandCall call;
-    private final List<Key> about;
+    private final List<Key> declaredKeys;
     private final TreeSet<Key> keys = new TreeSet<>();
-    private final Keyspace.Work<R> work;
-    private final Consumer<R> then;
-    private int times;
+    private final Keyspace.TransactionBody<R> work;
+    private final Consumer<R> callback;
+    private int workerAttempts;
 
-    /** @param about the keys that the work is about */
-    StagedCall(ClusterKeyspace keyspace, CommandCall call, List<Key> about, Keyspace.Work<R> work, Consumer<R> then) {
+    /**
+     * Creates a transaction.
+     *
+     * @param declaredKeys the declared keys
+     */
+    StagedCall(
+            ClusterKeyspace keyspace,
+            CommandCall call,
+            List<Key> declaredKeys,
+            Keyspace.TransactionBody<R> work,
+            Consumer<R> callback) {
         this.keyspace = keyspace;
         this.call = call;
-        this.about = about;
+        this.declaredKeys = declaredKeys;
         this.work = work;
-        this.then = then;
-        for (int place = 0; place < about.size(); place++) {
-            if (work.isLikelyToNeed(place)) {
-                keys.add(about.get(place));
+        this.callback = callback;
+        for (int index = 0; index < declaredKeys.size(); index++) {
+            if (work.isLikelyToNeed(index)) {
+                keys.add(declaredKeys.get(index));
             }
         }
     }
 
-    /** Returns a change of several keys as one of the only key that there is. */
-    static <R> ChangeFunction.OfCell<R> alone(GroupFunction<R> change) {
+    /** Adapts a multi-key function to a single-key operation. */
+    static <R> ChangeFunction.OfCell<R> forSingleKey(TransactionFunction<R> change) {
         return (current, now) -> {
-            GroupFunction.Changed<R> changed = change.apply(List.of(current), now);
+            TransactionFunction.Changed<R> changed = change.apply(List.of(current), now);
             Cell next = changed.next().get(0);
-            @SuppressWarnings("ReferenceEquality") // What stays as it is is returned as it came.
+            @SuppressWarnings("ReferenceEquality") // Unchanged cells keep their identity.
             boolean isSame = next == current;
             if (isSame) {
                 return new ChangeFunction.Step.Keep<>(changed.answer());
@@ -88,85 +100,87 @@ final class StagedCall<R> {
         };
     }
 
-    void begin() {
+    void start() {
         List<Key> all = List.copyOf(keys);
-        decide(all, (found, now) -> attempt(all, found, now, false));
+        commit(all, (cells, now) -> attempt(all, cells, now, false));
     }
 
-    private void decide(List<Key> all, GroupFunction<Outcome<R>> change) {
+    private void commit(List<Key> all, TransactionFunction<Outcome<R>> change) {
         if (all.isEmpty()) {
-            told(change.apply(List.of(), keyspace.wallMillis()).answer());
+            onOutcome(change.apply(List.of(), keyspace.wallMillis()).answer());
         } else {
-            keyspace.decide(call, all, change, this::told);
+            keyspace.commit(call, all, change, this::onOutcome);
         }
     }
 
-    private Changed<Outcome<R>> attempt(List<Key> all, List<Cell> found, long wallMillis, boolean isBeside) {
+    private Changed<Outcome<R>> attempt(List<Key> all, List<Cell> cells, long wallMillis, boolean isOnWorker) {
         StagedKeyspace staged =
-                new StagedKeyspace(all, found, wallMillis, keyspace.leadMillis(), isBeside, keyspace.notices());
+                new StagedKeyspace(all, cells, wallMillis, keyspace.leadMillis(), isOnWorker, keyspace.notifier());
         try {
-            R answer = work.on(staged);
+            R result = work.run(staged);
             List<Cell> states = staged.states();
-            staged.afterwards(() -> {
-                for (int place = 0; place < states.size(); place++) {
-                    call.session().tracking().expires(all.get(place), Cell.visible(states.get(place), wallMillis));
+            staged.afterCommit(() -> {
+                for (int index = 0; index < states.size(); index++) {
+                    call.session().tracking().expires(all.get(index), Cell.visible(states.get(index), wallMillis));
                 }
             });
-            return new Changed<>(states, new Outcome<>(answer, staged.afterwards(), null));
-        } catch (StagedKeyspace.TooLong e) {
-            return nothing(found, new Postponed(found, wallMillis));
+            return new Changed<>(states, new Outcome<>(result, staged.afterCommit(), null));
+        } catch (StagedKeyspace.WorkerNeeded e) {
+            return abort(cells, new Offloaded(cells, wallMillis));
         } catch (RuntimeException e) {
-            return nothing(found, e);
+            return abort(cells, e);
         }
     }
 
-    private Changed<Outcome<R>> nothing(List<Cell> found, RuntimeException why) {
-        return new Changed<>(found, new Outcome<>(null, List.of(), why));
+    private Changed<Outcome<R>> abort(List<Cell> cells, RuntimeException cause) {
+        return new Changed<>(cells, new Outcome<>(null, List.of(), cause));
     }
 
-    private void told(Outcome<R> outcome) {
+    private void onOutcome(Outcome<R> outcome) {
         switch (outcome.thrown()) {
             case null -> {
-                outcome.afterwards().forEach(Runnable::run);
-                then.accept(outcome.answer());
+                outcome.afterCommit().forEach(Runnable::run);
+                callback.accept(outcome.result());
             }
             case StagedKeyspace.KeyMissing missing -> {
-                // Whoever needs one that was not expected may need the others as well.
-                keys.addAll(about);
+                // The prediction of the keys was wrong, so load all declared keys to avoid further restarts.
+                keys.addAll(declaredKeys);
                 keys.addAll(missing.keys());
                 ClusterKeyspace.checkSlot(keys);
-                begin();
+                start();
             }
-            case StagedKeyspace.Unprepared unprepared -> unprepared.prepare(call, this::begin);
-            case Postponed postponed -> doBeside(postponed);
+            case StagedKeyspace.PreparationNeeded unprepared -> unprepared.prepare(call, this::start);
+            case Offloaded offloaded -> runOnWorker(offloaded);
             default -> throw outcome.thrown();
         }
     }
 
-    private void doBeside(Postponed postponed) {
-        if (++times > MOST_TIMES) {
-            throw new CommandRefusal("TRYAGAIN its keys are written all the time, and it takes long; nothing was done");
+    private void runOnWorker(Offloaded offloaded) {
+        if (++workerAttempts > MAX_WORKER_ATTEMPTS) {
+            throw new CommandException(
+                    "TRYAGAIN slow command kept conflicting with concurrent writes; it had no effect");
         }
         List<Key> all = List.copyOf(keys);
-        LongWork.of(call, () -> attempt(all, postponed.found, postponed.wallMillis, true), done -> {
+        CommandWorkerPool.submit(call, () -> attempt(all, offloaded.cells, offloaded.wallMillis, true), done -> {
             if (done.answer().thrown() == null) {
-                decide(all, (found, now) -> ifStill(postponed, done, found, now));
+                commit(all, (cells, now) -> commitIfUnchanged(offloaded, done, cells, now));
             } else {
-                told(done.answer());
+                onOutcome(done.answer());
             }
         });
     }
 
-    private Changed<Outcome<R>> ifStill(Postponed postponed, Changed<Outcome<R>> done, List<Cell> found, long now) {
-        List<Cell> before = postponed.found;
+    private Changed<Outcome<R>> commitIfUnchanged(
+            Offloaded offloaded, Changed<Outcome<R>> done, List<Cell> cells, long now) {
+        List<Cell> before = offloaded.cells;
         List<Cell> next = new ArrayList<>();
-        for (int place = 0; place < found.size(); place++) {
-            if (!KeySnapshot.of(before.get(place), postponed.wallMillis).matches(found.get(place))) {
-                return nothing(found, new Postponed(found, now));
+        for (int index = 0; index < cells.size(); index++) {
+            if (!KeySnapshot.of(before.get(index), offloaded.wallMillis).matches(cells.get(index))) {
+                return abort(cells, new Offloaded(cells, now));
             }
-            @SuppressWarnings("ReferenceEquality") // What stays as it is is returned as it came.
-            boolean stays = done.next().get(place) == before.get(place);
-            next.add(stays ? found.get(place) : done.next().get(place));
+            @SuppressWarnings("ReferenceEquality") // Unchanged cells keep their identity.
+            boolean isUnchanged = done.next().get(index) == before.get(index);
+            next.add(isUnchanged ? cells.get(index) : done.next().get(index));
         }
         return new Changed<>(next, done.answer());
     }

@@ -6,8 +6,8 @@ import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.pubsub.KeyChange;
-import io.murmur.redis.pubsub.KeyNotices;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.pubsub.KeyspaceNotifier;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandRecorder;
@@ -25,14 +25,15 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some keys of one slot as a transaction or a script works on them: everything is done at once, and has no effect until the whole has. For one thread.
+ * An in-memory view of the keys of a transaction or script. Operations complete synchronously, and writes are buffered
+ * until the commit. Not thread-safe.
  */
 public final class StagedKeyspace implements Keyspace, StagingArea {
 
-    private static final String NOT_HERE =
-            "ERR commands that go through all keys are not done in a transaction or a script";
+    private static final String WHOLE_KEYSPACE_ERROR =
+            "ERR commands on the whole keyspace are not allowed in a transaction or a script";
 
-    /** Keys are needed that were not taken: all begins anew with them. */
+    /** Thrown on access to keys that were not loaded. The transaction restarts with those keys. */
     static final class KeyMissing extends RuntimeException {
         private static final long serialVersionUID = 1L;
         private final transient List<Key> keys;
@@ -47,12 +48,15 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         }
     }
 
-    /** Something is to be done first that is not about the keys: all begins anew after it. */
-    static final class Unprepared extends RuntimeException {
+    /**
+     * Thrown when a command first needs an asynchronous step, such as loading function libraries. The transaction
+     * restarts after that step.
+     */
+    static final class PreparationNeeded extends RuntimeException {
         private static final long serialVersionUID = 1L;
         private final transient BiConsumer<CommandCall, Runnable> preparation;
 
-        private Unprepared(BiConsumer<CommandCall, Runnable> preparation) {
+        private PreparationNeeded(BiConsumer<CommandCall, Runnable> preparation) {
             super(null, null, false, false);
             this.preparation = preparation;
         }
@@ -63,113 +67,115 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         }
     }
 
-    /** Work takes longer than a shard can wait: it is done anew beside it. */
-    static final class TooLong extends RuntimeException {
+    /** Thrown when a transaction is too slow for a shard's event loop. It restarts on a worker thread. */
+    static final class WorkerNeeded extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        private TooLong() {
+        private WorkerNeeded() {
             super(null, null, false, false);
         }
     }
 
-    /** All other calls of a shard wait meanwhile. */
-    private static final long MOST_NANOS_IN_SHARD = 10_000_000L;
+    /** Time limit for a script on a shard's event loop, where it delays all other requests. */
+    private static final long SHARD_TIMEOUT_NANOS = 10_000_000L;
 
-    /** As long as Redis lets a script run before it lets others end it. */
-    private static final long MOST_NANOS = 5_000_000_000L;
+    /** Time limit for a script on a worker thread. Equals the time after which Redis accepts {@code SCRIPT KILL}. */
+    private static final long WORKER_TIMEOUT_NANOS = 5_000_000_000L;
 
-    private final KeyNotices notices;
+    private final KeyspaceNotifier notifier;
     private final Map<Key, Cell> states = new TreeMap<>();
     private final Set<Key> used = new HashSet<>();
-    private final List<Runnable> afterwards = new ArrayList<>();
+    private final List<Runnable> afterCommit = new ArrayList<>();
     private final long wallMillis;
     private final long leadMillis;
-    private final boolean isBeside;
+    private final boolean isOnWorker;
     private @Nullable CommandRecorder commands;
 
     /**
-     * @param current what the keys hold, in their order
-     * @param isBeside whether no shard waits for the work
-     * @param notices tells what has become of the keys, once it has
+     * Creates a view of the given keys.
+     *
+     * @param current the current cell of each key, in the same order
+     * @param isOnWorker whether the transaction runs on a worker thread rather than on a shard
+     * @param notifier publishes keyspace notifications after the commit
      */
     StagedKeyspace(
             List<Key> keys,
             List<Cell> current,
             long wallMillis,
             long leadMillis,
-            boolean isBeside,
-            KeyNotices notices) {
-        this.notices = notices;
+            boolean isOnWorker,
+            KeyspaceNotifier notifier) {
+        this.notifier = notifier;
         this.wallMillis = wallMillis;
         this.leadMillis = leadMillis;
-        this.isBeside = isBeside;
-        for (int place = 0; place < keys.size(); place++) {
-            states.put(keys.get(place), current.get(place));
+        this.isOnWorker = isOnWorker;
+        for (int index = 0; index < keys.size(); index++) {
+            states.put(keys.get(index), current.get(index));
         }
     }
 
-    /** Returns what the keys are to hold, in their order; the same objects as before where nothing has changed. */
+    /** Returns the cells to commit, in key order. Unchanged keys have their original cell instances. */
     List<Cell> states() {
         return new ArrayList<>(states.values());
     }
 
-    /** Returns for how long a script may run, in nanoseconds. */
-    public long mostNanos() {
-        return isBeside ? MOST_NANOS : MOST_NANOS_IN_SHARD;
+    /** Returns the time limit for a script, in nanoseconds. */
+    public long timeoutNanos() {
+        return isOnWorker ? WORKER_TIMEOUT_NANOS : SHARD_TIMEOUT_NANOS;
     }
 
-    /** Returns what to throw when a script has run for longer. */
-    public RuntimeException tooLong() {
-        return isBeside
-                ? new CommandRefusal("ERR the script ran for longer than " + MOST_NANOS / 1_000_000
-                        + " ms, which is the most; let it do less at a time")
-                : new TooLong();
+    /** Returns the exception to throw when a script exceeds the time limit. */
+    public RuntimeException timeoutException() {
+        return isOnWorker
+                ? new CommandException("ERR the script exceeded the time limit of " + WORKER_TIMEOUT_NANOS / 1_000_000
+                        + " ms; split it into smaller steps")
+                : new WorkerNeeded();
     }
 
     @Override
-    public void expectLongWork() {
-        if (!isBeside) {
-            throw new TooLong();
+    public void requireWorkerThread() {
+        if (!isOnWorker) {
+            throw new WorkerNeeded();
         }
     }
 
     /**
-     * Returns what a command throws that needs something first, which has to be asked for: all begins anew after it.
+     * Returns an exception that aborts this attempt and restarts the transaction after an asynchronous step.
      *
-     * @param preparation is given the call of the whole, and what to run when it is done
+     * @param preparation receives the enclosing command and a callback to run on completion
      */
-    public static RuntimeException beginAgainAfter(BiConsumer<CommandCall, Runnable> preparation) {
-        return new Unprepared(preparation);
+    public static RuntimeException restartAfter(BiConsumer<CommandCall, Runnable> preparation) {
+        return new PreparationNeeded(preparation);
     }
 
     @Override
-    public void afterwards(Runnable task) {
-        afterwards.add(task);
+    public void afterCommit(Runnable task) {
+        afterCommit.add(task);
     }
 
     @Override
-    public CommandRecorder commandsOf(ClientSession session) {
-        CommandRecorder known = commands;
-        if (known == null) {
-            known = session.newRecorder();
-            commands = known;
-            afterwards(known::publish);
+    public CommandRecorder recorderFor(ClientSession session) {
+        CommandRecorder recorder = commands;
+        if (recorder == null) {
+            recorder = session.newRecorder();
+            commands = recorder;
+            afterCommit(recorder::publish);
         }
-        return known;
+        return recorder;
     }
 
-    /** Returns what is to be done once all of it has taken effect. */
-    List<Runnable> afterwards() {
-        return afterwards;
+    /** Returns the tasks to run after the commit. */
+    List<Runnable> afterCommit() {
+        return afterCommit;
     }
 
     /** Returns the current {@linkplain Cell#valueOrTombstone value or tombstone} of a key. */
-    public Cell found(Key key) {
-        expect(List.of(key));
+    public Cell currentCell(Key key) {
+        requireLoaded(List.of(key));
         return Cell.valueOrTombstone(states.get(key), wallMillis);
     }
 
-    private void expect(List<Key> keys) {
+    private void requireLoaded(List<Key> keys) {
         List<Key> missing =
                 keys.stream().filter(key -> !states.containsKey(key)).toList();
         if (!missing.isEmpty()) {
@@ -178,135 +184,141 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         used.addAll(keys);
     }
 
-    /** Returns whether anything has been done with a key, be it only read. */
+    /** Returns whether the transaction has read or written a key. */
     public boolean hasUsed(Key key) {
         return used.contains(key);
     }
 
     private Key key(CommandCall call, byte[] bytes) {
         Key key = new Key(call.cache().name(), bytes);
-        expect(List.of(key));
+        requireLoaded(List.of(key));
         return key;
     }
 
-    private Cell.@Nullable Live held(CommandCall call, byte[] bytes) {
+    private Cell.@Nullable Live liveCell(CommandCall call, byte[] bytes) {
         return Cell.visible(states.get(key(call, bytes)), wallMillis);
     }
 
-    private void hold(CommandCall call, byte[] bytes, byte[] value, long expiresAtMillis) {
+    private void stageWrite(CommandCall call, byte[] bytes, byte[] value, long expiresAtMillis) {
         states.put(key(call, bytes), new Cell.Live(Version.ZERO, expiresAtMillis, value));
     }
 
     private void remove(CommandCall call, byte[] bytes) {
-        if (held(call, bytes) != null) {
+        if (liveCell(call, bytes) != null) {
             states.put(key(call, bytes), new Cell.Tombstone(Version.ZERO));
         }
     }
 
-    private void notice(CommandCall call, byte[] key, KeyChange made) {
+    private void notifyAfterCommit(CommandCall call, byte[] key, KeyChange keyChange) {
         if (!call.cache().events().isEmpty()) {
-            afterwards(() -> notices.changed(call, key, made));
+            afterCommit(() -> notifier.changed(call, key, keyChange));
         }
     }
 
-    private <R> R changed(CommandCall call, byte[] bytes, ChangeFunction<R> change) {
-        Cell.Live before = held(call, bytes);
+    private <R> R applyChange(CommandCall call, byte[] bytes, ChangeFunction<R> change) {
+        Cell.Live before = liveCell(call, bytes);
         ChangeFunction.Step<R> step = change.apply(before, wallMillis);
-        KeyChange made = KeyChange.of(before, step);
-        if (made != null) {
-            notice(call, bytes, made);
+        KeyChange keyChange = KeyChange.of(before, step);
+        if (keyChange != null) {
+            notifyAfterCommit(call, bytes, keyChange);
         }
         switch (step) {
             case ChangeFunction.Step.Keep<R> ignored -> {}
-            case ChangeFunction.Step.Put<R> put -> hold(call, bytes, put.value(), put.expiresAtMillis());
+            case ChangeFunction.Step.Put<R> put -> stageWrite(call, bytes, put.value(), put.expiresAtMillis());
             case ChangeFunction.Step.Remove<R> ignored -> remove(call, bytes);
         }
         return step.answer();
     }
 
     @Override
-    public void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> then) {
-        then.accept(held(call, key));
+    public void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> callback) {
+        callback.accept(liveCell(call, key));
     }
 
     @Override
-    public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> then) {
-        expect(keys.stream().map(key -> new Key(call.cache().name(), key)).toList());
-        List<Cell.@Nullable Live> found = new ArrayList<>();
-        keys.forEach(key -> found.add(held(call, key)));
-        then.accept(found);
+    public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback) {
+        requireLoaded(
+                keys.stream().map(key -> new Key(call.cache().name(), key)).toList());
+        List<Cell.@Nullable Live> currentCell = new ArrayList<>();
+        keys.forEach(key -> currentCell.add(liveCell(call, key)));
+        callback.accept(currentCell);
     }
 
     @Override
-    public void count(CommandCall call, List<byte[]> keys, LongConsumer then) {
-        then.accept(keys.stream().filter(key -> held(call, key) != null).count());
+    public void count(CommandCall call, List<byte[]> keys, LongConsumer callback) {
+        callback.accept(keys.stream().filter(key -> liveCell(call, key) != null).count());
     }
 
     @Override
-    public void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable then) {
-        notice(call, key, KeyChange.written(held(call, key), value, timeToLiveMillis > 0, List.of()));
-        hold(call, key, CommandRefusal.string(value), expiresAtMillis(call, timeToLiveMillis, wallMillis));
-        then.run();
+    public void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable callback) {
+        notifyAfterCommit(call, key, KeyChange.written(liveCell(call, key), value, timeToLiveMillis > 0, List.of()));
+        stageWrite(
+                call,
+                key,
+                CommandException.checkStringValue(value),
+                expiresAtMillis(call, timeToLiveMillis, wallMillis));
+        callback.run();
     }
 
     /**
-     * Returns when a value expires that is written now.
+     * Returns the expiry time of a value that is written now.
      *
-     * @param timeToLiveMillis as of a {@link ClientRequest.Put}
+     * @param timeToLiveMillis the TTL, as in {@link ClientRequest.Put}
      */
     static long expiresAtMillis(CommandCall call, long timeToLiveMillis, long wallMillis) {
-        Duration ofCache = call.cache().timeToLive();
-        long millis = timeToLiveMillis == ClientRequest.TTL_OF_CACHE && ofCache != null
-                ? ofCache.toMillis()
+        Duration defaultTtl = call.cache().timeToLive();
+        long millis = timeToLiveMillis == ClientRequest.TTL_CACHE_DEFAULT && defaultTtl != null
+                ? defaultTtl.toMillis()
                 : timeToLiveMillis;
         return millis <= 0 ? Cell.NEVER : wallMillis + millis;
     }
 
     @Override
-    public void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable then) {
+    public void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable callback) {
         for (int i = 0; i < pairs.size(); i += 2) {
             put(call, pairs.get(i), pairs.get(i + 1), timeToLiveMillis, () -> {});
         }
-        then.run();
+        callback.run();
     }
 
     @Override
-    public void delete(CommandCall call, byte[] key, Runnable then) {
-        notice(call, key, KeyChange.removed(held(call, key)));
+    public void delete(CommandCall call, byte[] key, Runnable callback) {
+        notifyAfterCommit(call, key, KeyChange.removed(liveCell(call, key)));
         remove(call, key);
-        then.run();
+        callback.run();
     }
 
     @Override
-    public <R> void change(CommandCall call, byte[] key, ChangeFunction<R> change, Consumer<R> then) {
-        then.accept(changed(call, key, change));
+    public <R> void change(CommandCall call, byte[] key, ChangeFunction<R> change, Consumer<R> callback) {
+        callback.accept(applyChange(call, key, change));
     }
 
     @Override
-    public <R> void changeAll(CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> then) {
-        List<R> answers = new ArrayList<>();
-        keys.forEach(key -> answers.add(changed(call, key, change)));
-        then.accept(answers);
+    public <R> void changeAll(
+            CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> callback) {
+        List<R> results = new ArrayList<>();
+        keys.forEach(key -> results.add(applyChange(call, key, change)));
+        callback.accept(results);
     }
 
     @Override
-    public <R> void together(CommandCall call, List<byte[]> keys, Work<R> work, Consumer<R> then) {
-        then.accept(work.on(this));
+    public <R> void transact(CommandCall call, List<byte[]> keys, TransactionBody<R> work, Consumer<R> callback) {
+        callback.accept(work.run(this));
     }
 
     @Override
-    public void clear(CommandCall call, Runnable then) {
-        throw new CommandRefusal(NOT_HERE);
+    public void clear(CommandCall call, Runnable callback) {
+        throw new CommandException(WHOLE_KEYSPACE_ERROR);
     }
 
     @Override
     public void list(
-            CommandCall call, int firstSlot, int lastSlot, @Nullable Key after, int most, Consumer<Listed> then) {
-        throw new CommandRefusal(NOT_HERE);
+            CommandCall call, int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<Page> callback) {
+        throw new CommandException(WHOLE_KEYSPACE_ERROR);
     }
 
     @Override
-    public int lastListedWith(int slot) {
+    public int lastSlotOfPartition(int slot) {
         return slot;
     }
 

@@ -8,23 +8,26 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 
-/** Log of who was refused what: the same within a minute is one entry. From any thread. */
+/**
+ * Records denied commands and failed logins for {@code ACL LOG}. Repeats within a minute are merged into one entry.
+ * Thread-safe.
+ */
 public final class AclLog {
 
-    /** What is the same within such a time is counted, and not told again. */
-    private static final long SAME_MILLIS = 60_000;
+    /** A denial that repeats within this interval increments the existing entry. */
+    private static final long MERGE_WINDOW_MILLIS = 60_000;
 
-    /** A stranger says who he is. */
-    private static final int MAX_NAME = 128;
+    /** Maximum logged length of a user name, which may come from an unauthenticated client. */
+    private static final int MAX_USER_NAME_LENGTH = 128;
 
     /**
-     * One refusal, or some that are alike.
+     * One denial, or several merged denials.
      *
-     * @param id unique in this life of the node
+     * @param id unique since the node started
      * @param reason {@code auth} or {@code command}
      * @param context {@code toplevel}, {@code multi} or {@code lua}
-     * @param object the command
-     * @param client the line of CLIENT LIST about who asked last
+     * @param object the command name
+     * @param client the {@code CLIENT LIST} line of the most recent client
      */
     public record Entry(
             long id,
@@ -37,15 +40,15 @@ public final class AclLog {
             long updatedMillis,
             String client) {
 
-        private boolean isLike(Entry other) {
+        private boolean canMergeWith(Entry other) {
             return reason.equals(other.reason)
                     && context.equals(other.context)
                     && object.equals(other.object)
                     && user.equals(other.user)
-                    && other.updatedMillis - updatedMillis < SAME_MILLIS;
+                    && other.updatedMillis - updatedMillis < MERGE_WINDOW_MILLIS;
         }
 
-        private Entry and(Entry next) {
+        private Entry merge(Entry next) {
             return new Entry(
                     id, count + 1, reason, context, object, user, createdMillis, next.updatedMillis, next.client);
         }
@@ -60,36 +63,36 @@ public final class AclLog {
         this.wallMillis = wallMillis;
     }
 
-    /** Adds a command that a user had no right to run. */
-    public void addCommand(String command, ClientSession session, boolean isOfScript) {
-        String context = isOfScript ? "lua" : session.transaction().isOpen() ? "multi" : "toplevel";
+    /** Records a command that the user had no permission to run. */
+    public void addCommand(String command, ClientSession session, boolean isFromScript) {
+        String context = isFromScript ? "lua" : session.transaction().isOpen() ? "multi" : "toplevel";
         String user = session.user() == null ? "" : session.user().name();
         add("command", context, command, user, session);
     }
 
-    /** Adds somebody who was not let in. */
+    /** Records a failed login. */
     public void addLogin(String command, String user, ClientSession session) {
         add("auth", "toplevel", command.toUpperCase(Locale.ROOT), user, session);
     }
 
     private void add(String reason, String context, String object, String user, ClientSession session) {
         if (session.loop().inEventLoop()) {
-            add(reason, context, object, user, session.line().seen().text());
+            add(reason, context, object, user, session.connection().info().text());
         } else {
-            // A script runs on other threads as well, and only the loop knows how the connection stands.
+            // Scripts run on other threads, but connection state may only be read on its event loop.
             session.loop().execute(() -> add(reason, context, object, user, session));
         }
     }
 
     synchronized void add(String reason, String context, String object, String user, String client) {
-        String name = user.substring(0, Math.min(user.length(), MAX_NAME));
+        String name = user.substring(0, Math.min(user.length(), MAX_USER_NAME_LENGTH));
         long now = wallMillis.getAsLong();
         Entry next = new Entry(nextId, 1, reason, context, object, name, now, now, client);
-        for (Iterator<Entry> each = entries.iterator(); each.hasNext(); ) {
-            Entry former = each.next();
-            if (former.isLike(next)) {
-                each.remove();
-                entries.addFirst(former.and(next));
+        for (Iterator<Entry> iterator = entries.iterator(); iterator.hasNext(); ) {
+            Entry previous = iterator.next();
+            if (previous.canMergeWith(next)) {
+                iterator.remove();
+                entries.addFirst(previous.merge(next));
                 return;
             }
         }
@@ -105,8 +108,8 @@ public final class AclLog {
     }
 
     /** Returns the latest entries, the newest first. */
-    public synchronized List<Entry> latest(long most) {
-        return entries.stream().limit(most).toList();
+    public synchronized List<Entry> latest(long limit) {
+        return entries.stream().limit(limit).toList();
     }
 
     public synchronized void clear() {
@@ -117,9 +120,9 @@ public final class AclLog {
         return maxLength;
     }
 
-    /** Keeps at most so many entries from now on. */
-    public synchronized void maxLength(long most) {
-        maxLength = most;
+    /** Sets the maximum number of entries, and drops the oldest entries beyond it. */
+    public synchronized void maxLength(long limit) {
+        maxLength = limit;
         trim();
     }
 }

@@ -11,20 +11,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Search for the keys on which this node spends most, while HOTKEYS has it done. From any thread. */
+/**
+ * Implements the profiler behind {@code HOTKEYS}, which finds the keys that use the most time and network traffic on
+ * this node. Thread-safe.
+ */
 public final class HotKeys {
 
     /**
-     * What is searched for.
+     * The options of a profiling run.
      *
-     * @param byTime whether keys are wanted by the time that their commands took
-     * @param byBytes whether keys are wanted by the bytes of their commands and answers
-     * @param count of keys that are wanted
-     * @param millis after which the search ends; 0 for never
-     * @param sample one of so many commands is looked at
-     * @param slots of the keys; null for all
+     * @param byTime whether to rank keys by command duration
+     * @param byBytes whether to rank keys by request and reply size
+     * @param count the number of keys to report
+     * @param millis the duration of the run, or 0 for no limit
+     * @param sample one in this many commands is sampled
+     * @param slots the slots to include, or null for all
      */
-    public record Wanted(
+    public record ProfileOptions(
             boolean byTime,
             boolean byBytes,
             int count,
@@ -32,53 +35,53 @@ public final class HotKeys {
             int sample,
             @Nullable BitSet slots) {}
 
-    /** What commands took together. */
-    public record Spent(long nanos, long bytes) {
+    /** The total duration and network traffic of a set of commands. */
+    public record Cost(long nanos, long bytes) {
 
-        static final Spent NOTHING = new Spent(0, 0);
+        static final Cost ZERO = new Cost(0, 0);
 
-        Spent and(long moreNanos, long moreBytes) {
-            return new Spent(nanos + moreNanos, bytes + moreBytes);
+        Cost plus(long moreNanos, long moreBytes) {
+            return new Cost(nanos + moreNanos, bytes + moreBytes);
         }
     }
 
     /**
-     * What has been found.
+     * The results of a profiling run.
      *
-     * @param all what all commands with keys took
-     * @param selected those of the slots that were wanted
-     * @param sampled those of them that were looked at
-     * @param processMillis of processor time that the node has used since it began
-     * @param byTime keys and nanoseconds
-     * @param byBytes keys and bytes
+     * @param all the cost of all commands with keys
+     * @param selected the cost of the commands in the selected slots
+     * @param sampled the cost of the sampled commands in the selected slots
+     * @param processMillis the node's CPU time since the run started
+     * @param byTime the top keys by nanoseconds
+     * @param byBytes the top keys by bytes
      */
-    public record Found(
-            Wanted wanted,
+    public record Report(
+            ProfileOptions options,
             boolean isActive,
             long startMillis,
             long durationMillis,
             long processMillis,
-            Spent all,
-            Spent selected,
-            Spent sampled,
+            Cost all,
+            Cost selected,
+            Cost sampled,
             List<TopKeys.Sum> byTime,
             List<TopKeys.Sum> byBytes) {}
 
-    private static final class Search {
-        private final Wanted wanted;
+    private static final class Profile {
+        private final ProfileOptions options;
         private final long startMillis = System.currentTimeMillis();
         private final long startNanos = System.nanoTime();
         private final long startProcessNanos = processNanos();
         private final TopKeys byTime = new TopKeys();
         private final TopKeys byBytes = new TopKeys();
         private final TopKeys byCalls = new TopKeys();
-        private Spent all = Spent.NOTHING;
-        private Spent selected = Spent.NOTHING;
-        private Spent sampled = Spent.NOTHING;
+        private Cost all = Cost.ZERO;
+        private Cost selected = Cost.ZERO;
+        private Cost sampled = Cost.ZERO;
         private long endMillis = -1;
 
-        Search(Wanted wanted) {
-            this.wanted = wanted;
+        Profile(ProfileOptions options) {
+            this.options = options;
         }
 
         long durationMillis() {
@@ -86,19 +89,19 @@ public final class HotKeys {
         }
 
         void add(List<byte[]> keys, long nanos, long bytes) {
-            all = all.and(nanos, bytes);
-            if (wanted.slots() != null && !wanted.slots().get(Slots.of(keys.get(0)))) {
+            all = all.plus(nanos, bytes);
+            if (options.slots() != null && !options.slots().get(Slots.of(keys.get(0)))) {
                 return;
             }
-            selected = selected.and(nanos, bytes);
-            if (ThreadLocalRandom.current().nextInt(wanted.sample()) > 0) {
+            selected = selected.plus(nanos, bytes);
+            if (ThreadLocalRandom.current().nextInt(options.sample()) > 0) {
                 return;
             }
-            sampled = sampled.and(nanos, bytes);
+            sampled = sampled.plus(nanos, bytes);
             for (byte[] key : keys) {
                 byCalls.add(key, 1);
-                byTime.add(key, wanted.byTime() ? nanos / keys.size() : 0);
-                byBytes.add(key, wanted.byBytes() ? bytes / keys.size() : 0);
+                byTime.add(key, options.byTime() ? nanos / keys.size() : 0);
+                byBytes.add(key, options.byBytes() ? bytes / keys.size() : 0);
             }
         }
     }
@@ -109,64 +112,67 @@ public final class HotKeys {
                 : 0;
     }
 
-    private @Nullable Search search;
+    private @Nullable Profile profile;
     private volatile boolean isActive;
 
-    /** Returns whether commands are looked at. */
+    /** Returns whether profiling is active. */
     public boolean isActive() {
         return isActive;
     }
 
-    /** Begins a search in place of the last one; returns false when that goes on still, and does not ask what is wanted then. */
-    public synchronized boolean start(Supplier<Wanted> wanted) {
+    /**
+     * Starts profiling and discards the previous results. Returns false, without evaluating the options, if profiling
+     * is already active.
+     */
+    public synchronized boolean start(Supplier<ProfileOptions> options) {
         endIfDue();
         if (isActive) {
             return false;
         }
-        search = new Search(wanted.get());
+        profile = new Profile(options.get());
         isActive = true;
         return true;
     }
 
-    /** Ends the search; returns false when there is none that goes on. */
+    /** Stops profiling. Returns false if it was not active. */
     public synchronized boolean stop() {
         endIfDue();
-        if (!isActive || search == null) {
+        if (!isActive || profile == null) {
             return false;
         }
-        search.endMillis = search.durationMillis();
+        profile.endMillis = profile.durationMillis();
         isActive = false;
         return true;
     }
 
     private void endIfDue() {
-        if (isActive && search != null) {
-            long most = search.wanted.millis();
-            if (most > 0 && search.durationMillis() >= most) {
-                search.endMillis = most;
+        if (isActive && profile != null) {
+            long maxMillis = profile.options.millis();
+            if (maxMillis > 0 && profile.durationMillis() >= maxMillis) {
+                profile.endMillis = maxMillis;
                 isActive = false;
             }
         }
     }
 
-    /** Forgets what was found; returns false when the search goes on still. */
-    public synchronized boolean forget() {
+    /** Discards the results. Returns false, and does nothing, if profiling is still active. */
+    public synchronized boolean reset() {
         endIfDue();
         if (isActive) {
             return false;
         }
-        search = null;
+        profile = null;
         return true;
     }
 
-    /** Returns what has been found so far; null when nothing was searched for. */
-    public synchronized @Nullable Found found() {
+    /** Returns the results so far, or null if there is no profiling run. */
+    public synchronized @Nullable Report report() {
         endIfDue();
-        Search last = search;
+        Profile last = profile;
         return last == null
                 ? null
-                : new Found(
-                        last.wanted,
+                : new Report(
+                        last.options,
                         isActive,
                         last.startMillis,
                         last.durationMillis(),
@@ -174,24 +180,24 @@ public final class HotKeys {
                         last.all,
                         last.selected,
                         last.sampled,
-                        last.byTime.greatest(last.wanted.count()),
-                        last.byBytes.greatest(last.wanted.count()));
+                        last.byTime.top(last.options.count()),
+                        last.byBytes.top(last.options.count()));
     }
 
-    /** Returns how many of the commands that were looked at have named a key, about; -1 when nothing was searched for. */
+    /** Returns the approximate number of sampled commands that accessed a key, or -1 if there is no profiling run. */
     public synchronized long calls(byte[] key) {
-        return search == null ? -1 : search.byCalls.sum(key);
+        return profile == null ? -1 : profile.byCalls.sum(key);
     }
 
     /**
-     * Looks at a command that has ended.
+     * Records a completed command.
      *
-     * @param bytes of the command and its answer
+     * @param bytes the combined size of the request and the reply
      */
     public void add(ResolvedCommand command, long nanos, long bytes) {
-        // Who asks how often a key is used, as redis-cli --hotkeys does of all keys, does not use it.
-        boolean isOfUse = isActive && !command.command().name().equals("object|freq");
-        List<byte[]> keys = isOfUse ? command.keyWords() : List.of();
+        // OBJECT FREQ does not count as an access, because redis-cli --hotkeys sends it for every key.
+        boolean isAccess = isActive && !command.command().name().equals("object|freq");
+        List<byte[]> keys = isAccess ? command.keyArguments() : List.of();
         if (!keys.isEmpty()) {
             add(keys, nanos, bytes);
         }
@@ -199,8 +205,8 @@ public final class HotKeys {
 
     private synchronized void add(List<byte[]> keys, long nanos, long bytes) {
         endIfDue();
-        if (isActive && search != null) {
-            search.add(keys, nanos, bytes);
+        if (isActive && profile != null) {
+            profile.add(keys, nanos, bytes);
         }
     }
 }

@@ -6,19 +6,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Spikes of latency by kind of event: the worst of each second, as many as Redis keeps. From any thread. */
+/**
+ * Records latency spikes for the {@code LATENCY} commands. Like Redis, it retains 160 samples per event type, at most
+ * one per second. Thread-safe.
+ */
 public final class LatencyMonitor {
 
     private static final int MAX_SPIKES = 160;
 
-    /** The worst event of a second. */
+    /** The highest latency within one second. */
     public record Spike(long unixSeconds, long millis) {}
 
     /**
-     * What is known of a kind of event.
+     * The history of one event type.
      *
-     * @param spikes the eldest first; at least one
-     * @param worstMillis of all there ever were
+     * @param spikes the recent spikes, oldest first; never empty
+     * @param worstMillis the all-time maximum
      */
     public record Series(List<Spike> spikes, long worstMillis) {
 
@@ -35,30 +38,31 @@ public final class LatencyMonitor {
     private final Map<String, Events> events = new TreeMap<>();
 
     synchronized void add(String event, long unixSeconds, long millis) {
-        Events known = events.computeIfAbsent(event, first -> new Events());
-        known.worstMillis = Math.max(known.worstMillis, millis);
-        Spike last = known.spikes.peekLast();
+        Events history = events.computeIfAbsent(event, first -> new Events());
+        history.worstMillis = Math.max(history.worstMillis, millis);
+        Spike last = history.spikes.peekLast();
         if (last != null && last.unixSeconds() == unixSeconds) {
             if (last.millis() >= millis) {
                 return;
             }
-            known.spikes.removeLast();
+            history.spikes.removeLast();
         }
-        known.spikes.addLast(new Spike(unixSeconds, millis));
-        if (known.spikes.size() > MAX_SPIKES) {
-            known.spikes.removeFirst();
+        history.spikes.addLast(new Spike(unixSeconds, millis));
+        if (history.spikes.size() > MAX_SPIKES) {
+            history.spikes.removeFirst();
         }
     }
 
-    /** Returns what is known of each kind of event that there was. */
+    /** Returns the history of each event type that has occurred. */
     public synchronized Map<String, Series> series() {
         Map<String, Series> all = new TreeMap<>();
-        events.forEach((event, known) -> all.put(event, new Series(List.copyOf(known.spikes), known.worstMillis)));
+        events.forEach(
+                (event, history) -> all.put(event, new Series(List.copyOf(history.spikes), history.worstMillis)));
         return all;
     }
 
-    /** Forgets a kind of event, and returns whether there was any. */
-    public synchronized boolean forget(String event) {
+    /** Deletes the history of an event type, and returns whether there was one. */
+    public synchronized boolean reset(String event) {
         return events.remove(event) != null;
     }
 }

@@ -5,10 +5,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 
-/** Line that MONITOR shows of a command: when, from where, and its words between quotation marks. A very long command is cut off. */
+/** Formats a command for {@code MONITOR}: timestamp, origin and quoted arguments. Very long commands are truncated. */
 final class MonitorLine {
 
-    /** The loop of other clients writes it. */
+    /** Limits the time spent formatting a line, which happens on an event loop that serves other clients. */
     private static final int MAX_LENGTH = 64 << 10;
 
     private final StringBuilder line;
@@ -18,14 +18,14 @@ final class MonitorLine {
                 Locale.ROOT, "%d.%06d [%d %s]", time.getEpochSecond(), time.getNano() / 1000, database, origin));
     }
 
-    static String of(Instant time, int database, String origin, List<byte[]> words) {
+    static String of(Instant time, int database, String origin, List<byte[]> arguments) {
         MonitorLine line = new MonitorLine(time, database, origin);
-        for (int place = 0; place < words.size(); place++) {
+        for (int index = 0; index < arguments.size(); index++) {
             if (line.isFull()) {
-                line.line.append(" \"... (").append(words.size() - place).append(" more arguments)\"");
+                line.line.append(" \"... (").append(arguments.size() - index).append(" more arguments)\"");
                 break;
             }
-            line.add(words.get(place));
+            line.add(arguments.get(index));
         }
         return line.line.toString();
     }
@@ -34,14 +34,14 @@ final class MonitorLine {
         return line.length() >= MAX_LENGTH;
     }
 
-    private void add(byte[] word) {
+    private void add(byte[] argument) {
         line.append(" \"");
-        for (int place = 0; place < word.length; place++) {
+        for (int index = 0; index < argument.length; index++) {
             if (isFull()) {
-                line.append("... (").append(word.length - place).append(" more bytes)");
+                line.append("... (").append(argument.length - index).append(" more bytes)");
                 break;
             }
-            add(word[place]);
+            add(argument[index]);
         }
         line.append('"');
     }

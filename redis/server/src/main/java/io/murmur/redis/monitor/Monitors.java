@@ -13,14 +13,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Connections that are shown the commands of all others, as they asked for by MONITOR. From any thread. */
+/** Streams executed commands to the connections that have sent {@code MONITOR}. Thread-safe. */
 public final class Monitors {
 
-    /** Lines that wait for the loop of a monitor; what waits for its socket is bounded by the connection. */
+    /**
+     * Maximum size of the lines queued for a monitor's event loop. The connection limits its output buffer separately.
+     */
     private static final long MAX_WAITING_BYTES = 32 << 20;
 
-    /** The loop has other connections as well. */
-    private static final int MAX_LINES_AT_ONCE = 1000;
+    /** Maximum number of lines sent per task, so that other connections on the event loop are not starved. */
+    private static final int MAX_LINES_PER_TASK = 1000;
 
     private static final class Monitor {
         private final ClientSession session;
@@ -32,40 +34,40 @@ public final class Monitors {
             this.session = session;
         }
 
-        void show(String line) {
+        void publish(String line) {
             if (waitingBytes.addAndGet(line.length()) > MAX_WAITING_BYTES) {
-                session.line().kill();
+                session.connection().kill();
                 return;
             }
             lines.add(line);
-            sendSoon();
+            scheduleSend();
         }
 
-        private void sendSoon() {
+        private void scheduleSend() {
             if (isSending.compareAndSet(false, true)) {
                 session.loop().execute(this::send);
             }
         }
 
         private void send() {
-            for (int count = 0; count < MAX_LINES_AT_ONCE; count++) {
+            for (int count = 0; count < MAX_LINES_PER_TASK; count++) {
                 String line = lines.poll();
                 if (line == null) {
                     break;
                 }
                 waitingBytes.addAndGet(-line.length());
-                session.line().push(new Reply.Simple(line));
+                session.connection().push(new Reply.Simple(line));
             }
             isSending.set(false);
             if (!lines.isEmpty()) {
-                sendSoon();
+                scheduleSend();
             }
         }
     }
 
     private final List<Monitor> monitors = new CopyOnWriteArrayList<>();
 
-    /** Shows a connection all commands from now on, until it ends or is reset. On its loop. */
+    /** Registers a connection as a monitor until it is closed or reset. Call it on the connection's event loop. */
     public void add(ClientSession session) {
         if (!session.isMonitor()) {
             Monitor monitor = new Monitor(session);
@@ -74,21 +76,21 @@ public final class Monitors {
         }
     }
 
-    /** Returns whether anybody is to be shown commands. */
-    public boolean areAny() {
+    /** Returns whether any connection is monitoring. */
+    public boolean hasMonitors() {
         return !monitors.isEmpty();
     }
 
     /**
-     * Shows a command, unless it is one for administrators.
+     * Sends a command to all monitors, unless it is an administrative command.
      *
      * @param origin the client's address, or {@code lua}
      */
-    public void show(ResolvedCommand command, String origin) {
-        if (areAny() && !command.command().flags().contains(Flag.ADMIN)) {
+    public void publish(ResolvedCommand command, String origin) {
+        if (hasMonitors() && !command.command().flags().contains(Flag.ADMIN)) {
             String line = MonitorLine.of(
-                    Instant.now(), Database.of(command.cache().name()).index(), origin, ShownWords.of(command));
-            monitors.forEach(monitor -> monitor.show(line));
+                    Instant.now(), Database.of(command.cache().name()).index(), origin, RedactedArguments.of(command));
+            monitors.forEach(monitor -> monitor.publish(line));
         }
     }
 }

@@ -9,32 +9,37 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 
-/** Log of slow commands, each with its first words: as many as there may be, and no more than 8 MiB. From any thread. */
+/**
+ * Stores the entries of {@code SLOWLOG}, with truncated arguments, up to the configured length and at most 8 MiB.
+ * Thread-safe.
+ */
 public final class SlowLog {
 
-    /** Words that are kept of a command, as in Redis; the last says how many more there are. */
-    private static final int MAX_WORDS = 32;
+    /** Maximum number of arguments per entry, as in Redis. If there are more, the last states how many were omitted. */
+    private static final int MAX_ARGUMENTS = 32;
 
-    private static final int MAX_WORD_BYTES = 128;
+    private static final int MAX_ARGUMENT_BYTES = 128;
     private static final long MAX_BYTES = 8 << 20;
 
-    /** Bytes that an entry and each of its words take beside what the words hold. */
+    /** Estimated heap overhead per entry and per argument, in bytes. */
     private static final int OVERHEAD = 64;
 
     /**
      * One slow command.
      *
-     * @param id unique in this life of the node
-     * @param micros that it took
-     * @param client as the client calls itself
+     * @param id unique since the node started
+     * @param micros the duration of the command
+     * @param client the name set with {@code CLIENT SETNAME}
      */
-    public record Entry(long id, long unixSeconds, long micros, List<byte[]> words, String address, String client) {
+    public record Entry(long id, long unixSeconds, long micros, List<byte[]> arguments, String address, String client) {
 
         private long bytes() {
             return OVERHEAD
                     + address.length()
                     + client.length()
-                    + words.stream().mapToLong(word -> OVERHEAD + word.length).sum();
+                    + arguments.stream()
+                            .mapToLong(argument -> OVERHEAD + argument.length)
+                            .sum();
         }
     }
 
@@ -44,13 +49,18 @@ public final class SlowLog {
     private long maxLength = 128;
 
     /**
-     * Adds a command, and drops the eldest ones when there are too many.
+     * Adds a command, and drops the oldest entries if the log is full.
      *
-     * @param words of the command, without secrets
+     * @param arguments the command's arguments, with secrets redacted
      */
-    synchronized void add(long unixSeconds, long micros, List<byte[]> words, ClientSession session) {
+    synchronized void add(long unixSeconds, long micros, List<byte[]> arguments, ClientSession session) {
         Entry entry = new Entry(
-                nextId++, unixSeconds, micros, clipped(words), session.line().address(), session.name());
+                nextId++,
+                unixSeconds,
+                micros,
+                truncated(arguments),
+                session.connection().address(),
+                session.name());
         entries.addFirst(entry);
         bytes += entry.bytes();
         trim();
@@ -62,31 +72,31 @@ public final class SlowLog {
         }
     }
 
-    private static List<byte[]> clipped(List<byte[]> words) {
-        List<byte[]> kept = new ArrayList<>();
-        int most = words.size() > MAX_WORDS ? MAX_WORDS - 1 : words.size();
-        for (byte[] word : words.subList(0, most)) {
-            kept.add(clipped(word));
+    private static List<byte[]> truncated(List<byte[]> arguments) {
+        List<byte[]> result = new ArrayList<>();
+        int limit = arguments.size() > MAX_ARGUMENTS ? MAX_ARGUMENTS - 1 : arguments.size();
+        for (byte[] argument : arguments.subList(0, limit)) {
+            result.add(truncated(argument));
         }
-        if (most < words.size()) {
-            kept.add(("... (" + (words.size() - most) + " more arguments)").getBytes(UTF_8));
+        if (limit < arguments.size()) {
+            result.add(("... (" + (arguments.size() - limit) + " more arguments)").getBytes(UTF_8));
         }
-        return kept;
+        return result;
     }
 
-    private static byte[] clipped(byte[] word) {
-        if (word.length <= MAX_WORD_BYTES) {
-            return word;
+    private static byte[] truncated(byte[] argument) {
+        if (argument.length <= MAX_ARGUMENT_BYTES) {
+            return argument;
         }
-        byte[] rest = ("... (" + (word.length - MAX_WORD_BYTES) + " more bytes)").getBytes(UTF_8);
-        byte[] clipped = Arrays.copyOf(word, MAX_WORD_BYTES + rest.length);
-        System.arraycopy(rest, 0, clipped, MAX_WORD_BYTES, rest.length);
-        return clipped;
+        byte[] rest = ("... (" + (argument.length - MAX_ARGUMENT_BYTES) + " more bytes)").getBytes(UTF_8);
+        byte[] truncated = Arrays.copyOf(argument, MAX_ARGUMENT_BYTES + rest.length);
+        System.arraycopy(rest, 0, truncated, MAX_ARGUMENT_BYTES, rest.length);
+        return truncated;
     }
 
     /** Returns the latest entries, the newest first. */
-    public synchronized List<Entry> latest(long most) {
-        return entries.stream().limit(most).toList();
+    public synchronized List<Entry> latest(long limit) {
+        return entries.stream().limit(limit).toList();
     }
 
     public synchronized int length() {
@@ -102,9 +112,9 @@ public final class SlowLog {
         return maxLength;
     }
 
-    /** Keeps at most so many entries from now on. */
-    public synchronized void maxLength(long most) {
-        maxLength = most;
+    /** Sets the maximum number of entries, and drops the oldest entries beyond it. */
+    public synchronized void maxLength(long limit) {
+        maxLength = limit;
         trim();
     }
 }

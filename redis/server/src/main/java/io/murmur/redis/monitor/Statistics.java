@@ -12,48 +12,51 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counters of what the port has done. From any thread. */
+/** Counts the commands, errors, connections and network traffic of the Redis server. Thread-safe. */
 public final class Statistics {
 
-    /** Of codes of errors so many are told apart, as Redis does: a code may come from a stranger's script. */
+    /** Maximum number of distinct error codes counted, as in Redis. Scripts can produce arbitrary codes. */
     private static final int MAX_CODES = 128;
 
-    /** Of one command. */
-    public static final class OfCommand {
-        private final CommandTimes times = new CommandTimes();
+    /** The counters of one command. */
+    public static final class CommandStats {
+        private final CommandHistogram histogram = new CommandHistogram();
         private final LongAdder nanos = new LongAdder();
         private final LongAdder rejected = new LongAdder();
         private final LongAdder failed = new LongAdder();
 
-        /** Calls that ran. */
+        /** Returns the number of executions. */
         public long calls() {
-            return times.calls();
+            return histogram.calls();
         }
 
-        /** How long they took. */
-        public CommandTimes times() {
-            return times;
+        /** Returns the latency histogram. */
+        public CommandHistogram histogram() {
+            return histogram;
         }
 
-        /** From each call's beginning to its answer, together. */
+        /** Returns the total duration of all executions, each from its start to its reply. */
         public long nanos() {
             return nanos.sum();
         }
 
-        /** Calls that did not run: of a wrong number of words, or without a right. */
+        /**
+         * Returns the number of requests rejected before execution, for example for wrong arity or a missing
+         * permission.
+         */
         public long rejected() {
             return rejected.sum();
         }
 
-        /** Calls that ran and were answered with an error. */
+        /** Returns the number of executions that returned an error. */
         public long failed() {
             return failed.sum();
         }
 
-        /** Some calls have ended, that took so long together. */
-        public void ran(int count, long tookNanos, int failures) {
-            times.add(count, tookNanos / count);
-            nanos.add(tookNanos);
+        /** Records a batch of executions and their total duration. */
+        public void record(int count, long durationNanos, int failures) {
+            histogram.add(count, durationNanos / count);
+            nanos.add(durationNanos);
             if (failures > 0) {
                 failed.add(failures);
             }
@@ -64,59 +67,62 @@ public final class Statistics {
         }
 
         private void reset() {
-            times.reset();
+            histogram.reset();
             nanos.reset();
             rejected.reset();
             failed.reset();
         }
     }
 
-    private final IdentityHashMap<Command, OfCommand> byCommand = new IdentityHashMap<>();
+    private final IdentityHashMap<Command, CommandStats> byCommand = new IdentityHashMap<>();
     private final Map<String, LongAdder> byCode = new ConcurrentHashMap<>();
     private final LongAdder errors = new LongAdder();
     private final LongAdder connections = new LongAdder();
-    private final LongAdder refusedConnections = new LongAdder();
+    private final LongAdder rejectedConnections = new LongAdder();
     private final LongAdder bytesIn = new LongAdder();
     private final LongAdder bytesOut = new LongAdder();
     private final LongAdder malformed = new LongAdder();
-    private final CommandWatch watch = new CommandWatch();
+    private final CommandObserver observer = new CommandObserver();
     private final Throughput throughput = new Throughput();
 
     public Statistics(Commands commands) {
-        commands.allWithSubcommands().forEach(command -> byCommand.put(command, new OfCommand()));
+        commands.allWithSubcommands().forEach(command -> byCommand.put(command, new CommandStats()));
     }
 
-    /** Looks how much is done; to be called every {@value CommandWatch#TURN_MILLIS} ms, by one thread. */
-    public void look() {
-        watch.nextTurn();
+    /**
+     * Advances the coarse clock and samples throughput. One thread must call it every
+     * {@value CommandObserver#TICK_MILLIS} ms.
+     */
+    public void tick() {
+        observer.tick();
         long now = System.nanoTime();
         if (throughput.isDue(now)) {
-            throughput.look(now, new Throughput.Amount(calls(), bytesIn(), bytesOut()));
+            throughput.sample(now, new Throughput.Amount(calls(), bytesIn(), bytesOut()));
         }
     }
 
     /** Returns a recorder for the commands of one transaction or script of {@code session}. */
     public CommandRecorder newRecorder(ClientSession session) {
-        return new InnerCommands(this, session);
+        return new NestedCommandRecorder(this, session);
     }
 
-    /** Returns how much was done of late. */
+    /** Returns the recent command and byte rates. */
     public Throughput throughput() {
         return throughput;
     }
 
-    /** Returns what hears of each command. */
-    public CommandWatch watch() {
-        return watch;
+    /** Returns the observer that feeds {@code SLOWLOG}, {@code MONITOR} and similar tools. */
+    public CommandObserver observer() {
+        return observer;
     }
 
-    public OfCommand of(Command command) {
+    public CommandStats of(Command command) {
         return Objects.requireNonNull(byCommand.get(command));
     }
 
-    /** Of each command that was called, by name. */
-    public SortedMap<String, OfCommand> commands() {
-        SortedMap<String, OfCommand> called = new TreeMap<>();
+    /** Returns the counters of every command that has been used, by command name. */
+    public SortedMap<String, CommandStats> commands() {
+        SortedMap<String, CommandStats> called = new TreeMap<>();
         byCommand.forEach((command, counts) -> {
             if (counts.calls() + counts.rejected() > 0) {
                 called.put(command.name(), counts);
@@ -138,38 +144,38 @@ public final class Statistics {
         }
     }
 
-    /** How many errors were answered, by code. */
+    /** Returns the number of error replies by error code. */
     public SortedMap<String, Long> errors() {
         SortedMap<String, Long> codes = new TreeMap<>();
         byCode.forEach((code, count) -> codes.put(code, count.sum()));
         return codes;
     }
 
-    public long allErrors() {
+    public long totalErrors() {
         return errors.sum();
     }
 
-    /** Calls that ran, of all commands. */
+    /** Returns the total number of executed commands. */
     public long calls() {
-        return byCommand.values().stream().mapToLong(OfCommand::calls).sum();
+        return byCommand.values().stream().mapToLong(CommandStats::calls).sum();
     }
 
-    public void opened() {
+    public void recordConnection() {
         connections.increment();
     }
 
-    /** Connections there have been. */
+    /** Returns the total number of accepted connections. */
     public long connections() {
         return connections.sum();
     }
 
-    public void refused() {
-        refusedConnections.increment();
+    public void recordRejectedConnection() {
+        rejectedConnections.increment();
     }
 
-    /** Connections that were one too many. */
-    public long refusedConnections() {
-        return refusedConnections.sum();
+    /** Returns the number of connections rejected because of the connection limit or a shutdown. */
+    public long rejectedConnections() {
+        return rejectedConnections.sum();
     }
 
     public void read(long bytes) {
@@ -192,18 +198,18 @@ public final class Statistics {
         malformed.increment();
     }
 
-    /** Connections that were closed because what they sent was no RESP. */
-    public long allMalformed() {
+    /** Returns the number of connections closed because of a protocol error. */
+    public long protocolErrors() {
         return malformed.sum();
     }
 
-    /** Counts commands, errors, connections and bytes anew, for CONFIG RESETSTAT. */
+    /** Resets the command, error, connection and byte counters, for {@code CONFIG RESETSTAT}. */
     public void reset() {
-        byCommand.values().forEach(OfCommand::reset);
+        byCommand.values().forEach(CommandStats::reset);
         byCode.clear();
         errors.reset();
         connections.reset();
-        refusedConnections.reset();
+        rejectedConnections.reset();
         bytesIn.reset();
         bytesOut.reset();
     }

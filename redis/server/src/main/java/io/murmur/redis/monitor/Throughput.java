@@ -2,16 +2,16 @@ package io.murmur.redis.monitor;
 
 import java.util.concurrent.TimeUnit;
 
-/** Rates of commands and bytes over the last second or so. One thread looks at the totals; from any thread. */
+/** Measures command and byte rates over about the last second. One thread samples; any thread may read the rates. */
 public final class Throughput {
 
-    private static final long SPAN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * What came and left.
+     * Command and byte counts, either as totals or per second.
      *
-     * @param bytesIn of requests
-     * @param bytesOut of answers
+     * @param bytesIn request bytes
+     * @param bytesOut reply bytes
      */
     public record Amount(double commands, double bytesIn, double bytesOut) {}
 
@@ -19,14 +19,14 @@ public final class Throughput {
     private long beforeNanos;
     private volatile Amount perSecond = before;
 
-    /** Returns whether it is time to {@link #look} again. */
+    /** Returns whether the next sample is due. */
     public boolean isDue(long nowNanos) {
-        return nowNanos - beforeNanos >= SPAN_NANOS;
+        return nowNanos - beforeNanos >= INTERVAL_NANOS;
     }
 
-    /** Looks at the totals, which begin anew at times. */
-    public void look(long nowNanos, Amount totals) {
-        double seconds = (double) (nowNanos - beforeNanos) / SPAN_NANOS;
+    /** Updates the rates from the current totals, which may have been reset since the previous sample. */
+    public void sample(long nowNanos, Amount totals) {
+        double seconds = (double) (nowNanos - beforeNanos) / INTERVAL_NANOS;
         perSecond = new Amount(
                 Math.max(0, totals.commands - before.commands) / seconds,
                 Math.max(0, totals.bytesIn - before.bytesIn) / seconds,

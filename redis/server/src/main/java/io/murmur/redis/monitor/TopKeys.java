@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keys with the greatest sums, found in bounded memory: when too many keys are counted, a half of them is dropped, and the others lose as much as the greatest of those (Misra and
- * Gries, "Finding repeated elements"). Keys of more than 4 KiB are left out. For one thread at a time.
+ * Finds the keys with the highest totals in bounded memory (Misra and Gries, "Finding repeated elements"). When the
+ * table is full, the median is subtracted from all totals, which drops the lower half. Keys larger than 4 KiB are
+ * ignored. Not thread-safe.
  */
 public final class TopKeys {
 
@@ -16,9 +17,9 @@ public final class TopKeys {
     private static final int MAX_KEY_BYTES = 4 << 10;
 
     /**
-     * A key and its sum.
+     * A key and its estimated total.
      *
-     * @param sum at most as much as was added
+     * @param sum a lower bound on the true total
      */
     public record Sum(byte[] key, long sum) {}
 
@@ -29,26 +30,26 @@ public final class TopKeys {
             sums.merge(ByteBuffer.wrap(key), amount, Long::sum);
         }
         if (sums.size() > MAX_KEYS) {
-            long middle = sums.values().stream()
+            long median = sums.values().stream()
                     .sorted()
                     .skip(MAX_KEYS / 2)
                     .findFirst()
                     .orElseThrow();
-            sums.replaceAll((counted, sum) -> sum - middle);
+            sums.replaceAll((counted, sum) -> sum - median);
             sums.values().removeIf(sum -> sum <= 0);
         }
     }
 
-    /** Returns the sum of a key; 0 when it is not among them. */
+    /** Returns the estimated total of a key, or 0 if the key is not tracked. */
     long sum(byte[] key) {
         return sums.getOrDefault(ByteBuffer.wrap(key), 0L);
     }
 
-    /** Returns those with the greatest sums, the greatest first. */
-    List<Sum> greatest(int most) {
+    /** Returns the keys with the highest totals, in descending order. */
+    List<Sum> top(int limit) {
         return sums.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
-                .limit(most)
+                .limit(limit)
                 .map(entry -> new Sum(entry.getKey().array(), entry.getValue()))
                 .toList();
     }

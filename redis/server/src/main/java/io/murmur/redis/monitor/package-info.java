@@ -3,9 +3,9 @@
  *
  * <ul>
  *   <li>{@link io.murmur.redis.monitor.Statistics} holds the counters, with
- *       {@link io.murmur.redis.monitor.CommandTimes} for latency and {@link io.murmur.redis.monitor.Throughput} for
+ *       {@link io.murmur.redis.monitor.CommandHistogram} for latency and {@link io.murmur.redis.monitor.Throughput} for
  *       rates.
- *   <li>{@link io.murmur.redis.monitor.CommandWatch} passes commands on to the tools that want them:
+ *   <li>{@link io.murmur.redis.monitor.CommandObserver} passes commands on to the tools that want them:
  *       {@link io.murmur.redis.monitor.SlowLog}, {@link io.murmur.redis.monitor.LatencyMonitor},
  *       {@link io.murmur.redis.monitor.Monitors} and {@link io.murmur.redis.monitor.HotKeys}.
  *   <li>{@link io.murmur.redis.monitor.AclLog} records rejected commands and logins.

@@ -10,7 +10,7 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Subscriptions;
 import io.murmur.redis.session.Subscriptions.Kind;
-import io.murmur.security.Right;
+import io.murmur.security.Permission;
 import io.murmur.security.User;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -34,22 +34,26 @@ public final class Channels implements PubSubBackend.Listener {
     /** The channels of Sentinel and of CLIENT TRACKING, whose messages this node produces itself. */
     private static final Set<String> LOCAL_CHANNELS = Set.of("+sdown", "+switch-master", "__redis__:invalidate");
 
-    private final Map<Kind, Map<String, Set<ClientSession>>> listeners = new ConcurrentHashMap<>();
-    private final Consumer<Publication> others;
+    private final Map<Kind, Map<String, Set<ClientSession>>> subscribers = new ConcurrentHashMap<>();
+    private final Consumer<Publication> broadcaster;
 
-    /** @param others has all other nodes hear of something */
-    public Channels(Consumer<Publication> others) {
-        this.others = others;
+    /**
+     * Creates an empty registry.
+     *
+     * @param broadcaster sends a message to all other nodes
+     */
+    public Channels(Consumer<Publication> broadcaster) {
+        this.broadcaster = broadcaster;
         for (Kind kind : Kind.values()) {
-            listeners.put(kind, new ConcurrentHashMap<>());
+            subscribers.put(kind, new ConcurrentHashMap<>());
         }
     }
 
     private Map<String, Set<ClientSession>> of(Kind kind) {
-        return listeners.getOrDefault(kind, Map.of());
+        return subscribers.getOrDefault(kind, Map.of());
     }
 
-    /** Has a connection listen. */
+    /** Subscribes a connection to a channel or pattern. */
     public void add(ClientSession session, Kind kind, String name) {
         session.subscriptions().add(name, kind);
         of(kind).compute(name, (ignored, sessions) -> {
@@ -59,7 +63,7 @@ public final class Channels implements PubSubBackend.Listener {
         });
     }
 
-    /** Has a connection listen no more. */
+    /** Unsubscribes a connection from a channel or pattern. */
     public void remove(ClientSession session, Kind kind, String name) {
         session.subscriptions().remove(name, kind);
         of(kind).computeIfPresent(name, (ignored, sessions) -> {
@@ -68,28 +72,31 @@ public final class Channels implements PubSubBackend.Listener {
         });
     }
 
-    /** Has a connection listen to nothing more. */
+    /** Removes all subscriptions of a connection. */
     public void removeAll(ClientSession session) {
         for (Kind kind : Kind.values()) {
             List.copyOf(session.subscriptions().names(kind)).forEach(name -> remove(session, kind, name));
         }
     }
 
-    /** Tells all who listen in the cluster, and returns how many do here, as in Redis Cluster. */
+    /**
+     * Publishes a message to the whole cluster. Returns the number of receivers on this node only, as Redis Cluster
+     * does.
+     */
     public int publish(Publication message) {
-        others.accept(message);
-        return tell(message);
+        broadcaster.accept(message);
+        return deliver(message);
     }
 
     @Override
     public void received(Publication message) {
-        tell(message);
+        deliver(message);
     }
 
     @Override
     public void lost(String node) {
         Set<ClientSession> affected = new HashSet<>();
-        listeners
+        subscribers
                 .values()
                 .forEach(byName -> byName.forEach((name, sessions) -> {
                     if (!LOCAL_CHANNELS.contains(name)) {
@@ -101,17 +108,17 @@ public final class Channels implements PubSubBackend.Listener {
                     "disconnecting {} subscribers that may have missed messages from node {}; check that node and the network",
                     affected.size(),
                     node);
-            affected.forEach(session -> session.loop().execute(session.line()::kill));
+            affected.forEach(session -> session.loop().execute(session.connection()::kill));
         }
     }
 
-    /** Tells those who listen here, and returns how many there are: who listens in two ways counts twice. */
-    private int tell(Publication message) {
+    /** Delivers a message to the local subscribers, and returns the number of matching subscriptions. */
+    private int deliver(Publication message) {
         Set<ClientSession> all = new LinkedHashSet<>();
         int count = 0;
-        Set<ClientSession> ofChannel = of(kind(message)).getOrDefault(text(message.channel()), Set.of());
-        all.addAll(ofChannel);
-        count += ofChannel.size();
+        Set<ClientSession> channelSubscribers = of(kind(message)).getOrDefault(text(message.channel()), Set.of());
+        all.addAll(channelSubscribers);
+        count += channelSubscribers.size();
         if (!message.isSharded()) {
             for (Map.Entry<String, Set<ClientSession>> pattern :
                     of(Kind.PATTERN).entrySet()) {
@@ -123,12 +130,13 @@ public final class Channels implements PubSubBackend.Listener {
         }
         all.stream()
                 .collect(Collectors.groupingBy(ClientSession::loop))
-                .forEach((loop, sessions) -> loop.execute(() -> sessions.forEach(session -> tell(session, message))));
+                .forEach(
+                        (loop, sessions) -> loop.execute(() -> sessions.forEach(session -> deliver(session, message))));
         return count;
     }
 
-    /** Brings a message to one connection, as often as it listens. On the connection's loop. */
-    public static void tell(ClientSession session, Publication message) {
+    /** Delivers a message to a connection, once per matching subscription. Call it on the connection's event loop. */
+    public static void deliver(ClientSession session, Publication message) {
         if (!message.cache().isEmpty() && !mayReceive(session, message)) {
             return;
         }
@@ -137,7 +145,7 @@ public final class Channels implements PubSubBackend.Listener {
         Reply content = new Reply.Bulk(message.content());
         Kind kind = kind(message);
         if (subscriptions.names(kind).contains(text(message.channel()))) {
-            session.line().push(new Reply.Push(List.of(Reply.bulk(kind.message()), channel, content)));
+            session.connection().push(new Reply.Push(List.of(Reply.bulk(kind.message()), channel, content)));
         }
         if (message.isSharded()) {
             return;
@@ -145,7 +153,7 @@ public final class Channels implements PubSubBackend.Listener {
         for (String pattern : subscriptions.names(Kind.PATTERN)) {
             if (matches(pattern, message)) {
                 Reply name = new Reply.Bulk(pattern.getBytes(ISO_8859_1));
-                session.line()
+                session.connection()
                         .push(new Reply.Push(List.of(Reply.bulk(Kind.PATTERN.message()), name, channel, content)));
             }
         }
@@ -154,7 +162,7 @@ public final class Channels implements PubSubBackend.Listener {
     private static boolean mayReceive(ClientSession session, Publication notification) {
         User user = session.user();
         return notification.cache().equals(Database.of(session.cache().name()).parent())
-                && (user == null || user.may(Right.READ, notification.source()));
+                && (user == null || user.hasPermission(Permission.READ, notification.source()));
     }
 
     private static Kind kind(Publication message) {
@@ -169,12 +177,12 @@ public final class Channels implements PubSubBackend.Listener {
         return new Glob(pattern.getBytes(ISO_8859_1)).matches(message.channel());
     }
 
-    /** Returns the names that anybody here listens to. */
+    /** Returns the channels or patterns that have subscribers on this node. */
     public Set<String> names(Kind kind) {
         return Set.copyOf(of(kind).keySet());
     }
 
-    /** Returns how many connections of this node listen to a name. */
+    /** Returns the number of local subscribers of a channel or pattern. */
     public int count(Kind kind, String name) {
         return of(kind).getOrDefault(name, Set.of()).size();
     }

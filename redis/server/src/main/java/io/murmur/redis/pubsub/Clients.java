@@ -1,36 +1,36 @@
 package io.murmur.redis.pubsub;
 
-import io.murmur.redis.session.ClientLine;
+import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.ClientSession;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Clients that are connected. From any thread. */
+/** Gives access to the Redis clients connected to this node. Thread-safe. */
 public interface Clients {
 
     int maxCount();
 
-    /** Who listens to what. */
+    /** Returns the pub/sub subscriptions. */
     Channels channels();
 
-    /** Who keeps values of which keys. */
+    /** Returns the table of keys for {@code CLIENT TRACKING}. */
     KeyTracking tracking();
 
-    /** Returns the session of one; null when there is no such one. */
+    /** Returns the session with this client id, or null if there is none. */
     @Nullable
     ClientSession session(long id);
 
-    /** Whether there is a user of this name. */
+    /** Returns whether a user with this name exists. */
     boolean isUser(String name);
 
-    /** How each stands, by id, but for those that have been told to go; completes on any loop. */
-    CompletableFuture<Collection<ClientLine>> seen();
+    /** Returns the {@code CLIENT LIST} entries of all open connections, ordered by id. Completes on any event loop. */
+    CompletableFuture<Collection<ClientInfo>> list();
 
-    /** Does something with the session of each, on its loop. */
-    void each(Consumer<ClientSession> what);
+    /** Runs an action for every session, on the session's event loop. */
+    void forEachSession(Consumer<ClientSession> action);
 
-    /** Closes one; false when there is no such one. */
+    /** Closes the connection with this client id. Returns false if there is none. */
     boolean kill(long id);
 }

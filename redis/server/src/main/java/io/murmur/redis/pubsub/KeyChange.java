@@ -7,48 +7,50 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Difference that a command has made to a key.
+ * Describes how a command changed a key, for keyspace notifications.
  *
- * @param wasThere whether it held a value before
- * @param isThere whether it holds one now
- * @param isTimed whether that expires, and at another time than what was there
- * @param isOfAnotherType whether it held another type of value before
- * @param parts what has become of fields or members, as far as that is known
- * @param isFormerKnown whether it is known what it held before; else {@code wasThere} is a guess
+ * @param existed whether the key existed before the command
+ * @param exists whether the key exists now
+ * @param hasNewExpiry whether the command set a new expiry time
+ * @param hasTypeChanged whether the type of the value changed
+ * @param fieldChanges the changes to hash fields or set members, if known
+ * @param isPreviousKnown whether the previous value is known; if not, the key is assumed to have existed
  */
 public record KeyChange(
-        boolean wasThere,
-        boolean isThere,
-        boolean isTimed,
-        boolean isOfAnotherType,
-        List<PartChange> parts,
-        boolean isFormerKnown) {
+        boolean existed,
+        boolean exists,
+        boolean hasNewExpiry,
+        boolean hasTypeChanged,
+        List<FieldChange> fieldChanges,
+        boolean isPreviousKnown) {
 
-    /** A value is there no more. */
+    /** The deletion of an existing key. */
     static final KeyChange DELETED = new KeyChange(true, false, false, false, List.of(), true);
 
-    /** Returns what a step makes of a key; null when that stays as it is. */
+    /** Describes the effect of an atomic operation, or returns null if it leaves the key unchanged. */
     public static @Nullable KeyChange of(Cell.@Nullable Live before, Step<?> step) {
-        List<PartChange> parts = step.answer() instanceof PartsAnswer answer ? answer.parts() : List.of();
+        List<FieldChange> fieldChanges =
+                step.answer() instanceof ReplyWithFieldChanges reply ? reply.fieldChanges() : List.of();
         return switch (step) {
             case Step.Keep<?> ignored -> null;
-            case Step.Remove<?> ignored -> new KeyChange(before != null, false, false, false, parts, true);
+            case Step.Remove<?> ignored -> new KeyChange(before != null, false, false, false, fieldChanges, true);
             case Step.Put<?> put -> {
                 boolean isSame = before != null && before.expiresAtMillis() == put.expiresAtMillis();
-                yield written(before, put.value(), put.expiresAtMillis() != Cell.NEVER && !isSame, parts);
+                yield written(before, put.value(), put.expiresAtMillis() != Cell.NEVER && !isSame, fieldChanges);
             }
         };
     }
 
-    /** Returns what a deletion makes of a key. */
+    /** Describes a deletion. */
     public static KeyChange removed(Cell.@Nullable Live before) {
         return new KeyChange(before != null, false, false, false, List.of(), true);
     }
 
-    /** Returns what a value makes of a key. */
-    public static KeyChange written(Cell.@Nullable Live before, byte[] value, boolean isTimed, List<PartChange> parts) {
-        boolean isOfAnotherType = before != null && type(before.value()) != type(value);
-        return new KeyChange(before != null, true, isTimed, isOfAnotherType, parts, true);
+    /** Describes a write whose previous value is known. */
+    public static KeyChange written(
+            Cell.@Nullable Live before, byte[] value, boolean hasNewExpiry, List<FieldChange> fieldChanges) {
+        boolean hasTypeChanged = before != null && type(before.value()) != type(value);
+        return new KeyChange(before != null, true, hasNewExpiry, hasTypeChanged, fieldChanges, true);
     }
 
     private static TaggedValue.@Nullable Kind type(byte[] value) {
@@ -57,16 +59,16 @@ public record KeyChange(
     }
 
     /**
-     * Returns what a value makes of a key of which nobody knows what it held.
+     * Describes a write whose previous value is unknown.
      *
-     * @param timeToLiveMillis 0 or less for none of its own
+     * @param timeToLiveMillis the TTL, or 0 or less if the write does not specify one
      */
     public static KeyChange overwritten(long timeToLiveMillis) {
         return new KeyChange(true, true, timeToLiveMillis > 0, false, List.of(), false);
     }
 
-    /** As {@link #overwritten}, where it is known whether it held anything. */
-    static KeyChange made(boolean wasThere, long timeToLiveMillis) {
-        return new KeyChange(wasThere, true, timeToLiveMillis > 0, false, List.of(), true);
+    /** Describes a write for which only the key's previous existence is known. */
+    static KeyChange stored(boolean existed, long timeToLiveMillis) {
+        return new KeyChange(existed, true, timeToLiveMillis > 0, false, List.of(), true);
     }
 }

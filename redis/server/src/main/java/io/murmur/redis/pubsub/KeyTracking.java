@@ -9,8 +9,8 @@ import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.ResolvedCommand;
-import io.murmur.redis.session.Tracking;
-import io.murmur.security.Right;
+import io.murmur.redis.session.TrackingState;
+import io.murmur.security.Permission;
 import io.murmur.security.User;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,14 +33,14 @@ import org.jspecify.annotations.Nullable;
  * when a key is written through any node, expires, or is dropped from this table. An invalidation follows the replies
  * to all earlier commands of the connection. Thread-safe.
  */
-public final class KeyTracking implements ChangeBackend.Listener, Tracking.Table {
+public final class KeyTracking implements ChangeBackend.Listener, TrackingState.Table {
 
-    private static final long MOST_KEYS = 1_000_000;
+    private static final long DEFAULT_MAX_KEYS = 1_000_000;
 
-    private static final long[] NOBODY = {};
+    private static final long[] NO_READERS = {};
 
-    /** From so many readers of a key on, those that have gone are looked for. */
-    private static final int MANY_READERS = 8;
+    /** When a key has this many readers, disconnected readers are pruned before another is added. */
+    private static final int READER_PRUNE_THRESHOLD = 8;
 
     private static final byte[] CHANNEL = "__redis__:invalidate".getBytes(ISO_8859_1);
 
@@ -49,32 +49,39 @@ public final class KeyTracking implements ChangeBackend.Listener, Tracking.Table
     private final BiFunction<ClientSession, byte[], CacheSettings> cacheOf;
     private final Map<Long, ClientSession> sessions = new ConcurrentHashMap<>();
 
-    /** Connections that hear of keys by their beginnings. */
+    /** The key prefixes of each connection in {@code BCAST} mode, by client id. */
     private final Map<Long, List<byte[]>> prefixes = new ConcurrentHashMap<>();
 
-    /** Ids of the connections that have read a key since it was last told of. */
+    /** The ids of the connections that have read each key since its last invalidation. */
     private final Map<Key, long[]> readers = new ConcurrentHashMap<>();
 
     private final Set<String> caches = ConcurrentHashMap.newKeySet();
 
-    /** When values expire that clients have read or written; guarded by itself, as what is next to it. */
+    /**
+     * The expiry times of values that tracking clients have accessed. Its monitor guards both this queue and
+     * {@code expiring}.
+     */
     private final PriorityQueue<Expiry> expiries = new PriorityQueue<>(Comparator.comparingLong(Expiry::atMillis));
 
-    /** The last that was heard of each key: what is in the queue besides is old. */
+    /** The most recent expiry time of each key. Queue entries with a different time are stale. */
     private final Map<Key, Long> expiring = new HashMap<>();
 
-    private final AtomicLong mostKeys = new AtomicLong(MOST_KEYS);
+    private final AtomicLong maxKeys = new AtomicLong(DEFAULT_MAX_KEYS);
 
     private record Expiry(long atMillis, Key key) {}
 
     /**
-     * Notice that a key has changed.
+     * An invalidation of one key.
      *
-     * @param version that it has now; null when nobody wrote it
+     * @param version the key's new version, or null if the key expired or was dropped from the table
      */
-    private record Notice(Key key, @Nullable Version version) {}
+    private record Invalidation(Key key, @Nullable Version version) {}
 
-    /** @param cacheOf the cache that a session's key is in */
+    /**
+     * Creates an empty table.
+     *
+     * @param cacheOf returns the cache that stores a session's key
+     */
     public KeyTracking(
             ChangeBackend tracker, Clients clients, BiFunction<ClientSession, byte[], CacheSettings> cacheOf) {
         this.tracker = tracker;
@@ -82,41 +89,42 @@ public final class KeyTracking implements ChangeBackend.Listener, Tracking.Table
         this.cacheOf = cacheOf;
     }
 
-    // ---- who wants to hear
+    // ---- registration of connections and keys
 
     /**
-     * Has a connection hear of changes. On its loop.
+     * Enables tracking for a connection. Call it on the connection's event loop.
      *
-     * @param then run there once no change can be missed
+     * @param callback runs on that event loop once no change can be missed
      */
-    public void start(ClientSession session, Tracking.Terms terms, Runnable then) {
-        if (!session.line().isOpen()) {
-            then.run();
+    public void start(ClientSession session, TrackingState.Options options, Runnable callback) {
+        if (!session.connection().isOpen()) {
+            callback.run();
             return;
         }
-        session.tracking().start(terms, this);
+        session.tracking().start(options, this);
         sessions.put(session.id(), session);
         Set<String> names = new LinkedHashSet<>(List.of(session.cache().name()));
-        if (terms.prefixes() == null) {
+        if (options.prefixes() == null) {
             prefixes.remove(session.id());
         } else {
-            List<byte[]> beginnings = terms.prefixes().stream()
-                    .map(one -> one.getBytes(ISO_8859_1))
+            List<byte[]> keyPrefixes = options.prefixes().stream()
+                    .map(prefix -> prefix.getBytes(ISO_8859_1))
                     .toList();
-            beginnings.forEach(one -> names.add(cacheOf.apply(session, one).name()));
-            prefixes.put(session.id(), beginnings);
+            keyPrefixes.forEach(
+                    prefix -> names.add(cacheOf.apply(session, prefix).name()));
+            prefixes.put(session.id(), keyPrefixes);
         }
-        names.forEach(session.tracking()::mayKeepFrom);
-        track(names.iterator(), () -> session.loop().execute(then));
+        names.forEach(session.tracking()::trackCache);
+        track(names.iterator(), () -> session.loop().execute(callback));
     }
 
-    private void track(Iterator<String> names, Runnable then) {
+    private void track(Iterator<String> names, Runnable callback) {
         if (names.hasNext()) {
             String cache = names.next();
             caches.add(cache);
-            tracker.track(cache, () -> track(names, then));
+            tracker.track(cache, () -> track(names, callback));
         } else {
-            then.run();
+            callback.run();
         }
     }
 
@@ -124,12 +132,15 @@ public final class KeyTracking implements ChangeBackend.Listener, Tracking.Table
     public void stop(ClientSession session) {
         prefixes.remove(session.id());
         if (sessions.remove(session.id()) != null && sessions.isEmpty()) {
-            tracker.stopIf(this::endIfIdle);
+            tracker.stopIf(this::clearIfIdle);
         }
     }
 
-    /** Forgets all keys, if nobody wants to hear of any. On the thread that changes are told on, so that no connection begins meanwhile. */
-    private boolean endIfIdle() {
+    /**
+     * Clears the table if no connection is tracking. Runs on the change listener's thread, so it cannot race with the
+     * start of tracking.
+     */
+    private boolean clearIfIdle() {
         if (!sessions.isEmpty()) {
             return false;
         }
@@ -142,31 +153,37 @@ public final class KeyTracking implements ChangeBackend.Listener, Tracking.Table
         return true;
     }
 
-    /** Returns whether any client wants to hear of writes to a cache. */
+    /** Returns whether any client tracks keys of a cache. */
     public boolean tracks(String cache) {
         return !sessions.isEmpty() && caches.contains(cache);
     }
 
-    /** Answers a command when notices of what it has written are on their way to clients of this node. On the connection's loop. */
-    public void answerAfterNotices(ClientSession session, Runnable answer) {
+    /**
+     * Completes a command after the invalidations for its writes have been dispatched to local clients. Call it on the
+     * connection's event loop.
+     */
+    public void replyAfterInvalidations(ClientSession session, Runnable reply) {
         List<ChangeBackend.Write> writes = session.takeNewWrites();
         if (writes.isEmpty()) {
-            answer.run();
+            reply.run();
         } else {
-            tracker.written(writes, () -> session.loop().execute(answer));
+            tracker.written(writes, () -> session.loop().execute(reply));
         }
     }
 
-    /** A command of a connection is about to run: what it reads its client may keep. On the connection's loop. */
+    /**
+     * Registers the keys that a command is about to read, because the client may cache them. Call it on the
+     * connection's event loop.
+     */
     public void beforeCommand(ClientSession session, ResolvedCommand command) {
-        if (session.tracking().terms() == null || session.transaction().takes(command.command())) {
+        if (session.tracking().options() == null || session.transaction().shouldQueue(command.command())) {
             return;
         }
-        boolean takesKeys = session.tracking().takesKeysOf(command.command());
+        boolean tracksKeys = session.tracking().shouldTrack(command.command());
         if (command.command().name().equals("exec")) {
-            session.transaction().queued().forEach(queued -> beforeReading(session, queued, takesKeys, true));
+            session.transaction().queued().forEach(queued -> beforeReading(session, queued, tracksKeys, true));
         } else {
-            beforeReading(session, command, takesKeys, isScript(command));
+            beforeReading(session, command, tracksKeys, isScript(command));
         }
     }
 
@@ -175,40 +192,44 @@ public final class KeyTracking implements ChangeBackend.Listener, Tracking.Table
         return name.startsWith("eval") || name.startsWith("fcall");
     }
 
-    /** @param isStaged whether nobody will know which version it has found, as in a transaction or a script */
-    private void beforeReading(ClientSession session, ResolvedCommand command, boolean takesKeys, boolean isStaged) {
-        // What a script reads is known when it has run; by then a change may have been missed.
-        if (!command.command().keys().areAny() || !(command.command().isReadOnly() || isScript(command))) {
+    /**
+     * Registers the keys of a read-only command or a script.
+     *
+     * @param isStaged whether the read is part of a transaction or script, which does not report the version read
+     */
+    private void beforeReading(ClientSession session, ResolvedCommand command, boolean tracksKeys, boolean isStaged) {
+        // Register all declared keys of a script in advance. Waiting to see which keys it reads could miss a change.
+        if (!command.command().keys().hasKeys() || !(command.command().isReadOnly() || isScript(command))) {
             return;
         }
         String cache = command.cache().name();
-        session.tracking().mayKeepFrom(cache);
+        session.tracking().trackCache(cache);
         if (caches.add(cache)) {
-            // Until it is tracked a change may be missed; all clients are told then to forget what they have.
+            // Changes can be missed until tracking is active, so clients receive a full invalidation at that point.
             tracker.track(cache, () -> {});
         }
-        if (takesKeys) {
-            for (byte[] bytes : command.keyWords()) {
+        if (tracksKeys) {
+            for (byte[] bytes : command.keyArguments()) {
                 Key key = new Key(cache, bytes);
-                session.tracking().asksFor(key, remember(key, session.id()) && !isStaged);
+                session.tracking().beforeRead(key, addReader(key, session.id()) && !isStaged);
             }
         }
     }
 
-    /** Returns whether a connection has not read a key since it was last told of it. */
-    private boolean remember(Key key, long id) {
+    /** Registers a connection as a reader of a key. Returns false if it was already registered. */
+    private boolean addReader(Key key, long id) {
         boolean[] isFirst = {false};
         readers.compute(key, (ignored, known) -> {
-            long[] ids = known == null ? NOBODY : known;
-            if (Arrays.stream(ids).anyMatch(one -> one == id)) {
+            long[] ids = known == null ? NO_READERS : known;
+            if (Arrays.stream(ids).anyMatch(readerId -> readerId == id)) {
                 return ids;
             }
             isFirst[0] = true;
-            long[] living = ids.length < MANY_READERS
+            long[] connected = ids.length < READER_PRUNE_THRESHOLD
                     ? ids
                     : Arrays.stream(ids).filter(sessions::containsKey).toArray();
-            long[] more = Arrays.copyOf(living, living.length + 1);
-            more[living.length] = id;
+            long[] more = Arrays.copyOf(connected, connected.length + 1);
+            more[connected.length] = id;
             return more;
         });
         return isFirst[0];
@@ -217,233 +238,254 @@ public final class KeyTracking implements ChangeBackend.Listener, Tracking.Table
     @Override
     public void expires(Key key, long atMillis) {
         synchronized (expiries) {
-            Long former = expiring.put(key, atMillis);
-            if (former == null || former != atMillis) {
+            Long previous = expiring.put(key, atMillis);
+            if (previous == null || previous != atMillis) {
                 expiries.add(new Expiry(atMillis, key));
             }
         }
     }
 
-    // ---- what has changed
+    // ---- invalidations
 
     @Override
     public void changed(List<ChangeBackend.Change> changes) {
-        tell(changes.stream()
-                .map(change -> new Notice(change.key(), change.version()))
+        invalidate(changes.stream()
+                .map(change -> new Invalidation(change.key(), change.version()))
                 .toList());
     }
 
     @Override
     public void cleared(String cache) {
         readers.keySet().removeIf(key -> key.cache().equals(cache));
-        tellAll(cache);
+        invalidateAll(cache);
     }
 
     @Override
     public void lost() {
         readers.clear();
-        tellAll(null);
+        invalidateAll(null);
     }
 
-    /** Tells of what has expired, and of keys that are too many to be remembered. To be called some times a second. */
-    public void look(long nowMillis) {
-        List<Notice> gone = new ArrayList<>();
+    /** Invalidates expired keys and keys that exceed the table's limit. Call it several times per second. */
+    public void expireAndTrim(long nowMillis) {
+        List<Invalidation> invalidations = new ArrayList<>();
         synchronized (expiries) {
             while (!expiries.isEmpty()
-                    && (expiries.element().atMillis() <= nowMillis || expiries.size() > mostKeys.get())) {
+                    && (expiries.element().atMillis() <= nowMillis || expiries.size() > maxKeys.get())) {
                 Expiry first = expiries.remove();
                 if (expiring.remove(first.key(), first.atMillis())) {
-                    gone.add(new Notice(first.key(), null));
+                    invalidations.add(new Invalidation(first.key(), null));
                 }
             }
         }
         Iterator<Key> any = readers.keySet().iterator();
-        for (long tooMany = readers.size() - mostKeys.get(); tooMany > 0 && any.hasNext(); tooMany--) {
-            gone.add(new Notice(any.next(), null));
+        for (long excess = readers.size() - maxKeys.get(); excess > 0 && any.hasNext(); excess--) {
+            invalidations.add(new Invalidation(any.next(), null));
         }
-        if (!gone.isEmpty()) {
-            tell(gone);
+        if (!invalidations.isEmpty()) {
+            invalidate(invalidations);
         }
     }
 
-    private void tell(List<Notice> notices) {
-        for (Notice notice : notices) {
-            for (long id : readers.getOrDefault(notice.key(), NOBODY)) {
+    private void invalidate(List<Invalidation> invalidations) {
+        for (Invalidation invalidation : invalidations) {
+            for (long id : readers.getOrDefault(invalidation.key(), NO_READERS)) {
                 ClientSession session = sessions.get(id);
                 if (session == null) {
-                    forget(notice.key(), id);
+                    removeReader(invalidation.key(), id);
                 } else {
-                    session.loop().execute(() -> tellOnceAnswered(session, notice));
+                    session.loop().execute(() -> invalidateAfterRead(session, invalidation));
                 }
             }
         }
-        prefixes.forEach((id, beginnings) -> {
+        prefixes.forEach((id, keyPrefixes) -> {
             ClientSession session = sessions.get(id);
             if (session != null) {
-                session.loop().execute(() -> tellOfPrefixes(session, beginnings, notices));
+                session.loop().execute(() -> invalidatePrefixes(session, keyPrefixes, invalidations));
             }
         });
     }
 
     /**
-     * Lets a read that is under way end first: it may find the change, and then there is nothing to tell. Lettuce keeps a value for good when a message follows right behind it. On the
-     * connection's loop.
+     * Invalidates a key after any read of it in flight has completed. That read may return the new version, which makes
+     * the invalidation unnecessary. This matters because Lettuce caches a value forever if its invalidation immediately
+     * follows the reply. Runs on the connection's event loop.
      */
-    private void tellOnceAnswered(ClientSession session, Notice notice) {
-        if (notice.version() != null && session.tracking().putsOff(notice.key())) {
-            session.line().afterAnswers(() -> {
-                session.tracking().takesUp(notice.key());
-                tellReader(session, notice);
+    private void invalidateAfterRead(ClientSession session, Invalidation invalidation) {
+        if (invalidation.version() != null && session.tracking().tryDefer(invalidation.key())) {
+            session.connection().afterReplies(() -> {
+                session.tracking().endDeferral(invalidation.key());
+                invalidateReader(session, invalidation);
             });
         } else {
-            tellReader(session, notice);
+            invalidateReader(session, invalidation);
         }
     }
 
     /**
-     * Tells a connection once of a key, until it reads it again, and not of what it has found already. It counts as told from now on, so that a read that begins after the
-     * message is remembered anew. Who does not want to hear of its own writes may keep what it wrote, and stays remembered. On the connection's loop.
+     * Sends an invalidation to a reader, unless it has already read the new version. The reader is unregistered
+     * immediately, so that a read after the message registers it again. A {@code NOLOOP} connection stays registered,
+     * because it may cache the values it writes. Runs on the connection's event loop.
      */
-    private void tellReader(ClientSession session, Notice notice) {
-        Tracking tracking = session.tracking();
-        Tracking.Terms terms = tracking.terms();
-        if (notice.version() != null && tracking.hasFound(notice.key(), notice.version())) {
+    private void invalidateReader(ClientSession session, Invalidation invalidation) {
+        TrackingState tracking = session.tracking();
+        TrackingState.Options options = tracking.options();
+        if (invalidation.version() != null && tracking.hasRead(invalidation.key(), invalidation.version())) {
             return;
         }
-        tracking.forget(notice.key());
-        boolean stays = terms != null && terms.isWithoutOwn();
-        if (stays || forget(notice.key(), session.id())) {
-            afterAnswers(session, now -> {
-                if (now.prefixes() == null && !isOwn(session, now, notice)) {
-                    Reply key = new Reply.Bulk(notice.key().bytes());
-                    send(session, now, new Reply.Items(List.of(key)));
+        tracking.forget(invalidation.key());
+        boolean staysRegistered = options != null && options.isNoLoop();
+        if (staysRegistered || removeReader(invalidation.key(), session.id())) {
+            afterReplies(session, currentOptions -> {
+                if (currentOptions.prefixes() == null && !isSuppressedByNoLoop(session, currentOptions, invalidation)) {
+                    Reply key = new Reply.Bulk(invalidation.key().bytes());
+                    send(session, currentOptions, new Reply.Array(List.of(key)));
                 }
             });
         }
     }
 
-    /** Tells a connection of those of these keys that begin as it wants; each beginning has a message of its own. On the connection's loop. */
-    private void tellOfPrefixes(ClientSession session, List<byte[]> beginnings, List<Notice> notices) {
-        for (byte[] beginning : beginnings) {
-            List<Notice> matching = notices.stream()
-                    .filter(notice -> isPrefix(beginning, notice.key().bytes()) && mayHear(session, notice.key()))
+    /**
+     * Sends a {@code BCAST} connection one invalidation message per matching prefix. Runs on the connection's event
+     * loop.
+     */
+    private void invalidatePrefixes(ClientSession session, List<byte[]> keyPrefixes, List<Invalidation> invalidations) {
+        for (byte[] prefix : keyPrefixes) {
+            List<Invalidation> matching = invalidations.stream()
+                    .filter(invalidation ->
+                            isPrefix(prefix, invalidation.key().bytes()) && mayReceive(session, invalidation.key()))
                     .toList();
             if (!matching.isEmpty()) {
-                afterAnswers(session, terms -> {
+                afterReplies(session, options -> {
                     List<Reply> keys = matching.stream()
-                            .filter(notice -> !isOwn(session, terms, notice))
-                            .<Reply>map(notice -> new Reply.Bulk(notice.key().bytes()))
+                            .filter(invalidation -> !isSuppressedByNoLoop(session, options, invalidation))
+                            .<Reply>map(invalidation ->
+                                    new Reply.Bulk(invalidation.key().bytes()))
                             .toList();
                     if (!keys.isEmpty()) {
-                        send(session, terms, new Reply.Items(keys));
+                        send(session, options, new Reply.Array(keys));
                     }
                 });
             }
         }
     }
 
-    /** Rights may have changed since it asked to be told. */
-    private static boolean mayHear(ClientSession session, Key key) {
+    /**
+     * Returns whether a connection tracks and may read the key's cache. Permissions can change after tracking starts.
+     */
+    private static boolean mayReceive(ClientSession session, Key key) {
         User user = session.user();
-        return session.tracking().keepsFrom(key.cache()) && (user == null || user.may(Right.READ, key.cache()));
+        return session.tracking().tracksCache(key.cache())
+                && (user == null || user.hasPermission(Permission.READ, key.cache()));
     }
 
-    /** Has a connection hear of something after all answers, if it still wants to. On its loop. */
-    private static void afterAnswers(ClientSession session, Consumer<Tracking.Terms> what) {
-        session.line().afterAnswers(() -> {
-            Tracking.Terms terms = session.tracking().terms();
-            if (terms != null) {
-                what.accept(terms);
+    /**
+     * Runs an action after all pending replies, if tracking is still enabled. Call it on the connection's event loop.
+     */
+    private static void afterReplies(ClientSession session, Consumer<TrackingState.Options> action) {
+        session.connection().afterReplies(() -> {
+            TrackingState.Options options = session.tracking().options();
+            if (options != null) {
+                action.accept(options);
             }
         });
     }
 
-    private static boolean isOwn(ClientSession session, Tracking.Terms terms, Notice notice) {
-        return terms.isWithoutOwn()
-                && notice.version() != null
-                && session.writes().has(notice.key(), notice.version());
+    private static boolean isSuppressedByNoLoop(
+            ClientSession session, TrackingState.Options options, Invalidation invalidation) {
+        return options.isNoLoop()
+                && invalidation.version() != null
+                && session.writes().has(invalidation.key(), invalidation.version());
     }
 
-    /** Returns whether a connection had read a key, and was to be told. */
-    private boolean forget(Key key, long id) {
-        boolean[] wasThere = {false};
+    /** Unregisters a connection as a reader of a key, and returns whether it was registered. */
+    private boolean removeReader(Key key, long id) {
+        boolean[] wasRegistered = {false};
         readers.computeIfPresent(key, (ignored, ids) -> {
             long[] others = Arrays.stream(ids).filter(other -> other != id).toArray();
-            wasThere[0] = others.length < ids.length;
+            wasRegistered[0] = others.length < ids.length;
             return others.length == 0 ? null : others;
         });
-        return wasThere[0];
+        return wasRegistered[0];
     }
 
     private static boolean isPrefix(byte[] prefix, byte[] key) {
         return key.length >= prefix.length && Arrays.equals(prefix, 0, prefix.length, key, 0, prefix.length);
     }
 
-    /** @param cache whose keys all have changed; null for those of all caches */
-    private void tellAll(@Nullable String cache) {
+    /**
+     * Sends a full invalidation to the connections that track a cache, or to all tracking connections if {@code cache}
+     * is null.
+     */
+    private void invalidateAll(@Nullable String cache) {
         for (ClientSession session : sessions.values()) {
             session.loop()
-                    .execute(() -> afterAnswers(session, terms -> {
-                        if (cache == null || session.tracking().keepsFrom(cache)) {
-                            send(session, terms, Reply.NIL);
+                    .execute(() -> afterReplies(session, options -> {
+                        if (cache == null || session.tracking().tracksCache(cache)) {
+                            send(session, options, Reply.NIL);
                         }
                     }));
         }
     }
 
-    /** @param keys {@link Reply#NIL} for all */
-    private void send(ClientSession session, Tracking.Terms terms, Reply keys) {
+    /**
+     * Sends an invalidation message to a connection or to its {@code REDIRECT} target.
+     *
+     * @param keys the invalidated keys, or {@link Reply#NIL} for all keys
+     */
+    private void send(ClientSession session, TrackingState.Options options, Reply keys) {
         Reply message = new Reply.Push(List.of(Reply.bulk("invalidate"), keys));
-        if (terms.target() == 0) {
+        if (options.target() == 0) {
             if (session.protocol() > 2) {
-                session.line().push(message);
+                session.connection().push(message);
             }
             return;
         }
-        ClientSession target = clients.session(terms.target());
+        ClientSession target = clients.session(options.target());
         if (target == null) {
-            targetIsLost(session, terms.target());
+            onRedirectBroken(session, options.target());
             return;
         }
         target.loop().execute(() -> {
-            if (!target.line().isOpen()) {
-                session.loop().execute(() -> targetIsLost(session, terms.target()));
+            if (!target.connection().isOpen()) {
+                session.loop().execute(() -> onRedirectBroken(session, options.target()));
             } else if (target.protocol() > 2) {
-                target.line().push(message);
-            } else if (target.subscriptions().areAny()) {
-                target.line().push(new Reply.Push(List.of(Reply.bulk("message"), new Reply.Bulk(CHANNEL), keys)));
+                target.connection().push(message);
+            } else if (target.subscriptions().isSubscribed()) {
+                target.connection().push(new Reply.Push(List.of(Reply.bulk("message"), new Reply.Bulk(CHANNEL), keys)));
             }
         });
     }
 
-    private static void targetIsLost(ClientSession session, long target) {
+    private static void onRedirectBroken(ClientSession session, long target) {
         if (session.tracking().target() != target) {
             return;
         }
-        session.tracking().targetIsLost();
+        session.tracking().markRedirectBroken();
         if (session.protocol() > 2) {
-            session.line().push(new Reply.Push(List.of(Reply.bulk("tracking-redir-broken"), Reply.number(target))));
+            session.connection()
+                    .push(new Reply.Push(List.of(Reply.bulk("tracking-redir-broken"), Reply.number(target))));
         }
     }
 
-    // ---- what INFO and CONFIG tell
+    // ---- INFO and CONFIG
 
-    /** Returns how many connections want to hear of changes. */
+    /** Returns the number of connections with tracking enabled. */
     public int clients() {
         return sessions.size();
     }
 
-    /** Returns how many keys are remembered because clients have read them. */
+    /** Returns the number of tracked keys. */
     public int keys() {
         return readers.size();
     }
 
-    /** Returns how many pairs of a key and a client that has read it are remembered. */
+    /** Returns the number of tracked (key, reader) pairs. */
     public long items() {
         return readers.values().stream().mapToLong(ids -> ids.length).sum();
     }
 
-    /** Returns how many beginnings of keys clients want to hear of, each once. */
+    /** Returns the number of distinct {@code BCAST} prefixes. */
     public long prefixes() {
         return prefixes.values().stream()
                 .flatMap(List::stream)
@@ -452,13 +494,13 @@ public final class KeyTracking implements ChangeBackend.Listener, Tracking.Table
                 .count();
     }
 
-    /** Returns how many keys are remembered at most; of those beyond that clients are told as if they had changed. */
-    public long mostKeys() {
-        return mostKeys.get();
+    /** Returns the maximum number of tracked keys. Excess keys are invalidated as if they had changed. */
+    public long maxKeys() {
+        return maxKeys.get();
     }
 
-    /** Remembers so many keys at most; 0 for any number. */
-    public void mostKeys(long most) {
-        mostKeys.set(most == 0 ? Long.MAX_VALUE : most);
+    /** Sets the maximum number of tracked keys; 0 means unlimited. */
+    public void maxKeys(long limit) {
+        maxKeys.set(limit == 0 ? Long.MAX_VALUE : limit);
     }
 }

@@ -1,6 +1,6 @@
 package io.murmur.redis.rdb;
 
-/** Checksum at the end of dump files and payloads: CRC-64 with the polynomial of D. Jones, reflected, from 0. */
+/** Computes the checksum of RDB files and DUMP payloads: CRC-64/Jones, reflected, with initial value 0. */
 final class Crc64 {
 
     /** 0xad93d23594c935a9 with its bits in reverse. */
@@ -22,14 +22,14 @@ final class Crc64 {
         return table;
     }
 
-    /** Returns the checksum of the first bytes of an array. */
+    /** Returns the checksum of the first {@code length} bytes of an array. */
     static long of(byte[] bytes, int length) {
-        return behind(0, bytes, 0, length);
+        return update(0, bytes, 0, length);
     }
 
-    /** Returns the checksum of what had this one, and of these bytes behind it. */
-    static long behind(long former, byte[] bytes, int from, int length) {
-        long crc = former;
+    /** Updates a running checksum with more bytes. */
+    static long update(long previous, byte[] bytes, int from, int length) {
+        long crc = previous;
         for (int i = from; i < from + length; i++) {
             crc = TABLE[(int) (crc ^ bytes[i]) & 0xFF] ^ (crc >>> 8);
         }

@@ -2,29 +2,31 @@ package io.murmur.redis.rdb;
 
 import java.io.IOException;
 
-/** Failure to read a value that Redis is said to have written. The message says why, for people. */
+/** Signals corrupt or unsupported RDB data. The message is suitable for showing to users. */
 public sealed class DumpException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    private static final String DAMAGED = "Bad data format";
+    private static final String BAD_FORMAT = "Bad data format";
 
     DumpException(String message) {
         super(message);
     }
 
-    /** Failure to read a value that has too many elements. The input is behind that value, and the next one can be read. */
+    /**
+     * Signals a value with too many elements. The value has been consumed, so reading can continue with the next one.
+     */
     static final class TooManyElements extends DumpException {
 
         private static final long serialVersionUID = 1L;
 
         TooManyElements() {
-            super("a value with more than " + Parts.MOST + " elements");
+            super("a value with more than " + ElementCollector.MAX_ELEMENTS + " elements");
         }
     }
 
-    /** The bytes are no value. */
-    static DumpException damaged() {
-        return new DumpException(DAMAGED);
+    /** Returns an exception for corrupt data. */
+    static DumpException corrupt() {
+        return new DumpException(BAD_FORMAT);
     }
 }

@@ -3,69 +3,70 @@ package io.murmur.redis.rdb;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 
-/** Form of a value in the answer to DUMP: a type, the value, the version of the format, and a checksum of all that. */
+/** Reads and writes DUMP payloads, which consist of a type byte, the value, the RDB version and a checksum. */
 public final class DumpPayload {
 
     static final int VERSION_BYTES = 2;
     private static final int FOOTER_BYTES = VERSION_BYTES + Long.BYTES;
 
-    /** That of Redis 5, which all later ones and Valkey read. */
-    private static final int PLAIN = 9;
+    /** The RDB version of Redis 5, which all later Redis and Valkey releases can read. */
+    private static final int BASE_VERSION = 9;
 
-    /** That of Redis 7.4, the first whose fields expire. */
+    /** The RDB version of Redis 7.4, which introduced hash field expiry. */
     private static final int WITH_EXPIRING_FIELDS = 12;
 
-    /** That of Redis 8.12, the newest, and the first whose members expire. */
+    /** The RDB version of Redis 8.12, which introduced set member expiry. This is the newest supported version. */
     private static final int WITH_EXPIRING_MEMBERS = 17;
 
-    /** That of Valkey 9, which has gone its own way. */
-    private static final int OF_VALKEY = 80;
+    /** The RDB version of Valkey 9, whose numbering diverges from Redis. */
+    private static final int MIN_VALKEY_VERSION = 80;
 
-    private static final int NEWEST_OF_VALKEY = 80;
+    private static final int MAX_VALKEY_VERSION = 80;
 
     private DumpPayload() {}
 
     /**
-     * Returns the value of a payload.
+     * Decodes a payload.
      *
-     * @param mostBytes of all strings of the value together
-     * @throws DumpException when it is damaged, too new, or of a kind that there is not here
+     * @param maxBytes the maximum total size of the value's strings
+     * @throws DumpException if the payload is corrupt or has an unsupported version or type
      */
-    public static RedisValue read(byte[] payload, int mostBytes) throws DumpException {
+    public static RedisValue read(byte[] payload, int maxBytes) throws DumpException {
         int end = contentLength(payload);
         ByteArrayInputStream in = new ByteArrayInputStream(payload, 0, end);
         try {
-            RedisValue value = new ValueReader(new RdbReader(in, mostBytes)).read(in.read());
+            RedisValue value = new ValueReader(new RdbReader(in, maxBytes)).read(in.read());
             if (in.available() > 0) {
-                throw DumpException.damaged();
+                throw DumpException.corrupt();
             }
             return value;
         } catch (DumpException e) {
             throw e;
         } catch (IOException e) {
-            throw new IllegalStateException("bytes in memory cannot be read", e);
+            throw new IllegalStateException("unexpected I/O error while reading a byte array", e);
         }
     }
 
     /**
-     * Returns how many bytes stand in front of the version and the checksum.
+     * Validates the footer and returns the number of bytes before it.
      *
-     * @throws DumpException when these are wrong
+     * @throws DumpException if the version or checksum is invalid
      */
     static int contentLength(byte[] payload) throws DumpException {
         int end = payload.length - FOOTER_BYTES;
         if (end < 0) {
-            throw wrong();
+            throw invalidFooter();
         }
         int version = (payload[end] & 0xFF) | ((payload[end + 1] & 0xFF) << Byte.SIZE);
-        boolean isKnown = version <= WITH_EXPIRING_MEMBERS || (version >= OF_VALKEY && version <= NEWEST_OF_VALKEY);
+        boolean isKnown =
+                version <= WITH_EXPIRING_MEMBERS || (version >= MIN_VALKEY_VERSION && version <= MAX_VALKEY_VERSION);
         if (!isKnown || checksum(payload) != Crc64.of(payload, end + VERSION_BYTES)) {
-            throw wrong();
+            throw invalidFooter();
         }
         return end;
     }
 
-    private static DumpException wrong() {
+    private static DumpException invalidFooter() {
         return new DumpException("DUMP payload version or checksum are wrong");
     }
 
@@ -75,14 +76,14 @@ public final class DumpPayload {
         return in.readNumber(Long.BYTES);
     }
 
-    /** Returns the payload of a value. A server that knows no expiry of fields or members refuses that of a value that has some. */
+    /** Encodes a value. Servers without field or member expiry reject a payload that uses it. */
     public static byte[] write(RedisValue value) {
         ValueWriter out = new ValueWriter();
         out.write(value);
-        return out.sealed(version(value));
+        return out.finish(version(value));
     }
 
-    /** Returns the least version that has all of a value. */
+    /** Returns the oldest RDB version that can represent the value. */
     private static int version(RedisValue value) {
         return switch (value) {
             case RedisValue.Fields hash
@@ -91,7 +92,7 @@ public final class DumpPayload {
             case RedisValue.Members set
             when set.members().stream().anyMatch(member -> member.expiresAtMillis() != RedisValue.Field.NEVER) ->
                 WITH_EXPIRING_MEMBERS;
-            default -> PLAIN;
+            default -> BASE_VERSION;
         };
     }
 }

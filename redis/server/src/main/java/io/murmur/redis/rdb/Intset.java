@@ -1,16 +1,16 @@
 package io.murmur.redis.rdb;
 
-/** Packed encoding of Redis for small sets of numbers, all of one size. */
+/** Decodes an intset, Redis' compact encoding for small sets of fixed-width integers. */
 final class Intset {
 
     private Intset() {}
 
-    static void read(byte[] intset, Parts into) throws DumpException {
+    static void read(byte[] intset, ElementCollector into) throws DumpException {
         PackedBytes in = new PackedBytes(intset);
         long size = in.readLength();
         long count = in.readLength();
         if ((size != 2 && size != 4 && size != 8) || count * size != in.remaining()) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
         for (long i = 0; i < count; i++) {
             into.add(in.readNumber((int) size));

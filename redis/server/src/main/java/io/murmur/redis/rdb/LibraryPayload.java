@@ -5,41 +5,43 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Form of libraries of functions in the answer to FUNCTION DUMP: the code of each behind a type, and the end of a {@link DumpPayload}. */
+/**
+ * Reads and writes FUNCTION DUMP payloads: an opcode and source code per library, then a {@link DumpPayload} footer.
+ */
 public final class LibraryPayload {
 
-    /** That of Redis 7.0, the first with functions. */
+    /** The RDB version of Redis 7.0, which introduced functions. */
     private static final int VERSION = 10;
 
     private LibraryPayload() {}
 
     /**
-     * Returns the codes of a payload's libraries.
+     * Returns the source code of each library in a payload.
      *
-     * @param mostBytes of all of them together
-     * @throws DumpException when it is damaged, too new, or holds something else
+     * @param maxBytes the maximum total size of the source code
+     * @throws DumpException if the payload is corrupt, has an unsupported version or contains other data
      */
-    public static List<byte[]> read(byte[] payload, int mostBytes) throws DumpException {
+    public static List<byte[]> read(byte[] payload, int maxBytes) throws DumpException {
         ByteArrayInputStream in = new ByteArrayInputStream(payload, 0, DumpPayload.contentLength(payload));
-        RdbReader reader = new RdbReader(in, mostBytes);
-        List<byte[]> codes = new ArrayList<>();
+        RdbReader reader = new RdbReader(in, maxBytes);
+        List<byte[]> sources = new ArrayList<>();
         while (in.available() > 0) {
             if (in.read() != RdbType.FUNCTIONS) {
                 throw new DumpException("given type is not a function");
             }
             try {
-                codes.add(reader.readString());
+                sources.add(reader.readString());
             } catch (IOException e) {
                 throw new DumpException("Failed loading library payload");
             }
         }
-        return codes;
+        return sources;
     }
 
-    /** Returns the payload of libraries with these codes. */
-    public static byte[] write(List<byte[]> codes) {
+    /** Encodes the source code of libraries as a payload. */
+    public static byte[] write(List<byte[]> sources) {
         ValueWriter out = new ValueWriter();
-        codes.forEach(out::writeLibrary);
-        return out.sealed(VERSION);
+        sources.forEach(out::writeLibrary);
+        return out.finish(VERSION);
     }
 }

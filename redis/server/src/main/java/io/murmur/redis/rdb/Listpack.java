@@ -1,36 +1,39 @@
 package io.murmur.redis.rdb;
 
-/** Packed encoding of Redis 7 and Valkey for small collections: strings and numbers, each with its length behind it. */
+/**
+ * Decodes a listpack, the compact encoding for small collections in Redis 7 and Valkey. Each entry is a string or
+ * integer followed by its length.
+ */
 final class Listpack {
 
     private static final int END = 0xFF;
 
     private Listpack() {}
 
-    static void read(byte[] listpack, Parts into) throws DumpException {
+    static void read(byte[] listpack, ElementCollector into) throws DumpException {
         PackedBytes in = new PackedBytes(listpack);
         if (in.readLength() != listpack.length) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
         in.skip(Short.BYTES);
         for (int first = in.readByte(); first != END; first = in.readByte()) {
             int before = in.remaining() + 1;
             readEntry(in, first, into);
-            in.skip(lengthOfLength(before - in.remaining()));
+            in.skip(backlenBytes(before - in.remaining()));
         }
         if (in.remaining() > 0) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
     }
 
-    private static void readEntry(PackedBytes in, int first, Parts into) throws DumpException {
+    private static void readEntry(PackedBytes in, int first, ElementCollector into) throws DumpException {
         if (first < 0x80) {
             into.add(first);
         } else if (first < 0xC0) {
             into.add(in.readBytes(first & 0x3F));
         } else if (first < 0xE0) {
             int number = ((first & 0x1F) << 8) | in.readByte();
-            // Of 13 bits the first is the sign.
+            // Sign-extend the 13-bit integer.
             into.add((number << 19) >> 19);
         } else if (first < 0xF0) {
             into.add(in.readBytes(((first & 0x0F) << 8) | in.readByte()));
@@ -41,13 +44,13 @@ final class Listpack {
                 case 0xF2 -> into.add(in.readNumber(3));
                 case 0xF3 -> into.add(in.readNumber(4));
                 case 0xF4 -> into.add(in.readNumber(8));
-                default -> throw DumpException.damaged();
+                default -> throw DumpException.corrupt();
             }
         }
     }
 
-    /** Returns how many bytes the length of an entry takes behind it. */
-    private static int lengthOfLength(int entry) {
+    /** Returns the size of the length field that follows an entry of the given size. */
+    private static int backlenBytes(int entry) {
         if (entry <= 127) {
             return 1;
         }

@@ -1,21 +1,21 @@
 package io.murmur.redis.rdb;
 
-/** Decompression of LZF, by which Redis makes long strings shorter. */
+/** Decompresses LZF, which Redis uses for large strings in RDB data. */
 final class Lzf {
 
-    /** Below it a byte says how many bytes follow as they are; else how long a repetition is, and how far back. */
-    private static final int REPETITION = 32;
+    /** A control byte below this value starts a literal run. Any other starts a back-reference. */
+    private static final int BACK_REFERENCE = 32;
 
-    /** A repetition of this length has another byte for what is above it. */
-    private static final int LONG = 7;
+    /** A back-reference with this length code has an additional length byte. */
+    private static final int EXTENDED_LENGTH = 7;
 
     private Lzf() {}
 
     /**
-     * Returns the bytes that were compressed.
+     * Decompresses a block.
      *
-     * @param length of them; the caller has room for so many
-     * @throws DumpException when they are not so many, or nothing that was compressed
+     * @param length the uncompressed size, which the caller has checked against its memory limit
+     * @throws DumpException if the data is corrupt or decompresses to another size
      */
     static byte[] decompress(byte[] in, int length) throws DumpException {
         byte[] out = new byte[length];
@@ -23,7 +23,7 @@ final class Lzf {
         int to = 0;
         while (from < in.length) {
             int control = in[from++] & 0xFF;
-            if (control < REPETITION) {
+            if (control < BACK_REFERENCE) {
                 int count = control + 1;
                 check(count <= in.length - from && count <= length - to);
                 System.arraycopy(in, from, out, to, count);
@@ -32,7 +32,7 @@ final class Lzf {
                 continue;
             }
             int count = control >>> 5;
-            if (count == LONG) {
+            if (count == EXTENDED_LENGTH) {
                 check(from < in.length);
                 count += in[from++] & 0xFF;
             }
@@ -40,7 +40,7 @@ final class Lzf {
             check(from < in.length);
             int back = to - (((control & 0x1F) << 8) | (in[from++] & 0xFF)) - 1;
             check(back >= 0 && count <= length - to);
-            // One by one: a repetition may overlap itself.
+            // Copy byte by byte, because source and destination may overlap.
             for (int i = 0; i < count; i++) {
                 out[to++] = out[back++];
             }
@@ -49,9 +49,9 @@ final class Lzf {
         return out;
     }
 
-    private static void check(boolean isWell) throws DumpException {
-        if (!isWell) {
-            throw DumpException.damaged();
+    private static void check(boolean isValid) throws DumpException {
+        if (!isValid) {
+            throw DumpException.corrupt();
         }
     }
 }

@@ -2,7 +2,7 @@ package io.murmur.redis.rdb;
 
 import java.util.Arrays;
 
-/** Bytes of a packed encoding that are read from the front. Reading beyond their end throws. */
+/** A sequential, bounds-checked reader for the bytes of a compact encoding such as a listpack. */
 final class PackedBytes {
 
     private final byte[] bytes;
@@ -16,13 +16,13 @@ final class PackedBytes {
         return bytes.length - next;
     }
 
-    /** Returns the next byte, without a sign. */
+    /** Reads an unsigned byte. */
     int readByte() throws DumpException {
         skip(1);
         return bytes[next - 1] & 0xFF;
     }
 
-    /** Returns a number of so many bytes, at most 8, the lowest first, with its sign. */
+    /** Reads a signed little-endian integer of up to 8 bytes. */
     long readNumber(int size) throws DumpException {
         skip(size);
         long number = 0;
@@ -33,7 +33,7 @@ final class PackedBytes {
         return (number << unused) >> unused;
     }
 
-    /** Returns a length of four bytes, the lowest first. */
+    /** Reads an unsigned little-endian 32-bit length. */
     long readLength() throws DumpException {
         return readNumber(Integer.BYTES) & 0xFFFF_FFFFL;
     }
@@ -45,7 +45,7 @@ final class PackedBytes {
 
     void skip(long length) throws DumpException {
         if (length > remaining()) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
         next += (int) length;
     }

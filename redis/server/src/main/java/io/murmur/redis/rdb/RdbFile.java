@@ -11,20 +11,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * File that Redis and Valkey write with {@code BGSAVE}: {@code dump.rdb}. Streams, arrays, values of modules and libraries of functions are passed by and counted.
- * Blocks; for one thread.
+ * Reads an RDB file ({@code dump.rdb}) written by Redis or Valkey. Skips and counts streams, arrays, module values and
+ * function libraries. Performs blocking I/O. Not thread-safe.
  */
 public final class RdbFile {
 
     private static final int MAGIC_BYTES = 9;
 
-    /** Of a key in an error. */
+    /** The maximum number of key bytes shown in an error message. */
     private static final int SHOWN_BYTES = 200;
 
-    /** From here on there is a checksum at the end. */
-    private static final String FIRST_SUMMED = "REDIS0005";
+    /** The first format version that ends with a checksum. */
+    private static final String FIRST_WITH_CHECKSUM = "REDIS0005";
 
-    /** What may stand in front of a key, in the place of its value's type. */
+    /** This and the following opcodes can appear in place of a value's type byte. */
     private static final int SLOT = 0xF4;
 
     private static final int FUNCTIONS = 0xF5;
@@ -38,55 +38,63 @@ public final class RdbFile {
     private static final int DATABASE = 0xFE;
     private static final int END = 0xFF;
 
-    /** It is kept though others are evicted, since Redis 8.12. */
+    /** Marks a key as exempt from eviction, since Redis 8.12. */
     private static final int BLESSED = 0xF1;
 
     /** In Redis 8.6, metadata that modules attach to a key. In Valkey 9, an unfinished slot import. */
     private static final int METADATA_OR_IMPORT = 0xF3;
 
-    private final Summed summed;
+    private final ChecksumStream checksumStream;
     private final RdbReader in;
     private final ValueReader values;
-    private final Skipped skipped;
-    private final Map<String, Long> left = new TreeMap<>();
+    private final RdbSkipper skipper;
+    private final Map<String, Long> skippedCounts = new TreeMap<>();
 
-    /** @param mostBytes of one value */
-    public RdbFile(InputStream file, int mostBytes) {
-        this.summed = new Summed(file);
-        this.in = new RdbReader(summed, mostBytes);
+    /**
+     * Creates a reader.
+     *
+     * @param maxBytes the maximum size of one value, in bytes
+     */
+    public RdbFile(InputStream file, int maxBytes) {
+        this.checksumStream = new ChecksumStream(file);
+        this.in = new RdbReader(checksumStream, maxBytes);
         this.values = new ValueReader(in);
-        this.skipped = new Skipped(in);
+        this.skipper = new RdbSkipper(in);
     }
 
-    /** What is done with a key. */
-    public interface Each {
+    /** Receives the entries of an RDB file. */
+    public interface EntryHandler {
 
-        /** @param expiresAtMillis since the Unix epoch; {@link RedisValue.Field#NEVER} for never */
-        void take(long database, byte[] key, RedisValue value, long expiresAtMillis)
+        /**
+         * Accepts one entry.
+         *
+         * @param expiresAtMillis milliseconds since the Unix epoch, or {@link RedisValue.Field#NEVER}
+         */
+        void accept(long database, byte[] key, RedisValue value, long expiresAtMillis)
                 throws IOException, InterruptedException;
     }
 
-    /** What is done with a key whose value has too many elements to be read. */
-    public interface Refusals {
-        void take(long database, byte[] key, String why);
+    /** Receives the keys that were rejected because their values have too many elements. */
+    public interface RejectionHandler {
+        void accept(long database, byte[] key, String reason);
     }
 
-    /** Returns what was passed by, and how often. */
-    public Map<String, Long> left() {
-        return left;
+    /** Returns the number of skipped items of each unsupported kind. */
+    public Map<String, Long> skippedCounts() {
+        return skippedCounts;
     }
 
     /**
-     * Reads all keys.
+     * Reads all entries in file order.
      *
-     * @throws DumpException when the file is damaged, or has something that is not known here
+     * @throws DumpException if the file is corrupt or uses an unsupported format
      */
-    public void each(Each each, Refusals refusals) throws IOException, InterruptedException {
+    public void forEach(EntryHandler forEach, RejectionHandler onRejected) throws IOException, InterruptedException {
         String magic = new String(in.readBytes(MAGIC_BYTES), US_ASCII);
         if (!magic.matches("REDIS(?!0000)\\d{4}|VALKEY\\d{3}")) {
-            throw new DumpException("this is no dump file of Redis or Valkey: it begins with '" + magic + "'");
+            throw new DumpException("not a Redis or Valkey RDB file: it starts with '" + magic + "'");
         }
-        boolean isSummed = magic.compareTo(FIRST_SUMMED) >= 0;
+        boolean hasChecksum = magic.compareTo(FIRST_WITH_CHECKSUM) >= 0;
         long database = 0;
         long expiresAtMillis = RedisValue.Field.NEVER;
         while (true) {
@@ -113,41 +121,41 @@ public final class RdbFile {
                 case EXPIRES_AT_SECOND -> expiresAtMillis = in.readNumber(Integer.BYTES) * 1000;
                 case FUNCTIONS -> {
                     in.readString();
-                    leave("libraries of functions");
+                    countSkipped("function libraries");
                 }
-                case MODULE_FIELD -> skipped.module();
+                case MODULE_FIELD -> skipper.module();
                 case METADATA_OR_IMPORT -> {
                     if (magic.startsWith("VALKEY")) {
                         throw new DumpException(
                                 "the file was saved during a slot migration and holds only some keys of those slots;"
                                         + " save it again when the migration has finished");
                     }
-                    skipped.keyMetadata();
-                    leave("metadata records of modules");
+                    skipper.keyMetadata();
+                    countSkipped("module metadata records");
                 }
                 case END -> {
-                    if (isSummed) {
-                        checkSum();
-                    } else if (summed.read() >= 0) {
+                    if (hasChecksum) {
+                        verifyChecksum();
+                    } else if (checksumStream.read() >= 0) {
                         // A damaged version number must not switch the checksum off.
-                        throw DumpException.damaged();
+                        throw DumpException.corrupt();
                     }
                     return;
                 }
                 default -> {
-                    in.beginValue();
+                    in.startValue();
                     byte[] key = in.readString();
                     RedisValue value = null;
                     try {
                         value = value(type);
                     } catch (DumpException.TooManyElements e) {
-                        refusals.take(database, key, String.valueOf(e.getMessage()));
+                        onRejected.accept(database, key, String.valueOf(e.getMessage()));
                     } catch (DumpException e) {
                         throw new DumpException("key '" + new String(key, 0, Math.min(key.length, SHOWN_BYTES), UTF_8)
                                 + "': " + e.getMessage());
                     }
                     if (value != null) {
-                        each.take(database, key, value, expiresAtMillis);
+                        forEach.accept(database, key, value, expiresAtMillis);
                     }
                     expiresAtMillis = RedisValue.Field.NEVER;
                 }
@@ -158,42 +166,42 @@ public final class RdbFile {
     private @Nullable RedisValue value(int type) throws IOException {
         return switch (type) {
             case RdbType.STREAM, RdbType.STREAM_2, RdbType.STREAM_3, RdbType.STREAM_4, RdbType.STREAM_5 -> {
-                skipped.stream(type);
-                leave("streams");
+                skipper.stream(type);
+                countSkipped("streams");
                 yield null;
             }
             case RdbType.ARRAY -> {
-                skipped.array();
-                leave("arrays");
+                skipper.array();
+                countSkipped("arrays");
                 yield null;
             }
             case RdbType.MODULE -> {
-                skipped.module();
-                leave("values of modules");
+                skipper.module();
+                countSkipped("module values");
                 yield null;
             }
             default -> values.read(type);
         };
     }
 
-    private void leave(String what) {
-        left.merge(what, 1L, Long::sum);
+    private void countSkipped(String kind) {
+        skippedCounts.merge(kind, 1L, Long::sum);
     }
 
-    /** A checksum of 0 says that none was wanted. */
-    private void checkSum() throws IOException {
-        long expected = summed.crc;
+    /** Verifies the checksum. A stored value of 0 means that checksums were disabled. */
+    private void verifyChecksum() throws IOException {
+        long expected = checksumStream.crc;
         long written = in.readNumber(Long.BYTES);
         if (written != 0 && written != expected) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
     }
 
-    /** Bytes, and the checksum of those that were read. */
-    private static final class Summed extends FilterInputStream {
+    /** Computes a running checksum of the bytes read. */
+    private static final class ChecksumStream extends FilterInputStream {
         private long crc;
 
-        Summed(InputStream in) {
+        ChecksumStream(InputStream in) {
             super(in);
         }
 
@@ -201,15 +209,15 @@ public final class RdbFile {
         public int read() throws IOException {
             int next = in.read();
             if (next >= 0) {
-                crc = Crc64.behind(crc, new byte[] {(byte) next}, 0, 1);
+                crc = Crc64.update(crc, new byte[] {(byte) next}, 0, 1);
             }
             return next;
         }
 
         @Override
-        public int read(byte[] into, int from, int most) throws IOException {
-            int count = in.read(into, from, most);
-            crc = Crc64.behind(crc, into, from, Math.max(0, count));
+        public int read(byte[] into, int from, int max) throws IOException {
+            int count = in.read(into, from, max);
+            crc = Crc64.update(crc, into, from, Math.max(0, count));
             return count;
         }
     }

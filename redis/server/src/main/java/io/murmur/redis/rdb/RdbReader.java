@@ -7,7 +7,8 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Reader of lengths, strings and numbers as Redis writes them to its dump files. It makes room for nothing that has not come, and reads no more than it may.
+ * Reads RDB primitives: lengths, strings and integers. Enforces a size limit per value, and does not allocate memory
+ * for input that has not been read.
  */
 final class RdbReader {
 
@@ -17,45 +18,49 @@ final class RdbReader {
     private static final int COMPRESSED = 3;
 
     private final InputStream in;
-    private final int mostBytes;
+    private final int maxBytes;
     private long bytesLeft;
 
-    /** @param mostBytes of one value, all its strings together */
-    RdbReader(InputStream in, int mostBytes) {
+    /**
+     * Creates a reader.
+     *
+     * @param maxBytes the maximum total size of one value's strings
+     */
+    RdbReader(InputStream in, int maxBytes) {
         this.in = in;
-        this.mostBytes = mostBytes;
-        this.bytesLeft = mostBytes;
+        this.maxBytes = maxBytes;
+        this.bytesLeft = maxBytes;
     }
 
-    /** The next value begins: it may have as many bytes as the last. */
-    void beginValue() {
-        bytesLeft = mostBytes;
+    /** Resets the size accounting for the next value. */
+    void startValue() {
+        bytesLeft = maxBytes;
     }
 
-    /** Returns the next byte, without a sign. */
+    /** Reads an unsigned byte. */
     int readByte() throws IOException {
         int next = in.read();
         if (next < 0) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
         return next;
     }
 
-    /** Returns a number of so many bytes, at most 8, the lowest first, with its sign. */
+    /** Reads a signed little-endian integer of up to 8 bytes. */
     long readNumber(int bytes) throws IOException {
         return new PackedBytes(readBytes(bytes)).readNumber(bytes);
     }
 
-    /** Returns a length or a count, at least 0. */
+    /** Reads a non-negative length or count. */
     long readLength() throws IOException {
         int first = readByte();
         if (first >>> 6 == ENCODED) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
         return length(first);
     }
 
-    /** Passes a length by, which may be one that stands for none. */
+    /** Skips a length-encoded number without range checks, because it may be a sentinel such as -1. */
     void skipLength() throws IOException {
         anyLength(readByte());
     }
@@ -63,7 +68,7 @@ final class RdbReader {
     private long length(int first) throws IOException {
         long length = anyLength(first);
         if (length < 0) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
         return length;
     }
@@ -76,7 +81,7 @@ final class RdbReader {
             return ((first & 0x3FL) << 8) | readByte();
         }
         if (first != LENGTH_OF_32_BITS && first != LENGTH_OF_64_BITS) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
         long length = 0;
         for (int i = first == LENGTH_OF_32_BITS ? 4 : 8; i > 0; i--) {
@@ -85,13 +90,13 @@ final class RdbReader {
         return length;
     }
 
-    /** Returns a string, also one that was written as a number, or compressed. */
+    /** Reads a raw, integer-encoded or compressed string. */
     byte[] readString() throws IOException {
         int first = readByte();
         if (first >>> 6 != ENCODED) {
             long length = length(first);
             byte[] bytes = readBytes(length);
-            take(length);
+            countBytes(length);
             return bytes;
         }
         int encoding = first & 0x3F;
@@ -99,46 +104,46 @@ final class RdbReader {
             long compressed = readLength();
             long length = readLength();
             byte[] bytes = readBytes(compressed);
-            take(length);
+            countBytes(length);
             return Lzf.decompress(bytes, (int) length);
         }
         if (encoding > COMPRESSED) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
         return Long.toString(readNumber(1 << encoding)).getBytes(US_ASCII);
     }
 
-    /** Returns so many bytes as they are. */
+    /** Reads exactly {@code length} raw bytes. */
     byte[] readBytes(long length) throws IOException {
-        if (length > mostBytes) {
+        if (length > maxBytes) {
             skip(length);
-            throw tooLong();
+            throw tooLarge();
         }
         byte[] bytes = in.readNBytes((int) length);
         if (bytes.length < length) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
         return bytes;
     }
 
-    /** Finds out whether so many bytes are there at all. */
+    /** Skips bytes, to distinguish an oversized value from truncated input. */
     private void skip(long length) throws IOException {
         try {
             in.skipNBytes(length);
         } catch (EOFException e) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
     }
 
-    /** Counts what is to be a part of the value. */
-    private void take(long bytes) throws DumpException {
+    /** Counts bytes against the current value's size limit. */
+    private void countBytes(long bytes) throws DumpException {
         if (bytes > bytesLeft) {
-            throw tooLong();
+            throw tooLarge();
         }
         bytesLeft -= bytes;
     }
 
-    private DumpException tooLong() {
-        return new DumpException("a value of more than " + mostBytes + " bytes");
+    private DumpException tooLarge() {
+        return new DumpException("a value of more than " + maxBytes + " bytes");
     }
 }

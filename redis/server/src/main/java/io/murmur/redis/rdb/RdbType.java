@@ -1,6 +1,6 @@
 package io.murmur.redis.rdb;
 
-/** Numbers of types in front of values: what a value is, and how it is written. */
+/** The RDB type bytes, which identify a value's data type and encoding. */
 final class RdbType {
 
     static final int STRING = 0;
@@ -25,9 +25,9 @@ final class RdbType {
     static final int STREAM_2 = 19;
     static final int SET_IN_LISTPACK = 20;
     static final int STREAM_3 = 21;
-    /** With an expiry of each field, since Valkey 9. */
+    /** A hash with field expiry, since Valkey 9. */
     static final int EXPIRING_HASH_OF_VALKEY = 22;
-    /** With an expiry of each field, since Redis 7.4. */
+    /** A hash with field expiry, since Redis 7.4. */
     static final int EXPIRING_HASH = 24;
 
     static final int EXPIRING_HASH_IN_LISTPACK = 25;
@@ -40,17 +40,19 @@ final class RdbType {
     /** A sparse array, since Redis 8.8. */
     static final int ARRAY = 28;
 
-    /** The first and the last type that Redis added after 8.8, such as hashes with a template and compressed bitmaps. */
-    static final int FIRST_LATER = 29;
+    /**
+     * The first and the last type that Redis added after 8.8, such as hashes with a template and compressed bitmaps.
+     */
+    static final int FIRST_AFTER_8_8 = 29;
 
-    static final int LAST_LATER = 36;
+    static final int LAST_AFTER_8_8 = 36;
 
-    /** With an expiry of each member, since Redis 8.12. */
+    /** A set with member expiry, since Redis 8.12. */
     static final int EXPIRING_SET_IN_LISTPACK = 34;
 
     static final int EXPIRING_SET = 35;
 
-    /** The code of a library of functions, since Redis 7. */
+    /** The source code of a function library, since Redis 7. */
     static final int FUNCTIONS = 0xF5;
 
     private RdbType() {}

@@ -2,7 +2,7 @@ package io.murmur.redis.rdb;
 
 import java.util.List;
 
-/** Value of a key of Redis. Arrays are not copied and must not be changed. */
+/** A Redis value as read from or written to RDB data. Arrays are not copied and must not be modified. */
 public sealed interface RedisValue {
 
     /** A string. */
@@ -17,7 +17,7 @@ public sealed interface RedisValue {
     /**
      * A member of a set.
      *
-     * @param expiresAtMillis as of a {@link Field}
+     * @param expiresAtMillis milliseconds since the Unix epoch, or {@link Field#NEVER}
      */
     record Member(byte[] member, long expiresAtMillis) {}
 
@@ -37,7 +37,7 @@ public sealed interface RedisValue {
      */
     record Field(byte[] name, byte[] value, long expiresAtMillis) {
 
-        /** Of a field that does not expire. */
+        /** The expiry time that means no expiry. */
         public static final long NEVER = Long.MAX_VALUE;
     }
 }

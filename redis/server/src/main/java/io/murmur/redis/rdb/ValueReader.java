@@ -9,19 +9,19 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reader of values of all types and encodings that Redis up to 8 and Valkey up to 9 write, but of streams and of modules. */
+/** Decodes RDB values in all encodings up to Redis 8 and Valkey 9, except streams, arrays and module values. */
 final class ValueReader {
 
     /** A field and its value, or a member and its score. */
     private static final int PAIR = 2;
 
-    /** In the place of a score's length when it is not written as digits. */
+    /** This and the next two length bytes encode scores that are not finite. */
     private static final int NOT_A_NUMBER = 253;
 
     private static final int INFINITY = 254;
     private static final int MINUS_INFINITY = 255;
 
-    /** Kinds of nodes that a list is written in: one element, or a listpack of several. */
+    /** Quicklist node types: a plain node has one element, and a packed node has a listpack. */
     private static final int PLAIN = 1;
 
     private static final int PACKED = 2;
@@ -32,19 +32,19 @@ final class ValueReader {
         this.in = in;
     }
 
-    /** How a packed collection is taken apart. */
-    private interface Packing {
-        void read(byte[] packed, Parts into) throws DumpException;
+    /** Decodes a compact encoding into its elements. */
+    private interface PackedDecoder {
+        void read(byte[] packed, ElementCollector into) throws DumpException;
     }
 
     /**
-     * Returns the next value.
+     * Reads the next value.
      *
-     * @param type the byte in front of it, or in front of its key
-     * @throws DumpException when it is damaged, or of a kind that there is not here
+     * @param type the value's RDB type byte
+     * @throws DumpException if the value is corrupt or its type is unsupported
      */
     RedisValue read(int type) throws IOException {
-        in.beginValue();
+        in.startValue();
         return switch (type) {
             case RdbType.STRING -> new RedisValue.Text(in.readString());
             case RdbType.LIST -> new RedisValue.Elements(strings(1));
@@ -68,68 +68,71 @@ final class ValueReader {
             case RdbType.EXPIRING_HASH_OF_VALKEY -> expiringHashOfValkey();
             case RdbType.EXPIRING_HASH_IN_LISTPACK -> expiringHashInListpack();
             case RdbType.STREAM, RdbType.STREAM_2, RdbType.STREAM_3, RdbType.STREAM_4, RdbType.STREAM_5 ->
-                throw new DumpException("a stream, and there are no streams here");
+                throw new DumpException("a stream, which Murmur does not support");
             case RdbType.ARRAY -> throw new DumpException("an array, which Murmur does not support");
-            case RdbType.MODULE -> throw new DumpException("a value of a module, and there are no modules here");
+            case RdbType.MODULE -> throw new DumpException("a module value, which Murmur does not support");
             default -> {
-                if (type >= RdbType.FIRST_LATER && type <= RdbType.LAST_LATER) {
+                if (type >= RdbType.FIRST_AFTER_8_8 && type <= RdbType.LAST_AFTER_8_8) {
                     throw new DumpException(
                             "a value of type " + type + ", which is newer than Redis 8.8 and is not supported");
                 }
-                throw DumpException.damaged();
+                throw DumpException.corrupt();
             }
         };
     }
 
-    /** Returns as many strings as the number in front of them says, or a multiple of it. */
-    private List<byte[]> strings(int times) throws IOException {
-        return counted(times, in::readString);
+    /** Reads a count, followed by {@code perEntry} strings per counted entry. */
+    private List<byte[]> strings(int perEntry) throws IOException {
+        return counted(perEntry, in::readString);
     }
 
-    /** How the next element is read. */
-    private interface Next<T> {
+    /** Reads one element from the input. */
+    private interface ElementReader<T> {
         T read() throws IOException;
     }
 
-    /** Returns as many elements as the number in front of them says, or a multiple of it. Too many are read to their end, and not kept. */
-    private <T> List<T> counted(int times, Next<T> next) throws IOException {
+    /**
+     * Reads a count, followed by {@code perEntry} elements per entry. Consumes an oversized collection before rejecting
+     * it.
+     */
+    private <T> List<T> counted(int perEntry, ElementReader<T> next) throws IOException {
         long count = in.readLength();
         List<T> elements = new ArrayList<>();
         for (long left = count; left > 0; left--) {
-            for (int i = 0; i < times; i++) {
+            for (int i = 0; i < perEntry; i++) {
                 T element = next.read();
-                if (count <= Parts.MOST) {
+                if (count <= ElementCollector.MAX_ELEMENTS) {
                     elements.add(element);
                 }
             }
         }
-        if (count > Parts.MOST) {
+        if (count > ElementCollector.MAX_ELEMENTS) {
             throw new DumpException.TooManyElements();
         }
         return elements;
     }
 
-    private List<byte[]> packed(Packing packing) throws IOException {
-        Parts parts = new Parts();
-        packing.read(in.readString(), parts);
-        return parts.all();
+    private List<byte[]> packed(PackedDecoder decoder) throws IOException {
+        ElementCollector parts = new ElementCollector();
+        decoder.read(in.readString(), parts);
+        return parts.elements();
     }
 
     private List<byte[]> nodes(boolean areListpacks) throws IOException {
         List<ListNode> nodes = counted(1, () -> new ListNode(areListpacks ? in.readLength() : PACKED, in.readString()));
-        Parts parts = new Parts();
+        ElementCollector parts = new ElementCollector();
         for (ListNode node : nodes) {
             if (node.container == PLAIN) {
                 parts.add(node.bytes);
             } else if (node.container != PACKED) {
-                throw DumpException.damaged();
+                throw DumpException.corrupt();
             } else if (areListpacks) {
                 Listpack.read(node.bytes, parts);
             } else {
                 Ziplist.read(node.bytes, parts);
             }
         }
-        return parts.all();
+        return parts.elements();
     }
 
     private record ListNode(long container, byte[] bytes) {}
@@ -141,23 +144,23 @@ final class ValueReader {
                 members.stream().map(member -> new Member(member, Field.NEVER)).toList());
     }
 
-    /** Times are written as those of a hash. */
+    /** Reads a set with member expiry. Times are encoded as for a hash with field expiry. */
     private RedisValue expiringSet() throws IOException {
-        long first = in.readNumber(Long.BYTES);
+        long earliest = in.readNumber(Long.BYTES);
         return new RedisValue.Members(counted(1, () -> {
-            long expiresAtMillis = timeBehind(first);
+            long expiresAtMillis = readRelativeTime(earliest);
             return new Member(in.readString(), expiresAtMillis);
         }));
     }
 
-    /** A member and a time in turn; 0 is none. */
+    /** Reads a listpack of (member, expiry time) pairs. A time of 0 means no expiry. */
     private RedisValue expiringSetInListpack() throws IOException {
         in.readNumber(Long.BYTES);
-        List<byte[]> inTurn = packed(Listpack::read);
-        checkMultiple(inTurn, PAIR);
+        List<byte[]> flattened = packed(Listpack::read);
+        checkMultiple(flattened, PAIR);
         List<Member> members = new ArrayList<>();
-        for (int i = 0; i < inTurn.size(); i += PAIR) {
-            members.add(new Member(inTurn.get(i), timeOrNone(inTurn.get(i + 1))));
+        for (int i = 0; i < flattened.size(); i += PAIR) {
+            members.add(new Member(flattened.get(i), timeOrNone(flattened.get(i + 1))));
         }
         return new RedisValue.Members(members);
     }
@@ -167,11 +170,11 @@ final class ValueReader {
     private RedisValue scored(boolean areBinary) throws IOException {
         return new RedisValue.SortedMembers(counted(1, () -> {
             byte[] member = in.readString();
-            return member(member, areBinary ? Double.longBitsToDouble(in.readNumber(Long.BYTES)) : scoreBehindLength());
+            return member(member, areBinary ? Double.longBitsToDouble(in.readNumber(Long.BYTES)) : readTextScore());
         }));
     }
 
-    private double scoreBehindLength() throws IOException {
+    private double readTextScore() throws IOException {
         int length = in.readByte();
         return switch (length) {
             case NOT_A_NUMBER -> Double.NaN;
@@ -181,18 +184,18 @@ final class ValueReader {
         };
     }
 
-    private static RedisValue scored(List<byte[]> inTurn) throws DumpException {
-        checkMultiple(inTurn, PAIR);
+    private static RedisValue scored(List<byte[]> flattened) throws DumpException {
+        checkMultiple(flattened, PAIR);
         List<ScoredMember> scored = new ArrayList<>();
-        for (int i = 0; i < inTurn.size(); i += PAIR) {
-            scored.add(member(inTurn.get(i), score(inTurn.get(i + 1))));
+        for (int i = 0; i < flattened.size(); i += PAIR) {
+            scored.add(member(flattened.get(i), score(flattened.get(i + 1))));
         }
         return new RedisValue.SortedMembers(scored);
     }
 
     private static ScoredMember member(byte[] member, double score) throws DumpException {
         if (Double.isNaN(score)) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
         return new ScoredMember(member, score);
     }
@@ -206,40 +209,43 @@ final class ValueReader {
                 default -> Double.parseDouble(score);
             };
         } catch (NumberFormatException e) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
     }
 
     // ---- hashes
 
-    private static void checkMultiple(List<byte[]> inTurn, int of) throws DumpException {
-        if (inTurn.size() % of != 0) {
-            throw DumpException.damaged();
+    private static void checkMultiple(List<byte[]> flattened, int tupleSize) throws DumpException {
+        if (flattened.size() % tupleSize != 0) {
+            throw DumpException.corrupt();
         }
     }
 
-    private static RedisValue hash(List<byte[]> inTurn) throws DumpException {
-        checkMultiple(inTurn, PAIR);
+    private static RedisValue hash(List<byte[]> flattened) throws DumpException {
+        checkMultiple(flattened, PAIR);
         List<Field> fields = new ArrayList<>();
-        for (int i = 0; i < inTurn.size(); i += PAIR) {
-            fields.add(new Field(inTurn.get(i), inTurn.get(i + 1), Field.NEVER));
+        for (int i = 0; i < flattened.size(); i += PAIR) {
+            fields.add(new Field(flattened.get(i), flattened.get(i + 1), Field.NEVER));
         }
         return new RedisValue.Fields(fields);
     }
 
-    /** Times are written as the distance from the first one, and 1 more: 0 is none. */
+    /**
+     * Reads a hash with field expiry. Each time is stored as its offset from the earliest time plus 1; 0 means no
+     * expiry.
+     */
     private RedisValue expiringHash() throws IOException {
-        long first = in.readNumber(Long.BYTES);
+        long earliest = in.readNumber(Long.BYTES);
         return fields(() -> {
-            long expiresAtMillis = timeBehind(first);
+            long expiresAtMillis = readRelativeTime(earliest);
             byte[] name = in.readString();
             return new Field(name, in.readString(), expiresAtMillis);
         });
     }
 
-    private long timeBehind(long first) throws IOException {
-        long behind = in.readLength();
-        return behind == 0 ? Field.NEVER : time(first + behind - 1);
+    private long readRelativeTime(long earliest) throws IOException {
+        long offset = in.readLength();
+        return offset == 0 ? Field.NEVER : time(earliest + offset - 1);
     }
 
     private RedisValue expiringHashOfValkey() throws IOException {
@@ -251,18 +257,18 @@ final class ValueReader {
         });
     }
 
-    private RedisValue fields(Next<Field> next) throws IOException {
+    private RedisValue fields(ElementReader<Field> next) throws IOException {
         return new RedisValue.Fields(counted(1, next));
     }
 
-    /** A field, a value and a time in turn; 0 is none. */
+    /** Reads a listpack of (field, value, expiry time) triples. A time of 0 means no expiry. */
     private RedisValue expiringHashInListpack() throws IOException {
         in.readNumber(Long.BYTES);
-        List<byte[]> inTurn = packed(Listpack::read);
-        checkMultiple(inTurn, 3);
+        List<byte[]> flattened = packed(Listpack::read);
+        checkMultiple(flattened, 3);
         List<Field> fields = new ArrayList<>();
-        for (int i = 0; i < inTurn.size(); i += 3) {
-            fields.add(new Field(inTurn.get(i), inTurn.get(i + 1), timeOrNone(inTurn.get(i + 2))));
+        for (int i = 0; i < flattened.size(); i += 3) {
+            fields.add(new Field(flattened.get(i), flattened.get(i + 1), timeOrNone(flattened.get(i + 2))));
         }
         return new RedisValue.Fields(fields);
     }
@@ -276,13 +282,13 @@ final class ValueReader {
         try {
             return Long.parseLong(new String(text, US_ASCII));
         } catch (NumberFormatException e) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
     }
 
     private static long time(long millis) throws DumpException {
         if (millis < 0) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
         return millis;
     }

@@ -6,27 +6,27 @@ import io.murmur.redis.rdb.RedisValue.ScoredMember;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 
-/** Writer of values in the plain encodings: those that Redis has had since 4, and, where fields expire, since 7.4. */
+/** Writes RDB values in the non-compact encodings of Redis 4, or in newer ones if fields or members expire. */
 final class ValueWriter {
 
     private static final int LENGTH_OF_32_BITS = 0x80;
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-    /** Returns what has been written, and behind it the version of the format and a checksum of all that. */
-    byte[] sealed(int version) {
+    /** Appends the RDB version and checksum, and returns the complete payload. */
+    byte[] finish(int version) {
         writeNumber(version, DumpPayload.VERSION_BYTES);
         writeNumber(Crc64.of(out.toByteArray(), out.size()), Long.BYTES);
         return out.toByteArray();
     }
 
-    /** Writes the code of a library of functions behind its type. */
+    /** Writes the function opcode and a library's source code. */
     void writeLibrary(byte[] code) {
         out.write(RdbType.FUNCTIONS);
         writeString(code);
     }
 
-    /** Writes a value behind its type. */
+    /** Writes a type byte and the value. */
     void write(RedisValue value) {
         switch (value) {
             case RedisValue.Text text -> {
@@ -54,40 +54,44 @@ final class ValueWriter {
     }
 
     private void writeSet(List<Member> members) {
-        long first = members.stream().mapToLong(Member::expiresAtMillis).min().orElse(Field.NEVER);
-        writeTimedType(first, RdbType.SET, RdbType.EXPIRING_SET);
+        long earliest =
+                members.stream().mapToLong(Member::expiresAtMillis).min().orElse(Field.NEVER);
+        writeTimedType(earliest, RdbType.SET, RdbType.EXPIRING_SET);
         writeLength(members.size());
         for (Member member : members) {
-            writeTime(first, member.expiresAtMillis());
+            writeTime(earliest, member.expiresAtMillis());
             writeString(member.member());
         }
     }
 
     private void writeHash(List<Field> fields) {
-        long first = fields.stream().mapToLong(Field::expiresAtMillis).min().orElse(Field.NEVER);
-        writeTimedType(first, RdbType.HASH, RdbType.EXPIRING_HASH);
+        long earliest = fields.stream().mapToLong(Field::expiresAtMillis).min().orElse(Field.NEVER);
+        writeTimedType(earliest, RdbType.HASH, RdbType.EXPIRING_HASH);
         writeLength(fields.size());
         for (Field field : fields) {
-            writeTime(first, field.expiresAtMillis());
+            writeTime(earliest, field.expiresAtMillis());
             writeString(field.name());
             writeString(field.value());
         }
     }
 
-    /** The first time of all parts stands behind the type, if there is any. */
-    private void writeTimedType(long first, int plain, int expiring) {
-        if (first == Field.NEVER) {
+    /** Writes the type byte, followed by the earliest expiry time if any element expires. */
+    private void writeTimedType(long earliest, int plain, int expiring) {
+        if (earliest == Field.NEVER) {
             out.write(plain);
         } else {
             out.write(expiring);
-            writeNumber(first, Long.BYTES);
+            writeNumber(earliest, Long.BYTES);
         }
     }
 
-    /** A time is written as the distance from the first one, and 1 more: 0 is none. Where there is no first one nothing is. */
-    private void writeTime(long first, long expiresAtMillis) {
-        if (first != Field.NEVER) {
-            writeLength(expiresAtMillis == Field.NEVER ? 0 : expiresAtMillis - first + 1);
+    /**
+     * Writes a time as its offset from the earliest time plus 1, or 0 for no expiry. Writes nothing if no element
+     * expires.
+     */
+    private void writeTime(long earliest, long expiresAtMillis) {
+        if (earliest != Field.NEVER) {
+            writeLength(expiresAtMillis == Field.NEVER ? 0 : expiresAtMillis - earliest + 1);
         }
     }
 
@@ -111,7 +115,7 @@ final class ValueWriter {
         }
     }
 
-    /** Writes the lowest bytes of a number, the lowest first. */
+    /** Writes a little-endian integer of the given size. */
     private void writeNumber(long number, int bytes) {
         for (int i = 0; i < bytes; i++) {
             out.write((int) (number >>> (i * Byte.SIZE)));

@@ -1,32 +1,35 @@
 package io.murmur.redis.rdb;
 
-/** Packed encoding of Redis up to 6.2 for small collections: strings and numbers, each with the length of the one before it in front. */
+/**
+ * Decodes a ziplist, the compact encoding for small collections up to Redis 6.2. Each entry is a string or integer
+ * preceded by the length of the previous entry.
+ */
 final class Ziplist {
 
     private static final int END = 0xFF;
 
-    /** In front of a length that takes four bytes. */
+    /** Marks a four-byte length. */
     private static final int LONG = 0xFE;
 
     private Ziplist() {}
 
-    static void read(byte[] ziplist, Parts into) throws DumpException {
+    static void read(byte[] ziplist, ElementCollector into) throws DumpException {
         PackedBytes in = new PackedBytes(ziplist);
         if (in.readLength() != ziplist.length) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
-        // Where the last entry is, and how many there are.
+        // Skip the tail offset and the entry count.
         in.skip(Integer.BYTES + Short.BYTES);
         for (int before = in.readByte(); before != END; before = in.readByte()) {
             in.skip(before == LONG ? Integer.BYTES : 0);
             readEntry(in, into);
         }
         if (in.remaining() > 0) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
     }
 
-    private static void readEntry(PackedBytes in, Parts into) throws DumpException {
+    private static void readEntry(PackedBytes in, ElementCollector into) throws DumpException {
         int first = in.readByte();
         switch (first >>> 6) {
             case 0 -> into.add(in.readBytes(first));
@@ -40,9 +43,9 @@ final class Ziplist {
                     case 0xF0 -> into.add(in.readNumber(3));
                     case 0xFE -> into.add(in.readNumber(1));
                     default -> {
-                        // From 0 to 12, in the byte itself.
+                        // The integers 0 to 12 are stored in the encoding byte itself.
                         if (first <= 0xF0 || first > 0xFD) {
-                            throw DumpException.damaged();
+                            throw DumpException.corrupt();
                         }
                         into.add(first - 0xF1);
                     }

@@ -1,18 +1,18 @@
 package io.murmur.redis.rdb;
 
-/** Packed encoding of Redis up to 2.4 for small hashes: fields and values, each behind its length. */
+/** Decodes a zipmap, the encoding for small hashes up to Redis 2.4, which has length-prefixed fields and values. */
 final class Zipmap {
 
     private static final int END = 0xFF;
 
-    /** In front of a length that takes four bytes. */
+    /** Marks a four-byte length. */
     private static final int LONG = 0xFE;
 
     private Zipmap() {}
 
-    static void read(byte[] zipmap, Parts into) throws DumpException {
+    static void read(byte[] zipmap, ElementCollector into) throws DumpException {
         PackedBytes in = new PackedBytes(zipmap);
-        // How many there are, if they are few.
+        // Skip the entry count, which is valid only for small maps.
         in.skip(1);
         for (int first = in.readByte(); first != END; first = in.readByte()) {
             into.add(in.readBytes(length(in, first)));
@@ -22,13 +22,13 @@ final class Zipmap {
             in.skip(unused);
         }
         if (in.remaining() > 0) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
     }
 
     private static long length(PackedBytes in, int first) throws DumpException {
         if (first == END) {
-            throw DumpException.damaged();
+            throw DumpException.corrupt();
         }
         return first == LONG ? in.readLength() : first;
     }

@@ -3,38 +3,45 @@ package io.murmur.redis.resp;
 import io.murmur.protocol.Failure;
 
 /**
- * Errors that a client of Redis is told when a call has failed. Where Redis has a code that clients act on, and it says the same, it is used:
- * CLUSTERDOWN and TRYAGAIN, of which a client knows that nothing was done and that it may try again;
- * many do so by themselves. So neither is used when the command has changed something already, or may have.
+ * Converts cluster failures to Redis error replies.
+ *
+ * <p>Redis' error codes are used where the meaning matches. {@code CLUSTERDOWN} and {@code TRYAGAIN} imply that the
+ * command had no effect, and many clients retry them automatically. They are therefore replaced by {@code PARTIAL} if
+ * the command may have changed data.
  */
 public final class ClusterErrors {
 
-    private static final String PARTLY = "; a part of it was done";
-    private static final String UNKNOWN = "; the outcome is unknown";
+    private static final String PARTIAL_SUFFIX = "; the command was partially applied";
+    private static final String UNKNOWN_OUTCOME_SUFFIX = "; the outcome is unknown";
 
     private ClusterErrors() {}
 
-    /** @param hasChanged whether another part of the command was done */
+    /**
+     * Returns the error text for a failure.
+     *
+     * @param hasChanged whether an earlier step of the command has changed data
+     */
     static String of(Failure failure, boolean hasChanged) {
         String code = code(failure);
-        boolean isRepeated = code.equals("CLUSTERDOWN") || code.equals("TRYAGAIN");
-        return (isRepeated && (hasChanged || isUnknown(failure)) ? "PARTIAL" : code)
+        boolean isRetryable = code.equals("CLUSTERDOWN") || code.equals("TRYAGAIN");
+        return (isRetryable && (hasChanged || isOutcomeUnknown(failure)) ? "PARTIAL" : code)
                 + " " + failure.message()
-                + (hasChanged ? PARTLY : "")
-                + (isUnknown(failure) ? UNKNOWN : "");
+                + (hasChanged ? PARTIAL_SUFFIX : "")
+                + (isOutcomeUnknown(failure) ? UNKNOWN_OUTCOME_SUFFIX : "");
     }
 
     /**
-     * Returns the answer to a command that has failed.
+     * Returns the error reply for a failure.
      *
-     * @param hasChanged whether another part of the command was done
+     * @param hasChanged whether an earlier step of the command has changed data
      */
     public static Reply.Failed reply(Failure failure, boolean hasChanged) {
-        boolean isOfThisNode = failure instanceof Failure.Unavailable || failure instanceof Failure.Timeout;
-        return new Reply.Failed(of(failure, hasChanged), isOfThisNode && !hasChanged && !isUnknown(failure));
+        boolean mayBeLocalFailure = failure instanceof Failure.Unavailable || failure instanceof Failure.Timeout;
+        return new Reply.Failed(
+                of(failure, hasChanged), mayBeLocalFailure && !hasChanged && !isOutcomeUnknown(failure));
     }
 
-    public static boolean isUnknown(Failure failure) {
+    public static boolean isOutcomeUnknown(Failure failure) {
         return failure.effect() == Failure.Effect.UNKNOWN;
     }
 
@@ -44,7 +51,7 @@ public final class ClusterErrors {
             case Failure.Timeout ignored -> "TIMEOUT";
             case Failure.Overloaded ignored -> "TRYAGAIN";
             case Failure.ClockDrift ignored -> "CLOCKDRIFT";
-            case Failure.StaleRing stale -> isUnknown(stale) ? "STALERING" : "TRYAGAIN";
+            case Failure.StaleRing stale -> isOutcomeUnknown(stale) ? "STALERING" : "TRYAGAIN";
             case Failure.StorageFailed ignored -> "IOERR";
             case Failure.BadRequest ignored -> "ERR";
             case Failure.Forbidden ignored -> "NOPERM";

@@ -5,104 +5,111 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 
-/** A command's words, its name the first: at least one. Immutable; arrays are not copied and must not be changed. */
+/**
+ * A parsed Redis command: a non-empty list of arguments, where argument 0 is the command name. Immutable; the arrays
+ * are not copied and must not be modified.
+ */
 public final class CommandRequest {
 
-    /** Of a word so many bytes are repeated in an error, as Redis does. */
-    public static final int MAX_REPEATED = 128;
+    /** Maximum number of bytes of an argument that are echoed in an error message, as in Redis. */
+    public static final int MAX_ECHOED_BYTES = 128;
 
-    private final byte[][] words;
-    private final boolean isCut;
+    private final byte[][] arguments;
+    private final boolean isTruncated;
 
-    public CommandRequest(byte[]... words) {
-        this(false, words);
+    public CommandRequest(byte[]... arguments) {
+        this(false, arguments);
     }
 
-    /** @param isCut whether long words were left out for want of room */
-    CommandRequest(boolean isCut, byte[]... words) {
-        if (words.length == 0) {
-            throw new IllegalArgumentException("a request has a name");
+    /**
+     * Creates a request.
+     *
+     * @param isTruncated whether large arguments were discarded for lack of memory
+     */
+    CommandRequest(boolean isTruncated, byte[]... arguments) {
+        if (arguments.length == 0) {
+            throw new IllegalArgumentException("a request must contain a command name");
         }
-        this.words = words;
-        this.isCut = isCut;
+        this.arguments = arguments;
+        this.isTruncated = isTruncated;
     }
 
-    /** Returns whether its long words were left out, because there was no room for them: then it cannot run. */
-    public boolean isCut() {
-        return isCut;
+    /** Returns whether large arguments were discarded for lack of memory. Such a request must be rejected. */
+    public boolean isTruncated() {
+        return isTruncated;
     }
 
-    /** Returns how many bytes of room its long words take. */
-    public long longBytes() {
-        return bytes() <= RequestDecoder.FIRST_PART ? 0 : RequestDecoder.longBytes(List.of(words));
+    /** Returns the total size of the large arguments, which are charged to the request memory budget. */
+    public long largeArgumentBytes() {
+        return bytes() <= RequestDecoder.LARGE_VALUE_BYTES ? 0 : RequestDecoder.largeArgumentBytes(List.of(arguments));
     }
 
-    /** For tests and for what the node asks of itself. */
-    public static CommandRequest of(String... words) {
-        byte[][] bytes = new byte[words.length][];
-        for (int i = 0; i < words.length; i++) {
-            bytes[i] = words[i].getBytes(StandardCharsets.UTF_8);
+    /** Creates a request from strings, for tests and internal commands. */
+    public static CommandRequest of(String... arguments) {
+        byte[][] bytes = new byte[arguments.length][];
+        for (int i = 0; i < arguments.length; i++) {
+            bytes[i] = arguments[i].getBytes(StandardCharsets.UTF_8);
         }
         return new CommandRequest(bytes);
     }
 
-    /** How many words it has, the name included. */
+    /** Returns the number of arguments, including the command name. */
     public int size() {
-        return words.length;
+        return arguments.length;
     }
 
-    /** How many bytes its words hold. */
+    /** Returns the approximate heap size of the arguments in bytes. */
     public long bytes() {
-        long bytes = (long) words.length * RequestDecoder.WORD_OVERHEAD;
-        for (byte[] word : words) {
-            bytes += word.length;
+        long bytes = (long) arguments.length * RequestDecoder.ARGUMENT_OVERHEAD;
+        for (byte[] argument : arguments) {
+            bytes += argument.length;
         }
         return bytes;
     }
 
-    /** How many bytes it is in RESP. */
+    /** Returns the RESP-encoded size in bytes. */
     public long wireBytes() {
-        long bytes = header(words.length);
-        for (byte[] word : words) {
-            bytes += header(word.length) + word.length + 2;
+        long bytes = header(arguments.length);
+        for (byte[] argument : arguments) {
+            bytes += header(argument.length) + argument.length + 2;
         }
         return bytes;
     }
 
-    /** A sign, a number, and the end of the line. */
+    /** Returns the size of a RESP header: type byte, number and CRLF. */
     private static int header(int number) {
         return 3 + Integer.toString(number).length();
     }
 
-    /** The command's name, in small letters. */
+    /** Returns the command name in lower case. */
     public String name() {
         return text(0).toLowerCase(Locale.ROOT);
     }
 
-    /** The word at this place; 0 is the name. */
-    public byte[] word(int place) {
-        return words[place];
+    /** Returns the argument at an index; 0 is the command name. */
+    public byte[] argument(int index) {
+        return arguments[index];
     }
 
-    /** The word at this place as text: UTF-8, and what is no UTF-8 replaced. */
-    public String text(int place) {
-        return new String(words[place], StandardCharsets.UTF_8);
+    /** Decodes an argument as UTF-8, replacing malformed input. */
+    public String text(int index) {
+        return new String(arguments[index], StandardCharsets.UTF_8);
     }
 
-    /** As {@link #text}, its beginning alone when it is long: for errors that repeat it. */
-    public String clipped(int place) {
-        byte[] word = words[place];
-        return new String(word, 0, Math.min(word.length, MAX_REPEATED), StandardCharsets.UTF_8);
+    /** Decodes an argument like {@link #text}, but truncates it for use in an error message. */
+    public String truncated(int index) {
+        byte[] argument = arguments[index];
+        return new String(argument, 0, Math.min(argument.length, MAX_ECHOED_BYTES), StandardCharsets.UTF_8);
     }
 
-    /** Whether the word at this place is this one, in any case. */
-    public boolean is(int place, String option) {
-        byte[] word = words[place];
-        if (word.length != option.length()) {
+    /** Returns whether an argument equals {@code option}, ignoring ASCII case. */
+    public boolean is(int index, String option) {
+        byte[] argument = arguments[index];
+        if (argument.length != option.length()) {
             return false;
         }
-        for (int i = 0; i < word.length; i++) {
-            if (Ascii.toLowerCase((char) (word[i] & 0xFF)) != Ascii.toLowerCase(option.charAt(i))) {
+        for (int i = 0; i < argument.length; i++) {
+            if (Ascii.toLowerCase((char) (argument[i] & 0xFF)) != Ascii.toLowerCase(option.charAt(i))) {
                 return false;
             }
         }
@@ -110,61 +117,61 @@ public final class CommandRequest {
     }
 
     /**
-     * The word at this place as a number: decimal, no sign but a minus, no zero in front, as Redis has it.
+     * Parses an argument as a decimal integer. Like Redis, it accepts neither a plus sign nor leading zeros.
      *
-     * @throws CommandRefusal when it is none, or out of a long's range
+     * @throws CommandException if the argument is not a valid {@code long}
      */
-    public long integer(int place) {
-        return integer(words[place], CommandRefusal.NO_INTEGER);
+    public long integer(int index) {
+        return integer(arguments[index], CommandException.NOT_AN_INTEGER);
     }
 
     /** Parses an integer as {@link #integer(int)} does, but rejects {@link Long#MIN_VALUE}, which cannot be negated. */
-    public long negatableInteger(int place) {
-        long number = integer(place);
+    public long negatableInteger(int index) {
+        long number = integer(index);
         if (number == Long.MIN_VALUE) {
-            throw new CommandRefusal(
+            throw new CommandException(
                     "ERR value is out of range, value must between " + -Long.MAX_VALUE + " and " + Long.MAX_VALUE);
         }
         return number;
     }
 
-    /** As {@link #integer(int)}, with another error. */
-    public static long integer(byte[] word, String error) {
-        int length = word.length;
-        boolean isNegative = length > 0 && word[0] == '-';
+    /** Parses an integer like {@link #integer(int)}, but fails with the given error text. */
+    public static long integer(byte[] argument, String error) {
+        int length = argument.length;
+        boolean isNegative = length > 0 && argument[0] == '-';
         int from = isNegative ? 1 : 0;
-        boolean isZero = length == 1 && word[0] == '0';
-        if (length - from < 1 || length - from > 19 || (!isZero && word[from] == '0')) {
-            throw new CommandRefusal(error);
+        boolean isZero = length == 1 && argument[0] == '0';
+        if (length - from < 1 || length - from > 19 || (!isZero && argument[from] == '0')) {
+            throw new CommandException(error);
         }
         long negated = 0;
         for (int i = from; i < length; i++) {
-            int digit = word[i] - '0';
+            int digit = argument[i] - '0';
             if (digit < 0 || digit > 9 || negated < (Long.MIN_VALUE + digit) / 10) {
-                throw new CommandRefusal(error);
+                throw new CommandException(error);
             }
             negated = negated * 10 - digit;
         }
         if (!isNegative && negated == Long.MIN_VALUE) {
-            throw new CommandRefusal(error);
+            throw new CommandException(error);
         }
         return isNegative ? negated : -negated;
     }
 
-    /** The words from this place on, as a request of its own. */
-    public CommandRequest from(int place) {
-        byte[][] rest = new byte[words.length - place][];
-        System.arraycopy(words, place, rest, 0, rest.length);
+    /** Returns a new request that consists of the arguments starting at an index. */
+    public CommandRequest from(int index) {
+        byte[][] rest = new byte[arguments.length - index][];
+        System.arraycopy(arguments, index, rest, 0, rest.length);
         return new CommandRequest(rest);
     }
 
-    /** The words from this place on. */
-    public List<byte[]> words(int from) {
-        return List.of(words).subList(from, words.length);
+    /** Returns the arguments starting at an index. */
+    public List<byte[]> arguments(int from) {
+        return List.of(arguments).subList(from, arguments.length);
     }
 
     @Override
     public String toString() {
-        return name() + " with " + (words.length - 1) + " arguments";
+        return name() + " with " + (arguments.length - 1) + " arguments";
     }
 }

@@ -8,8 +8,9 @@ import java.util.stream.IntStream;
 /**
  * Formats doubles with the same digits and notation as Redis 7.2 and later.
  *
- * <p>The digits are those of Grisu2 (F. Loitsch, "Printing Floating-Point Numbers Quickly and Accurately with Integers",
- * 2010). They always parse back to the same double, but for a few values they differ from {@link Double#toString}.
+ * <p>The digits are those of Grisu2 (F. Loitsch, "Printing Floating-Point Numbers Quickly and Accurately with
+ * Integers", 2010). They always parse back to the same double, but for a few values they differ from
+ * {@link Double#toString}.
  */
 final class DoubleFormat {
 
@@ -90,7 +91,10 @@ final class DoubleFormat {
         return decimal.scaleByPowerOfTen(-exponent).toPlainString() + (exponent < 0 ? "e" : "e+") + exponent;
     }
 
-    /** Scales a positive value and the midpoints to its neighbours to fixed-point numbers, and picks digits between them. */
+    /**
+     * Scales a positive value and the midpoints to its neighbours to fixed-point numbers, and picks digits between
+     * them.
+     */
     private static BigDecimal toDecimal(double value) {
         int exponent = Math.max(Math.getExponent(value), Double.MIN_EXPONENT) - FRACTION_BITS;
         long significand = (long) Math.scalb(value, -exponent);

@@ -1,24 +1,24 @@
 package io.murmur.redis.resp;
 
 /**
- * A pattern over keys, as Redis matches them, byte by byte: {@code *}, {@code ?}, {@code [abc]}, {@code [^a-z]}, and a backslash before
- * what is meant literally. Its corners are kept: a class that is never closed ends with the pattern, a range may be written backwards, and
- * the empty key is matched by the empty pattern and a single star alone.
+ * Matches Redis glob patterns byte by byte: {@code *}, {@code ?}, {@code [abc]}, {@code [^a-z]} and backslash escapes.
+ * Edge cases follow Redis: an unclosed class ends with the pattern, a range may be reversed, and the empty key matches
+ * only the empty pattern and a single star.
  *
- * <p>Takes at most as many steps as pattern times key: behind a star that has been passed, no former star is ever tried again, since what
- * matches from a later place would have been found from there as well.
+ * <p>Matching takes O(pattern length * key length) time. It backtracks only to the most recent star, because retrying
+ * an earlier star cannot find an additional match.
  */
 public final class Glob {
 
-    /** With keys as long as they may be, a page of them still takes no long turn of the loop. */
+    /** Maximum pattern length, so that matching a page of maximum-length keys does not stall the event loop. */
     static final int MAX_BYTES = 1024;
 
     private final byte[] pattern;
 
     public Glob(byte[] pattern) {
         if (pattern.length > MAX_BYTES) {
-            throw new CommandRefusal(
-                    "ERR a pattern of " + pattern.length + " bytes; at most " + MAX_BYTES + " are allowed");
+            throw new CommandException(
+                    "ERR pattern too long: " + pattern.length + " bytes; at most " + MAX_BYTES + " are allowed");
         }
         this.pattern = pattern;
     }
@@ -27,66 +27,68 @@ public final class Glob {
         if (key.length == 0) {
             return pattern.length == 0 || (pattern.length == 1 && pattern[0] == '*');
         }
-        int at = 0;
-        int place = 0;
+        int patternIndex = 0;
+        int keyIndex = 0;
         int star = -1;
-        int starPlace = 0;
-        while (place < key.length) {
-            int next = at < pattern.length && pattern[at] != '*' ? step(at, key[place]) : -1;
-            if (at < pattern.length && pattern[at] == '*') {
-                star = ++at;
-                starPlace = place;
+        int keyIndexAtStar = 0;
+        while (keyIndex < key.length) {
+            int next = patternIndex < pattern.length && pattern[patternIndex] != '*'
+                    ? step(patternIndex, key[keyIndex])
+                    : -1;
+            if (patternIndex < pattern.length && pattern[patternIndex] == '*') {
+                star = ++patternIndex;
+                keyIndexAtStar = keyIndex;
             } else if (next >= 0) {
-                at = next;
-                place++;
+                patternIndex = next;
+                keyIndex++;
             } else if (star >= 0) {
-                at = star;
-                place = ++starPlace;
+                patternIndex = star;
+                keyIndex = ++keyIndexAtStar;
             } else {
                 return false;
             }
         }
-        while (at < pattern.length && pattern[at] == '*') {
-            at++;
+        while (patternIndex < pattern.length && pattern[patternIndex] == '*') {
+            patternIndex++;
         }
-        return at == pattern.length;
+        return patternIndex == pattern.length;
     }
 
-    /** Where the pattern goes on when its element here takes the byte, or -1 when it does not. */
-    private int step(int at, byte given) {
-        return switch (pattern[at]) {
-            case '?' -> at + 1;
-            case '[' -> stepClass(at + 1, given);
+    /** Matches one pattern element against a byte. Returns the index of the next element, or -1 on a mismatch. */
+    private int step(int patternIndex, byte given) {
+        return switch (pattern[patternIndex]) {
+            case '?' -> patternIndex + 1;
+            case '[' -> stepClass(patternIndex + 1, given);
             case '\\' -> {
-                int literal = at + 1 < pattern.length ? at + 1 : at;
+                int literal = patternIndex + 1 < pattern.length ? patternIndex + 1 : patternIndex;
                 yield pattern[literal] == given ? literal + 1 : -1;
             }
-            default -> pattern[at] == given ? at + 1 : -1;
+            default -> pattern[patternIndex] == given ? patternIndex + 1 : -1;
         };
     }
 
     private int stepClass(int from, byte given) {
-        int at = from;
-        boolean not = at < pattern.length && pattern[at] == '^';
-        if (not) {
-            at++;
+        int patternIndex = from;
+        boolean isNegated = patternIndex < pattern.length && pattern[patternIndex] == '^';
+        if (isNegated) {
+            patternIndex++;
         }
         boolean found = false;
-        while (at < pattern.length && pattern[at] != ']') {
-            if (pattern[at] == '\\' && at + 1 < pattern.length) {
-                found |= pattern[at + 1] == given;
-                at += 2;
-            } else if (at + 2 < pattern.length && pattern[at + 1] == '-') {
-                int low = Math.min(pattern[at], pattern[at + 2]);
-                int high = Math.max(pattern[at], pattern[at + 2]);
+        while (patternIndex < pattern.length && pattern[patternIndex] != ']') {
+            if (pattern[patternIndex] == '\\' && patternIndex + 1 < pattern.length) {
+                found |= pattern[patternIndex + 1] == given;
+                patternIndex += 2;
+            } else if (patternIndex + 2 < pattern.length && pattern[patternIndex + 1] == '-') {
+                int low = Math.min(pattern[patternIndex], pattern[patternIndex + 2]);
+                int high = Math.max(pattern[patternIndex], pattern[patternIndex + 2]);
                 found |= low <= given && given <= high;
-                at += 3;
+                patternIndex += 3;
             } else {
-                found |= pattern[at] == given;
-                at++;
+                found |= pattern[patternIndex] == given;
+                patternIndex++;
             }
         }
-        int behind = Math.min(at + 1, pattern.length);
-        return found == not ? -1 : behind;
+        int next = Math.min(patternIndex + 1, pattern.length);
+        return found == isNegated ? -1 : next;
     }
 }

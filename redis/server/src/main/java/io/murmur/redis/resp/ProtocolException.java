@@ -1,6 +1,9 @@
 package io.murmur.redis.resp;
 
-/** Input that is no RESP; the message is what is answered behind {@code ERR Protocol error: }, and then the connection is closed. */
+/**
+ * Thrown when input is not valid RESP. The client receives the message after {@code ERR Protocol error:} and is then
+ * disconnected.
+ */
 public final class ProtocolException extends Exception {
 
     private static final long serialVersionUID = 1L;

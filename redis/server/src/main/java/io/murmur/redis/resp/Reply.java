@@ -5,29 +5,29 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Answer of a command. Each has a form in RESP3 and one in RESP2; which of them is written depends on what the connection speaks, and no
- * command has to know.
+ * A reply to a Redis command. Every type has both a RESP2 and a RESP3 encoding, so commands need not know the
+ * connection's protocol version.
  */
 public sealed interface Reply {
 
     Reply OK = new Simple("OK");
     Reply NIL = new Nil();
-    Reply SILENCE = new Silence();
-    Reply NIL_ITEMS = new NilItems();
+    Reply NO_REPLY = new NoReply();
+    Reply NIL_ARRAY = new NilArray();
     Reply ZERO = new Int(0);
     Reply ONE = new Int(1);
-    Reply NONE = new Items(List.of());
+    Reply EMPTY_ARRAY = new Array(List.of());
 
-    /** A status in one line, without carriage return and line feed. */
+    /** A simple string: one line without CR or LF. */
     record Simple(String text) implements Reply {}
 
     /**
-     * That it failed.
+     * An error reply.
      *
-     * @param text begins with a code in capitals, as {@code ERR}; line breaks are written as spaces
-     * @param mayDoElsewhere whether nothing was done, and another node may be able to do it
+     * @param text starts with an upper-case code, such as {@code ERR}; line breaks are written as spaces
+     * @param isRetryableElsewhere whether the command had no effect and might succeed on another node
      */
-    record Failed(String text, boolean mayDoElsewhere) implements Reply {
+    record Failed(String text, boolean isRetryableElsewhere) implements Reply {
 
         public Failed(String text) {
             this(text, false);
@@ -37,9 +37,9 @@ public sealed interface Reply {
     record Int(long value) implements Reply {}
 
     /**
-     * A string of bytes.
+     * A bulk string.
      *
-     * @param bytes not to be changed
+     * @param bytes must not be modified
      */
     record Bulk(byte[] bytes) implements Reply {
 
@@ -48,24 +48,24 @@ public sealed interface Reply {
         }
     }
 
-    /** No value. */
+    /** A null reply. A null bulk string in RESP2. */
     record Nil() implements Reply {}
 
-    /** No array: other than {@link Nil} in RESP2 only. */
-    record NilItems() implements Reply {}
+    /** A null array. Differs from {@link Nil} only in RESP2. */
+    record NilArray() implements Reply {}
 
-    record Items(List<? extends Reply> items) implements Reply {}
+    record Array(List<? extends Reply> items) implements Reply {}
 
-    /** Items of which no two are equal, in no order; an array in RESP2. */
+    /** An unordered set. An array in RESP2. */
     record Distinct(List<? extends Reply> items) implements Reply {}
 
-    /** Keys and values; in RESP2 an array with both in turn. */
+    /** A map. An array of alternating keys and values in RESP2. */
     record Pairs(List<? extends Map.Entry<? extends Reply, ? extends Reply>> pairs) implements Reply {}
 
-    /** Items that belong together in rows; in RESP2 one behind another. */
+    /** An array of arrays. Flattened into one array in RESP2. */
     record Rows(List<? extends List<? extends Reply>> rows) implements Reply {}
 
-    /** In RESP2 a string. */
+    /** A double. A bulk string in RESP2. */
     record Real(double value) implements Reply {
         /** Formats a number as Redis does. The text parses back to the same double. */
         public static String text(double value) {
@@ -79,17 +79,17 @@ public sealed interface Reply {
     /** An integer of any size. A string in RESP2. */
     record BigNumber(String text) implements Reply {}
 
-    /** In RESP2 1 or 0. */
-    record Truth(boolean value) implements Reply {}
+    /** A boolean. The integer 1 or 0 in RESP2. */
+    record Bool(boolean value) implements Reply {}
 
-    /** What was not asked for, as a message of a channel; in RESP2 an array. */
+    /** An out-of-band push message, such as a pub/sub message. An array in RESP2. */
     record Push(List<? extends Reply> items) implements Reply {}
 
-    /** Several answers to one command, one behind another. */
+    /** Several consecutive replies to one command, as for {@code SUBSCRIBE}. */
     record Series(List<? extends Reply> replies) implements Reply {}
 
-    /** Nothing at all is written. */
-    record Silence() implements Reply {}
+    /** Completes a command without sending anything to the client. */
+    record NoReply() implements Reply {}
 
     /**
      * Text for display. A string in RESP2.

@@ -10,23 +10,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writer of replies as bytes, many into one buffer; a long string is handed on as it is, between two buffers, and not copied. Not thread-safe.
+ * Encodes replies as RESP2 or RESP3, many per buffer. Large strings are wrapped in separate buffers instead of being
+ * copied. Not thread-safe.
  */
 public final class ReplyWriter {
 
-    /** From here on a string is worth a buffer of its own. */
-    static final int LONG_STRING = 16 << 10;
+    /** Strings of at least this many bytes are wrapped instead of copied. */
+    static final int LARGE_STRING_BYTES = 16 << 10;
 
     private static final int BUFFER_BYTES = 4 << 10;
 
-    /** Of a reply besides its text, and of the reference to it. */
+    /** Estimated heap size of a reply object and its reference, excluding the payload. */
     private static final int OBJECT_BYTES = 40;
 
-    /** In RESP: a sign, a short number, and the ends of lines. */
+    /** Estimated RESP framing per reply: type byte, length and CRLFs. */
     private static final int HEADER_BYTES = 6;
 
-    /** A buffer that has so many is handed on, so that whoever takes it can tell when there is enough. */
-    private static final int FULL_BYTES = 64 << 10;
+    /** A buffer is passed to the sink at this size, so that the sink can apply backpressure. */
+    private static final int FLUSH_THRESHOLD_BYTES = 64 << 10;
 
     private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] NIL_STRING = "$-1\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -40,19 +41,23 @@ public final class ReplyWriter {
     private @Nullable ByteBuf out;
     private long bytes;
 
-    /** @param sink takes the buffers, in order, and releases them */
+    /**
+     * Creates a writer.
+     *
+     * @param sink receives the buffers in order, and must release them
+     */
     public ReplyWriter(ByteBufAllocator allocator, Consumer<ByteBuf> sink) {
         this.allocator = allocator;
         this.sink = sink;
     }
 
-    /** How many bytes of replies there have been. */
+    /** Returns the total number of bytes encoded. */
     public long bytes() {
         return bytes + (out == null ? 0 : out.readableBytes());
     }
 
-    /** Hands on whatever is there; false when there is nothing. */
-    public boolean handOn() {
+    /** Passes the current buffer to the sink. Returns false if there was none. */
+    public boolean flush() {
         ByteBuf full = out;
         if (full == null) {
             return false;
@@ -63,7 +68,7 @@ public final class ReplyWriter {
         return true;
     }
 
-    /** Gives up what has not been handed on. */
+    /** Releases the current buffer without passing it to the sink. */
     public void discard() {
         if (out != null) {
             out.release();
@@ -73,8 +78,8 @@ public final class ReplyWriter {
 
     private ByteBuf out() {
         ByteBuf to = out;
-        if (to != null && to.readableBytes() >= FULL_BYTES) {
-            handOn();
+        if (to != null && to.readableBytes() >= FLUSH_THRESHOLD_BYTES) {
+            flush();
             to = null;
         }
         if (to == null) {
@@ -84,35 +89,35 @@ public final class ReplyWriter {
         return to;
     }
 
-    /** About how many bytes of the heap a reply holds. */
+    /** Estimates the heap size of a reply in bytes. */
     public static long bytesOf(Reply reply) {
         return bytesOf(reply, OBJECT_BYTES);
     }
 
-    /** About how many bytes a reply is in RESP. */
+    /** Estimates the RESP-encoded size of a reply in bytes. */
     public static long wireBytesOf(Reply reply) {
         return bytesOf(reply, HEADER_BYTES);
     }
 
-    /** @param each what a reply has besides its text */
-    private static long bytesOf(Reply reply, int each) {
-        return each
+    /** Returns the payload size of a reply plus a fixed overhead per element. */
+    private static long bytesOf(Reply reply, int overhead) {
+        return overhead
                 + switch (reply) {
                     case Reply.Bulk bulk -> bulk.bytes().length;
-                    case Reply.Items items -> bytesOf(items.items(), each);
-                    case Reply.Distinct items -> bytesOf(items.items(), each);
-                    case Reply.Push push -> bytesOf(push.items(), each);
-                    case Reply.Series series -> bytesOf(series.replies(), each);
+                    case Reply.Array items -> bytesOf(items.items(), overhead);
+                    case Reply.Distinct items -> bytesOf(items.items(), overhead);
+                    case Reply.Push push -> bytesOf(push.items(), overhead);
+                    case Reply.Series series -> bytesOf(series.replies(), overhead);
                     case Reply.Pairs pairs -> {
                         long bytes = 0;
                         for (Map.Entry<? extends Reply, ? extends Reply> pair : pairs.pairs()) {
-                            bytes += bytesOf(pair.getKey(), each) + bytesOf(pair.getValue(), each);
+                            bytes += bytesOf(pair.getKey(), overhead) + bytesOf(pair.getValue(), overhead);
                         }
                         yield bytes;
                     }
                     case Reply.Rows rows ->
                         rows.rows().stream()
-                                .mapToLong(row -> bytesOf(row, each))
+                                .mapToLong(row -> bytesOf(row, overhead))
                                 .sum();
                     case Reply.Simple simple -> simple.text().length();
                     case Reply.Failed failed -> failed.text().length();
@@ -121,77 +126,77 @@ public final class ReplyWriter {
                     case Reply.BigNumber number -> number.text().length();
                     case Reply.Int ignored -> 0;
                     case Reply.Nil ignored -> 0;
-                    case Reply.NilItems ignored -> 0;
+                    case Reply.NilArray ignored -> 0;
                     case Reply.Real ignored -> 0;
-                    case Reply.Truth ignored -> 0;
-                    case Reply.Silence ignored -> 0;
+                    case Reply.Bool ignored -> 0;
+                    case Reply.NoReply ignored -> 0;
                 };
     }
 
-    private static long bytesOf(List<? extends Reply> replies, int each) {
+    private static long bytesOf(List<? extends Reply> replies, int overhead) {
         long bytes = 0;
         for (Reply reply : replies) {
-            bytes += bytesOf(reply, each);
+            bytes += bytesOf(reply, overhead);
         }
         return bytes;
     }
 
-    /** @param protocol 2 or 3 */
+    /** Encodes a reply in RESP version {@code protocol}, which is 2 or 3. */
     public void write(Reply reply, int protocol) {
-        boolean isThree = protocol >= 3;
+        boolean isResp3 = protocol >= 3;
         switch (reply) {
             case Reply.Bulk bulk -> string('$', bulk.bytes());
             case Reply.Simple simple when simple.equals(Reply.OK) -> out().writeBytes(OK);
             case Reply.Simple simple -> line('+', simple.text());
             case Reply.Failed failed -> line('-', failed.text());
             case Reply.Int number -> header(':', number.value());
-            case Reply.Nil ignored -> out().writeBytes(isThree ? NIL : NIL_STRING);
-            case Reply.NilItems ignored -> out().writeBytes(isThree ? NIL : NIL_ARRAY);
-            case Reply.Silence ignored -> {}
-            case Reply.Items items -> items('*', items.items(), protocol);
-            case Reply.Distinct items -> items(isThree ? '~' : '*', items.items(), protocol);
-            case Reply.Push push -> items(isThree ? '>' : '*', push.items(), protocol);
+            case Reply.Nil ignored -> out().writeBytes(isResp3 ? NIL : NIL_STRING);
+            case Reply.NilArray ignored -> out().writeBytes(isResp3 ? NIL : NIL_ARRAY);
+            case Reply.NoReply ignored -> {}
+            case Reply.Array items -> items('*', items.items(), protocol);
+            case Reply.Distinct items -> items(isResp3 ? '~' : '*', items.items(), protocol);
+            case Reply.Push push -> items(isResp3 ? '>' : '*', push.items(), protocol);
             case Reply.Series series -> series.replies().forEach(each -> write(each, protocol));
             case Reply.Pairs pairs -> {
                 int size = pairs.pairs().size();
-                header(isThree ? '%' : '*', isThree ? size : 2L * size);
+                header(isResp3 ? '%' : '*', isResp3 ? size : 2L * size);
                 for (Map.Entry<? extends Reply, ? extends Reply> pair : pairs.pairs()) {
                     write(pair.getKey(), protocol);
                     write(pair.getValue(), protocol);
                 }
             }
             case Reply.Rows rows
-            when isThree -> {
+            when isResp3 -> {
                 header('*', rows.rows().size());
                 rows.rows().forEach(row -> items('*', row, protocol));
             }
             case Reply.Rows rows ->
                 items('*', rows.rows().stream().flatMap(List::stream).toList(), protocol);
-            case Reply.Real real when isThree -> line(',', Reply.Real.text(real.value()));
+            case Reply.Real real when isResp3 -> line(',', Reply.Real.text(real.value()));
             case Reply.Real real -> string('$', ascii(Reply.Real.text(real.value())));
-            case Reply.Decimal number when isThree -> line(',', number.text());
+            case Reply.Decimal number when isResp3 -> line(',', number.text());
             case Reply.Decimal number -> string('$', ascii(number.text()));
-            case Reply.BigNumber number when isThree -> line('(', number.text());
+            case Reply.BigNumber number when isResp3 -> line('(', number.text());
             case Reply.BigNumber number -> string('$', ascii(number.text()));
-            case Reply.Truth truth when isThree -> line('#', truth.value() ? "t" : "f");
-            case Reply.Truth truth -> header(':', truth.value() ? 1 : 0);
+            case Reply.Bool truth when isResp3 -> line('#', truth.value() ? "t" : "f");
+            case Reply.Bool truth -> header(':', truth.value() ? 1 : 0);
             case Reply.Verbatim text
-            when isThree -> string('=', (text.format() + ":" + text.text()).getBytes(StandardCharsets.UTF_8));
+            when isResp3 -> string('=', (text.format() + ":" + text.text()).getBytes(StandardCharsets.UTF_8));
             case Reply.Verbatim text -> string('$', text.text().getBytes(StandardCharsets.UTF_8));
         }
     }
 
-    private void items(char mark, List<? extends Reply> items, int protocol) {
-        header(mark, items.size());
+    private void items(char typeByte, List<? extends Reply> items, int protocol) {
+        header(typeByte, items.size());
         for (Reply item : items) {
             write(item, protocol);
         }
     }
 
-    private void string(char mark, byte[] text) {
-        header(mark, text.length);
-        if (text.length >= LONG_STRING) {
-            handOn();
+    private void string(char typeByte, byte[] text) {
+        header(typeByte, text.length);
+        if (text.length >= LARGE_STRING_BYTES) {
+            flush();
             bytes += text.length;
             sink.accept(Unpooled.wrappedBuffer(text));
         } else {
@@ -200,16 +205,16 @@ public final class ReplyWriter {
         out().writeShort(CRLF);
     }
 
-    /** What would end the line is a space. */
-    private void line(char mark, String text) {
-        out().writeByte(mark);
+    /** Writes a single-line reply, replacing CR and LF with spaces. */
+    private void line(char typeByte, String text) {
+        out().writeByte(typeByte);
         out().writeBytes(text.replace('\r', ' ').replace('\n', ' ').getBytes(StandardCharsets.UTF_8));
         out().writeShort(CRLF);
     }
 
-    private void header(char mark, long number) {
+    private void header(char typeByte, long number) {
         ByteBuf to = out();
-        to.writeByte(mark);
+        to.writeByte(typeByte);
         if (number >= 0 && number < 10) {
             to.writeByte('0' + (int) number);
         } else {
@@ -220,7 +225,7 @@ public final class ReplyWriter {
 
     private void decimal(ByteBuf to, long number) {
         int at = digits.length;
-        // Below 0, where there is room for the smallest number as well.
+        // Work with the negative value, because Long.MIN_VALUE has no positive counterpart.
         long left = number < 0 ? number : -number;
         do {
             digits[--at] = (byte) ('0' - left % 10);

@@ -8,115 +8,115 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decoder of bytes into requests, one at a time and when it is asked to, so that whoever has enough of them leaves the rest where it is. It takes
- * out of a buffer whatever it can use, also of a request that is not whole yet: a long word is copied once, into its own array, while it
- * comes.
+ * Parses RESP and inline requests incrementally. It decodes one request per call, so the caller can apply backpressure
+ * by leaving input unread. Partial requests are consumed too: a large argument is copied into its array as it arrives.
  *
- * <p>What a stranger announces costs nothing: the list of words grows with what has come of it, and the array of a long word is made when its
- * first {@value #FIRST_PART} bytes are there and {@link Room} has been found for all of it. Of what does come, a request has {@link
- * Bounds#requestBytes} at most.
+ * <p>Memory is not allocated for announced lengths alone. The argument list grows as arguments arrive, and a large
+ * argument is allocated only after its first {@value #LARGE_VALUE_BYTES} bytes have arrived and {@link MemoryBudget}
+ * has granted its full size. A request is limited to {@link Bounds#requestBytes}.
  *
- * <p>Not Netty's {@code RedisDecoder}: that makes an object of each token and joins them into arrays again, refuses neither a request of
- * any size nor any number of words, and knows no RESP3 to answer with. Not thread-safe.
+ * <p>Netty's {@code RedisDecoder} is not used because it allocates an object per token, limits neither request size nor
+ * argument count, and does not support RESP3. Not thread-safe.
  */
 public final class RequestDecoder {
 
     /**
-     * How much there may be.
+     * The size limits of a request.
      *
-     * @param words of a request, its name included
-     * @param wordBytes of one word
-     * @param requestBytes of all words of a request, with {@link #WORD_OVERHEAD} each
+     * @param arguments the maximum number of arguments, including the command name
+     * @param argumentBytes the maximum size of one argument
+     * @param requestBytes the maximum total size, including {@link #ARGUMENT_OVERHEAD} per argument
      */
-    public record Bounds(int words, int wordBytes, long requestBytes) {
+    public record Bounds(int arguments, int argumentBytes, long requestBytes) {
 
-        /** For who has not said who it is where that is asked for, as Redis has it. */
-        public static final Bounds OF_STRANGERS = new Bounds(10, 16 << 10, 10 * (16 << 10));
+        /** The limits for clients that have yet to authenticate, as in Redis. */
+        public static final Bounds UNAUTHENTICATED = new Bounds(10, 16 << 10, 10 * (16 << 10));
     }
 
-    /** Where long words are held. */
-    interface Room {
+    /** The memory budget for large arguments. */
+    interface MemoryBudget {
 
-        /** Returns whether so many bytes may be held from now on; if not, the same is asked again with the next call. */
-        boolean take(int bytes);
+        /** Tries to reserve memory. If this fails, the decoder tries again on its next call. */
+        boolean tryReserve(int bytes);
     }
 
-    /** Redis' PROTO_INLINE_MAX_SIZE: of a line without an end. */
+    /** Maximum length of an unterminated line; Redis' {@code PROTO_INLINE_MAX_SIZE}. */
     static final int MAX_LINE = 64 << 10;
 
-    /** An array and the reference to it. */
-    static final int WORD_OVERHEAD = 24;
+    /** Estimated heap overhead per argument: an array header and a reference. */
+    static final int ARGUMENT_OVERHEAD = 24;
 
-    /** Redis' error for who says too much before it has said who it is. */
-    private static final String STRANGER = "unauthenticated ";
+    /** The prefix of Redis' errors for oversized requests from unauthenticated clients. */
+    private static final String UNAUTHENTICATED_PREFIX = "unauthenticated ";
 
-    /** A longer word needs room. */
-    public static final int FIRST_PART = 64 << 10;
+    /** Arguments and replies above this size count as large, and are charged to a memory budget. */
+    public static final int LARGE_VALUE_BYTES = 64 << 10;
 
-    private static final int LONGEST_NUMBER = 20;
+    private static final int MAX_NUMBER_LENGTH = 20;
     private static final byte[] EMPTY = {};
 
-    private final Room room;
+    private final MemoryBudget budget;
     private Bounds bounds;
 
-    /** Of the request under way; null between two. */
-    private @Nullable List<byte[]> words;
+    /** The arguments of the request being decoded, or null between requests. */
+    private @Nullable List<byte[]> arguments;
 
-    private int wordsLeft;
+    private int remainingArguments;
     private long bytes;
 
-    /** The word under way; null between two. */
-    private byte @Nullable [] word;
+    /** The argument being decoded, or null between arguments. */
+    private byte @Nullable [] argument;
 
-    private int wordLength;
-    private int wordFilled;
+    private int argumentLength;
+    private int argumentBytesRead;
 
-    /** Whether what is long in this request is left out. */
-    private boolean isCut;
+    /** Whether the large arguments of the current request are being discarded. */
+    private boolean isTruncated;
 
-    RequestDecoder(Bounds bounds, Room room) {
+    RequestDecoder(Bounds bounds, MemoryBudget budget) {
         this.bounds = bounds;
-        this.room = room;
+        this.budget = budget;
     }
 
     /**
-     * Leaves out all that is long of the request under way: there is no room for it. It comes as one that {@link CommandRequest#isCut}.
+     * Discards the large arguments of the current request for lack of memory. The request is still returned, marked
+     * with {@link CommandRequest#isTruncated}.
      *
-     * @return how many bytes it had room for
+     * @return the number of reserved bytes that the caller must release
      */
-    long cut() {
-        isCut = true;
-        word = EMPTY;
-        List<byte[]> before = words == null ? List.of() : words;
-        long held = longBytes(before);
-        before.replaceAll(each -> each.length > FIRST_PART ? EMPTY : each);
+    long discardLargeArguments() {
+        isTruncated = true;
+        argument = EMPTY;
+        List<byte[]> before = arguments == null ? List.of() : arguments;
+        long held = largeArgumentBytes(before);
+        before.replaceAll(each -> each.length > LARGE_VALUE_BYTES ? EMPTY : each);
         return held;
     }
 
-    /** Returns how many bytes room was found for. */
-    static long longBytes(Iterable<byte[]> words) {
+    /** Returns the total size of the large arguments. */
+    static long largeArgumentBytes(Iterable<byte[]> arguments) {
         long bytes = 0;
-        for (byte[] word : words) {
-            bytes += word.length > FIRST_PART ? word.length : 0;
+        for (byte[] argument : arguments) {
+            bytes += argument.length > LARGE_VALUE_BYTES ? argument.length : 0;
         }
         return bytes;
     }
 
-    /** From the next request on. */
-    void goBy(Bounds next) {
+    /** Sets the limits for subsequent requests. */
+    void setBounds(Bounds next) {
         bounds = next;
     }
 
-    /** What is held of a request that is not whole. */
+    /** Returns the size of the partially decoded request, based on its announced argument lengths. */
     long heldBytes() {
         return bytes;
     }
 
-    /** The next request, or null when more has to come first. */
+    /** Returns the next request, or null if more input or memory is needed. */
     @Nullable
     CommandRequest next(ByteBuf in) throws ProtocolException {
-        while (in.isReadable() || word != null) {
-            if (words == null) {
+        while (in.isReadable() || argument != null) {
+            if (arguments == null) {
                 if (in.getByte(in.readerIndex()) != '*') {
                     List<byte[]> line = inline(in);
                     if (line == null) {
@@ -127,127 +127,130 @@ public final class RequestDecoder {
                     }
                     continue;
                 }
-                if (!begin(in)) {
+                if (!readArrayHeader(in)) {
                     return null;
                 }
                 continue;
             }
-            if (word == null && !beginWord(in)) {
+            if (argument == null && !readBulkHeader(in)) {
                 return null;
             }
-            if (!fillWord(in)) {
+            if (!readBulkContent(in)) {
                 return null;
             }
-            if (wordsLeft == 0) {
-                boolean wasCut = isCut;
-                isCut = false;
-                return new CommandRequest(wasCut, end().toArray(new byte[0][]));
+            if (remainingArguments == 0) {
+                boolean wasTruncated = isTruncated;
+                isTruncated = false;
+                return new CommandRequest(wasTruncated, end().toArray(new byte[0][]));
             }
         }
         return null;
     }
 
-    private static CommandRequest request(List<byte[]> words) {
-        return new CommandRequest(words.toArray(new byte[0][]));
+    private static CommandRequest request(List<byte[]> arguments) {
+        return new CommandRequest(arguments.toArray(new byte[0][]));
     }
 
     private List<byte[]> end() {
-        List<byte[]> whole = words == null ? List.of() : words;
-        words = null;
+        List<byte[]> whole = arguments == null ? List.of() : arguments;
+        arguments = null;
         bytes = 0;
         return whole;
     }
 
-    /** Reads {@code *3}; a request of no words is none. */
-    private boolean begin(ByteBuf in) throws ProtocolException {
+    /** Reads an array header such as {@code *3}, skipping empty arrays. Returns false if the header is incomplete. */
+    private boolean readArrayHeader(ByteBuf in) throws ProtocolException {
         long count = number(in, "mbulk", "invalid multibulk length");
         if (count == Long.MIN_VALUE) {
             return false;
         }
-        if (count > bounds.words()) {
+        if (count > bounds.arguments()) {
             throw new ProtocolException(
-                    bounds.equals(Bounds.OF_STRANGERS) ? STRANGER + "multibulk length" : "invalid multibulk length");
+                    bounds.equals(Bounds.UNAUTHENTICATED)
+                            ? UNAUTHENTICATED_PREFIX + "multibulk length"
+                            : "invalid multibulk length");
         }
         if (count > 0) {
-            words = new ArrayList<>((int) Math.min(count, 16));
-            wordsLeft = (int) count;
+            arguments = new ArrayList<>((int) Math.min(count, 16));
+            remainingArguments = (int) count;
         }
         return true;
     }
 
-    /** Reads {@code $5}. */
-    private boolean beginWord(ByteBuf in) throws ProtocolException {
+    /** Reads a bulk string header such as {@code $5}. Returns false if the header is incomplete. */
+    private boolean readBulkHeader(ByteBuf in) throws ProtocolException {
         byte first = in.getByte(in.readerIndex());
         if (first != '$') {
-            // The character, and not half of one: what is no ASCII is shown as a question mark.
+            // Show control and non-ASCII bytes as '?', so that the error contains no partial character.
             throw new ProtocolException("expected '$', got '" + (char) (first >= ' ' ? first : '?') + "'");
         }
         long length = number(in, "bulk", "invalid bulk length");
         if (length == Long.MIN_VALUE) {
             return false;
         }
-        if (length < 0 || length > bounds.wordBytes()) {
-            boolean isStranger = length > 0 && bounds.equals(Bounds.OF_STRANGERS);
-            throw new ProtocolException(isStranger ? STRANGER + "bulk length" : "invalid bulk length");
+        if (length < 0 || length > bounds.argumentBytes()) {
+            boolean isUnauthenticated = length > 0 && bounds.equals(Bounds.UNAUTHENTICATED);
+            throw new ProtocolException(
+                    isUnauthenticated ? UNAUTHENTICATED_PREFIX + "bulk length" : "invalid bulk length");
         }
-        bytes += length + WORD_OVERHEAD;
+        bytes += length + ARGUMENT_OVERHEAD;
         if (bytes > bounds.requestBytes()) {
             throw new ProtocolException("request of more than " + bounds.requestBytes() + " bytes");
         }
-        wordLength = (int) length;
-        wordFilled = 0;
-        word = wordLength == 0 || (isCut && wordLength > FIRST_PART)
+        argumentLength = (int) length;
+        argumentBytesRead = 0;
+        argument = argumentLength == 0 || (isTruncated && argumentLength > LARGE_VALUE_BYTES)
                 ? EMPTY
-                : new byte[Math.min(wordLength, FIRST_PART)];
+                : new byte[Math.min(argumentLength, LARGE_VALUE_BYTES)];
         return true;
     }
 
-    /** Takes what there is of a word; true when that was the last of it. */
-    private boolean fillWord(ByteBuf in) throws ProtocolException {
-        byte[] part = word;
+    /** Consumes the available bytes of the current argument, and returns whether it is complete. */
+    private boolean readBulkContent(ByteBuf in) throws ProtocolException {
+        byte[] part = argument;
         if (part == null) {
             return true;
         }
-        while (wordFilled < wordLength && in.isReadable()) {
-            if (isCut && wordLength > FIRST_PART) {
-                int count = Math.min(in.readableBytes(), wordLength - wordFilled);
+        while (argumentBytesRead < argumentLength && in.isReadable()) {
+            if (isTruncated && argumentLength > LARGE_VALUE_BYTES) {
+                int count = Math.min(in.readableBytes(), argumentLength - argumentBytesRead);
                 in.skipBytes(count);
-                wordFilled += count;
+                argumentBytesRead += count;
                 continue;
             }
-            if (wordFilled == part.length) {
-                if (!room.take(wordLength)) {
+            if (argumentBytesRead == part.length) {
+                if (!budget.tryReserve(argumentLength)) {
                     return false;
                 }
-                part = Arrays.copyOf(part, wordLength);
-                word = part;
+                part = Arrays.copyOf(part, argumentLength);
+                argument = part;
             }
-            int count = Math.min(in.readableBytes(), part.length - wordFilled);
-            in.readBytes(part, wordFilled, count);
-            wordFilled += count;
+            int count = Math.min(in.readableBytes(), part.length - argumentBytesRead);
+            in.readBytes(part, argumentBytesRead, count);
+            argumentBytesRead += count;
         }
-        if (wordFilled < wordLength || in.readableBytes() < 2) {
+        if (argumentBytesRead < argumentLength || in.readableBytes() < 2) {
             return false;
         }
         if (in.readByte() != '\r' || in.readByte() != '\n') {
-            throw new ProtocolException("expected CRLF behind a bulk");
+            throw new ProtocolException("expected CRLF after a bulk string");
         }
-        if (words != null) {
-            words.add(part);
+        if (arguments != null) {
+            arguments.add(part);
         }
-        word = null;
-        wordsLeft--;
+        argument = null;
+        remainingArguments--;
         return true;
     }
 
-    /** The number of a line behind its first character; {@link Long#MIN_VALUE} when the line is not whole. */
-    private static long number(ByteBuf in, String what, String error) throws ProtocolException {
+    /** Parses the number after a header's type byte. Returns {@link Long#MIN_VALUE} if the line is incomplete. */
+    private static long number(ByteBuf in, String headerType, String error) throws ProtocolException {
         int start = in.readerIndex();
         int limit = Math.min(in.readableBytes(), MAX_LINE + 1);
         int end = in.indexOf(start, start + limit, (byte) '\r');
         if (end < 0) {
             if (limit > MAX_LINE) {
-                throw new ProtocolException("too big " + what + " count string");
+                throw new ProtocolException("too big " + headerType + " count string");
             }
             return Long.MIN_VALUE;
         }
@@ -255,7 +258,7 @@ public final class RequestDecoder {
             return Long.MIN_VALUE;
         }
         int length = end - start - 1;
-        if (length < 1 || length > LONGEST_NUMBER || in.getByte(end + 1) != '\n') {
+        if (length < 1 || length > MAX_NUMBER_LENGTH || in.getByte(end + 1) != '\n') {
             throw new ProtocolException(error);
         }
         long value = 0;
@@ -278,9 +281,9 @@ public final class RequestDecoder {
         return isNegative ? -value : value;
     }
 
-    // ---- what people type
+    // ---- inline commands
 
-    /** The words of a line; null when it is not whole. */
+    /** Parses an inline command into arguments, or returns null if the line is incomplete. */
     private static @Nullable List<byte[]> inline(ByteBuf in) throws ProtocolException {
         int start = in.readerIndex();
         int limit = Math.min(in.readableBytes(), MAX_LINE + 1);
@@ -301,23 +304,23 @@ public final class RequestDecoder {
         return split;
     }
 
-    /** Splits a line at its spaces; with quotes as Redis has them. Null when they are not balanced. */
+    /** Splits a line at whitespace, using Redis' quoting rules. Returns null if the quotes are unbalanced. */
     static @Nullable List<byte[]> split(byte[] line, int length) {
-        List<byte[]> words = new ArrayList<>();
-        byte[] word = new byte[length];
+        List<byte[]> arguments = new ArrayList<>();
+        byte[] argument = new byte[length];
         int at = 0;
         while (true) {
             while (at < length && isSpace(line[at])) {
                 at++;
             }
             if (at == length) {
-                return words;
+                return arguments;
             }
             int filled = 0;
             while (at < length && !isSpace(line[at])) {
                 byte quote = line[at];
                 if (quote != '"' && quote != '\'') {
-                    word[filled++] = line[at++];
+                    argument[filled++] = line[at++];
                     continue;
                 }
                 at++;
@@ -325,28 +328,28 @@ public final class RequestDecoder {
                     if (at == length) {
                         return null;
                     }
-                    byte one = line[at++];
-                    if (one == quote) {
+                    byte current = line[at++];
+                    if (current == quote) {
                         break;
                     }
-                    if (one == '\\' && at < length) {
+                    if (current == '\\' && at < length) {
                         if (quote == '"' && line[at] == 'x' && at + 2 < length && hex(line, at + 1) >= 0) {
-                            one = (byte) hex(line, at + 1);
+                            current = (byte) hex(line, at + 1);
                             at += 3;
                         } else if (quote == '"') {
-                            one = unescaped(line[at++]);
+                            current = unescaped(line[at++]);
                         } else if (line[at] == '\'') {
-                            one = line[at++];
+                            current = line[at++];
                         }
                     }
-                    word[filled++] = one;
+                    argument[filled++] = current;
                 }
                 if (at < length && !isSpace(line[at])) {
-                    // A closing quote ends its word.
+                    // A closing quote must end the argument.
                     return null;
                 }
             }
-            words.add(Arrays.copyOf(word, filled));
+            arguments.add(Arrays.copyOf(argument, filled));
         }
     }
 
@@ -373,9 +376,9 @@ public final class RequestDecoder {
 
     @Override
     public String toString() {
-        return words == null
+        return arguments == null
                 ? "between two requests"
-                : "in a request of " + words.size() + " words so far"
-                        + (words.isEmpty() ? "" : ", " + new String(words.get(0), StandardCharsets.UTF_8));
+                : "in a request of " + arguments.size() + " arguments so far"
+                        + (arguments.isEmpty() ? "" : ", " + new String(arguments.get(0), StandardCharsets.UTF_8));
     }
 }

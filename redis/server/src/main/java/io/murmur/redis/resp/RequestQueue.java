@@ -9,35 +9,38 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection's requests in their order. Where reads of one key come in a row, as they do in a pipeline, some are decoded before their turn,
- * and their keys are told all at once: finding a key among many is waiting for memory most of all, and the processor waits for many at the
- * same time where it is asked for them in one short loop.
+ * Returns a connection's requests in order, and decodes consecutive {@code GET}s ahead to prefetch their keys. Key
+ * lookups are dominated by CPU cache misses, which overlap when the lookups run in one tight loop.
  *
- * <p>That changes nothing but the time it takes. A read changes nothing that the decoding of what follows goes by, so the first request that is
- * something else is the last decoded ahead; what is malformed is said in its turn. Not thread-safe.
+ * <p>Look-ahead affects only performance. It stops after the first other command, which might change how later input is
+ * decoded. A protocol error is reported only after all earlier requests. Not thread-safe.
  */
 final class RequestQueue {
 
-    /** Keys told at a time, at most. */
+    /** Maximum number of keys prefetched at a time. */
     static final int MAX_KEYS = 16;
 
-    /** What is decoded ahead is bounded by this, but for its last request, which is as long as any may be. */
-    static final int LONGEST_KEY = 1024;
+    /** Maximum size of a prefetched key. Bounds the memory of the look-ahead, except for its last request. */
+    static final int MAX_KEY_BYTES = 1024;
 
     private final RequestDecoder decoder;
-    private final Consumer<List<byte[]>> expected;
+    private final Consumer<List<byte[]>> prefetcher;
     private final Deque<CommandRequest> ahead = new ArrayDeque<>();
 
-    /** Comes behind those. */
+    /** A protocol error to throw after the requests that were decoded ahead. */
     private @Nullable ProtocolException malformed;
 
-    /** @param expected told the keys that the next requests read, when they are several */
-    RequestQueue(RequestDecoder decoder, Consumer<List<byte[]>> expected) {
+    /**
+     * Creates a queue.
+     *
+     * @param prefetcher receives the keys of two or more consecutive {@code GET}s
+     */
+    RequestQueue(RequestDecoder decoder, Consumer<List<byte[]>> prefetcher) {
         this.decoder = decoder;
-        this.expected = expected;
+        this.prefetcher = prefetcher;
     }
 
-    /** The next request, or null when more bytes have to come first. */
+    /** Returns the next request, or null if more input is needed. */
     @Nullable
     CommandRequest next(@Nullable ByteBuf in) throws ProtocolException {
         CommandRequest first = ahead.poll();
@@ -51,7 +54,7 @@ final class RequestQueue {
             return null;
         }
         CommandRequest request = decoder.next(in);
-        if (request != null && in.isReadable() && isReadOfOne(request)) {
+        if (request != null && in.isReadable() && isPrefetchableGet(request)) {
             lookAhead(in, request);
         }
         return request;
@@ -59,7 +62,7 @@ final class RequestQueue {
 
     private void lookAhead(ByteBuf in, CommandRequest first) {
         List<byte[]> keys = new ArrayList<>(MAX_KEYS);
-        keys.add(first.word(1));
+        keys.add(first.argument(1));
         try {
             while (keys.size() < MAX_KEYS) {
                 CommandRequest request = decoder.next(in);
@@ -67,29 +70,29 @@ final class RequestQueue {
                     break;
                 }
                 ahead.add(request);
-                if (!isReadOfOne(request)) {
+                if (!isPrefetchableGet(request)) {
                     break;
                 }
-                keys.add(request.word(1));
+                keys.add(request.argument(1));
             }
         } catch (ProtocolException e) {
             malformed = e;
         }
         if (keys.size() > 1) {
-            expected.accept(keys);
+            prefetcher.accept(keys);
         }
     }
 
-    private static boolean isReadOfOne(CommandRequest request) {
-        return request.size() == 2 && request.is(0, "get") && request.word(1).length <= LONGEST_KEY;
+    private static boolean isPrefetchableGet(CommandRequest request) {
+        return request.size() == 2 && request.is(0, "get") && request.argument(1).length <= MAX_KEY_BYTES;
     }
 
-    /** Whether there is more to come of what has been decoded. */
-    boolean areAhead() {
+    /** Returns whether a decoded request or a protocol error is queued. */
+    boolean hasQueued() {
         return !ahead.isEmpty() || malformed != null;
     }
 
-    /** Forgets what has been decoded. */
+    /** Discards the queued requests and any queued error. */
     void clear() {
         ahead.clear();
         malformed = null;

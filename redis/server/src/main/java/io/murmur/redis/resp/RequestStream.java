@@ -1,7 +1,7 @@
 package io.murmur.redis.resp;
 
-import io.murmur.transport.BudgetShare;
 import io.murmur.transport.ByteBudget;
+import io.murmur.transport.MemoryReservation;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -12,71 +12,77 @@ import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** Requests of a client as their bytes come in, and the room that long ones take until they are answered. On the connection's loop. */
+/**
+ * Buffers and decodes a connection's input, and charges large requests to a memory budget until they complete. Confined
+ * to the connection's event loop.
+ */
 public final class RequestStream {
 
-    /** Whoever reads them. */
+    /** Receives flow-control events and prefetch hints. */
     public interface Listener {
 
-        /** There is room for the next request, or it has been left out because there was none in time. */
-        void goOn();
+        /** Called when decoding can resume, because memory was granted or the wait for it timed out. */
+        void onResume();
 
-        /** The client has stopped in the midst of a long request while others wait for room. */
+        /** Called when the client stalls in the middle of a large request while other clients wait for memory. */
         void tooSlow();
 
-        /** The next requests read these keys. */
-        void expect(List<byte[]> keys);
+        /** Called with the keys that the next requests will read. */
+        void prefetch(List<byte[]> keys);
     }
 
     /** Approximate size of an array header and a reference. */
     private static final int CHUNK_OVERHEAD_BYTES = 24;
 
-    private final BudgetShare room;
+    private final MemoryReservation budgetShare;
     private final RequestDecoder decoder;
     private final RequestQueue requests;
     private @Nullable ByteBuf unread;
     private long bytes;
 
-    /** Input that follows {@link #unread}. It is kept in chunks, because one growing buffer would be copied repeatedly. */
+    /**
+     * Input that follows {@link #unread}. It is kept in chunks, because one growing buffer would be copied repeatedly.
+     */
     private final Queue<byte[]> backlog = new ArrayDeque<>(0);
 
     private long backlogBytes;
 
     public RequestStream(RequestDecoder.Bounds bounds, ByteBudget budget, EventLoop loop, Listener listener) {
-        this.room = new BudgetShare(budget, loop, BudgetShare.Patience.LIMITED, new RoomListener(listener));
-        this.decoder = new RequestDecoder(bounds, room::take);
-        this.requests = new RequestQueue(decoder, listener::expect);
+        this.budgetShare =
+                new MemoryReservation(budget, loop, MemoryReservation.WaitPolicy.LIMITED, new BudgetListener(listener));
+        this.decoder = new RequestDecoder(bounds, budgetShare::tryReserve);
+        this.requests = new RequestQueue(decoder, listener::prefetch);
     }
 
-    /** Goes on when there is room for a long request, or leaves that out when there is none in time. */
-    private final class RoomListener implements BudgetShare.Listener {
+    /** Resumes decoding when memory is granted. On timeout, first discards the request's large arguments. */
+    private final class BudgetListener implements MemoryReservation.Listener {
 
         private final Listener listener;
 
-        RoomListener(Listener listener) {
+        BudgetListener(Listener listener) {
             this.listener = listener;
         }
 
         @Override
-        public void granted() {
-            listener.goOn();
+        public void onGranted() {
+            listener.onResume();
         }
 
         @Override
-        public void refused() {
-            room.give(decoder.cut());
-            listener.goOn();
+        public void onWaitTimeout() {
+            budgetShare.release(decoder.discardLargeArguments());
+            listener.onResume();
         }
 
         @Override
-        public void tooSlow() {
+        public void onReceiveTimeout() {
             listener.tooSlow();
         }
     }
 
-    /** Requests are bounded otherwise from now on. */
-    public void goBy(RequestDecoder.Bounds bounds) {
-        decoder.goBy(bounds);
+    /** Sets the size limits for subsequent requests. */
+    public void setBounds(RequestDecoder.Bounds bounds) {
+        decoder.setBounds(bounds);
     }
 
     /**
@@ -108,51 +114,51 @@ public final class RequestStream {
         return backlogBytes;
     }
 
-    /** Returns how many bytes have come since the connection was opened. */
+    /** Returns the number of bytes received since the connection was opened. */
     public long bytes() {
         return bytes;
     }
 
-    /** Returns the next request; null when more bytes or room have to come first. */
+    /** Returns the next request, or null if more input or memory is needed. */
     public @Nullable CommandRequest next() throws ProtocolException {
         CommandRequest request = requests.next(unread);
-        while (request == null && !backlog.isEmpty() && !room.isWaiting()) {
+        while (request == null && !backlog.isEmpty() && !budgetShare.isWaiting()) {
             byte[] chunk = backlog.remove();
             backlogBytes -= chunk.length + CHUNK_OVERHEAD_BYTES;
             append(ByteBufAllocator.DEFAULT.buffer(chunk.length).writeBytes(chunk));
             request = requests.next(unread);
         }
-        if (request != null && request.longBytes() > 0) {
-            room.hasCome();
+        if (request != null && request.largeArgumentBytes() > 0) {
+            budgetShare.markReceived();
         }
         return request;
     }
 
-    /** Returns whether anything that has come has not been taken, whole or not. */
+    /** Returns whether there is unconsumed input, which may be an incomplete request. */
     public boolean hasMore() {
-        return unread != null || requests.areAhead() || !backlog.isEmpty();
+        return unread != null || requests.hasQueued() || !backlog.isEmpty();
     }
 
-    public boolean isWaitingForRoom() {
-        return room.isWaiting();
+    public boolean isWaitingForMemory() {
+        return budgetShare.isWaiting();
     }
 
-    /** Returns how many bytes have come and have not been taken. */
+    /** Returns the number of bytes received but not yet decoded into a complete request. */
     public long unreadBytes() {
         return backlogBytes + (unread == null ? 0 : unread.readableBytes() + decoder.heldBytes());
     }
 
-    /** A request will not be done. */
-    public void refused(CommandRequest request) {
-        room.give(request.longBytes());
+    /** Releases the memory reserved for a rejected request. */
+    public void onRejected(CommandRequest request) {
+        budgetShare.release(request.largeArgumentBytes());
     }
 
-    /** A request has been answered. */
-    public void answered(long longBytes, long tookNanos) {
-        room.answered(longBytes, tookNanos);
+    /** Releases the memory reserved for a completed request. */
+    public void onCompleted(long largeArgumentBytes, long durationNanos) {
+        budgetShare.releaseCompleted(largeArgumentBytes, durationNanos);
     }
 
-    /** Releases the bytes that have been read, or all. */
+    /** Releases the input buffer if it is fully consumed. If {@code all} is set, also discards unconsumed input. */
     public void release(boolean all) {
         if (all) {
             backlog.clear();
@@ -164,10 +170,14 @@ public final class RequestStream {
         }
     }
 
-    /** @param unansweredBytes of long requests that will not be answered */
-    public void close(long unansweredBytes) {
+    /**
+     * Discards all input and releases its memory.
+     *
+     * @param inFlightBytes the bytes reserved by large requests that are still in flight
+     */
+    public void close(long inFlightBytes) {
         requests.clear();
         release(true);
-        room.close(unansweredBytes);
+        budgetShare.close(inFlightBytes);
     }
 }

@@ -1,6 +1,6 @@
 package io.murmur.redis.resp;
 
-/** Errors about who somebody is, in the words of Redis, since clients read them. */
+/** Error texts for authentication and session state. They match Redis exactly, because clients parse them. */
 public final class SessionErrors {
 
     public static final String NO_AUTH = "NOAUTH Authentication required.";
@@ -16,7 +16,7 @@ public final class SessionErrors {
             "ERR AUTH <password> called without any password configured for the default user. Are you sure your"
                     + " configuration is correct?";
 
-    /** To a command that waited, until another client ended that. */
+    /** The reply to a blocked command that another client aborted with {@code CLIENT UNBLOCK}. */
     public static final String UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
 
     private SessionErrors() {}

@@ -7,33 +7,36 @@ import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.LibraryPayload;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Glob;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.KeyPositions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** FCALL and FUNCTION. A function runs as a script does; libraries are those of the whole cluster. */
+/**
+ * Implements {@code FCALL} and {@code FUNCTION}. Functions run like scripts, and their libraries are shared by the
+ * whole cluster.
+ */
 final class FunctionCommands {
 
-    /** As long as Redis lets the text of a library run when it is loaded. */
-    private static final long MOST_LOAD_NANOS = 500_000_000L;
+    /** Time limit for running a library's code when it is loaded, as in Redis. */
+    private static final long LOAD_TIMEOUT_NANOS = 500_000_000L;
 
     private static final String ENGINE = "LUA";
 
     private final Keyspace keyspace;
     private final ScriptRunner runner;
-    private final SharedLibraries libraries;
+    private final LibraryStore libraries;
 
-    FunctionCommands(Keyspace keyspace, ScriptRunner runner, SharedLibraries libraries) {
+    FunctionCommands(Keyspace keyspace, ScriptRunner runner, LibraryStore libraries) {
         this.keyspace = keyspace;
         this.runner = runner;
         this.libraries = libraries;
@@ -42,31 +45,35 @@ final class FunctionCommands {
     List<Command> commands() {
         return List.of(
                 ScriptRunner.command("fcall", "7.0.0", "Calls a function.", this::call),
-                ScriptRunner.command("fcall_ro", "7.0.0", "Calls a function that writes nothing.", this::call),
-                Command.holding(
+                ScriptRunner.command("fcall_ro", "7.0.0", "Calls a read-only function.", this::call),
+                Command.container(
                         "function",
                         "7.0.0",
-                        "Is about libraries of functions.",
+                        "Manages function libraries.",
                         List.of(
-                                writing("load", -3, "Loads a library, at all nodes.", this::load),
+                                writing("load", -3, "Loads a library on all nodes.", this::load),
                                 writing("delete", 3, "Deletes a library.", this::delete),
                                 writing("flush", -2, "Deletes all libraries.", this::flush),
-                                writing("restore", -3, "Loads what FUNCTION DUMP has told.", this::restore),
+                                writing(
+                                        "restore",
+                                        -3,
+                                        "Restores libraries from a FUNCTION DUMP payload.",
+                                        this::restore),
                                 reading("dump", 2, "Returns all libraries as one payload.", this::dump),
-                                reading("list", -2, "Tells which libraries there are.", this::list),
+                                reading("list", -2, "Lists the libraries.", this::list),
                                 reading("stats", 2, "Counts libraries and functions.", this::count),
-                                Command.plain(
+                                Command.keyless(
                                                 "function|kill",
                                                 2,
                                                 "7.0.0",
-                                                "Is refused: none runs for long.",
-                                                call -> call.refuse("NOTBUSY No scripts in execution right now."))
+                                                "Always returns NOTBUSY: functions time out automatically.",
+                                                call -> call.fail("NOTBUSY No scripts in execution right now."))
                                         .with(Flag.NOSCRIPT),
                                 Command.help(
                                         "function",
                                         "7.0.0",
                                         "LOAD [REPLACE] <code>",
-                                        "    Load a library, at all nodes.",
+                                        "    Load a library on all nodes.",
                                         "DELETE <library>",
                                         "    Delete a library.",
                                         "FLUSH [ASYNC|SYNC]",
@@ -74,81 +81,81 @@ final class FunctionCommands {
                                         "LIST [LIBRARYNAME <pattern>] [WITHCODE]",
                                         "    Return the libraries and their functions.",
                                         "STATS",
-                                        "    Return how many libraries and functions there are.",
+                                        "    Return the number of libraries and functions.",
                                         "DUMP",
-                                        "    Return all libraries as one payload, as Redis has it.",
+                                        "    Return all libraries as one payload, in Redis' format.",
                                         "RESTORE <payload> [FLUSH|APPEND|REPLACE]",
-                                        "    Load the libraries of a payload. FLUSH deletes all others before; APPEND, the default, refuses those that",
-                                        "    exist; REPLACE replaces them."))));
+                                        "    Restore libraries from a payload. FLUSH deletes all libraries first,",
+                                        "    APPEND (default) fails if a library exists, REPLACE overwrites it."))));
     }
 
     private static Command writing(String name, int arity, String summary, Command.Handler handler) {
-        return Command.writing("function|" + name, arity, KeyPlaces.NONE, "7.0.0", summary, handler)
+        return Command.writing("function|" + name, arity, KeyPositions.NONE, "7.0.0", summary, handler)
                 .with(Flag.NOSCRIPT);
     }
 
     private static Command reading(String name, int arity, String summary, Command.Handler handler) {
-        return Command.reading("function|" + name, arity, KeyPlaces.NONE, "7.0.0", summary, handler)
+        return Command.reading("function|" + name, arity, KeyPositions.NONE, "7.0.0", summary, handler)
                 .with(Flag.NOSCRIPT);
     }
 
     private void call(CommandCall call) {
-        libraries.get(call, now -> {
-            LuaScript function = now.function(call.request().text(1));
+        libraries.get(call, current -> {
+            LuaScript function = current.function(call.request().text(1));
             if (function == null) {
-                throw new CommandRefusal("ERR Function not found");
+                throw new CommandException("ERR Function not found");
             }
             runner.run(call, function, "ERR Bad number of keys provided");
         });
     }
 
-    // ---- changes
+    // ---- commands that change libraries
 
     private void load(CommandCall call) {
         CommandRequest request = call.request();
         int codeAt = request.size() - 1;
-        for (int place = 2; place < codeAt; place++) {
-            if (!request.is(place, "replace")) {
-                throw new CommandRefusal("ERR Unknown option given: " + request.text(place));
+        for (int index = 2; index < codeAt; index++) {
+            if (!request.is(index, "replace")) {
+                throw new CommandException("ERR Unknown option given: " + request.text(index));
             }
         }
         boolean isReplacing = codeAt > 2;
-        read(call, List.of(request.word(codeAt)), read -> {
+        read(call, List.of(request.argument(codeAt)), read -> {
             LuaLibrary library = read.get(0);
             libraries.change(
                     call,
-                    former -> {
-                        if (!isReplacing && former.has(library.name())) {
-                            throw new CommandRefusal("ERR Library '" + library.name() + "' already exists");
+                    previous -> {
+                        if (!isReplacing && previous.has(library.name())) {
+                            throw new CommandException("ERR Library '" + library.name() + "' already exists");
                         }
-                        return former.with(library);
+                        return previous.with(library);
                     },
-                    () -> call.answer(Reply.bulk(library.name())));
+                    () -> call.reply(Reply.bulk(library.name())));
         });
     }
 
-    /** Reads libraries from their codes, which run for that, and tells them. */
-    private void read(CommandCall call, List<byte[]> codes, Consumer<List<LuaLibrary>> then) {
-        keyspace.together(
+    /** Runs the code of each library to discover its functions, and passes the libraries to the callback. */
+    private void read(CommandCall call, List<byte[]> sources, Consumer<List<LuaLibrary>> callback) {
+        keyspace.transact(
                 call,
                 List.of(),
-                staged -> codes.stream().map(code -> read(code, staged)).toList(),
-                then);
+                staged -> sources.stream().map(code -> read(code, staged)).toList(),
+                callback);
     }
 
     private LuaLibrary read(byte[] code, StagedKeyspace staged) {
-        LuaLibrary library = LuaLibrary.named(code);
-        long mostNanos = Math.min(staged.mostNanos(), MOST_LOAD_NANOS);
+        LuaLibrary library = LuaLibrary.parse(code);
+        long timeoutNanos = Math.min(staged.timeoutNanos(), LOAD_TIMEOUT_NANOS);
         try {
-            List<LuaFunction> functions = runner.machines().functionsOf(library.text(), mostNanos);
+            List<LuaFunction> functions = runner.machines().functionsOf(library.text(), timeoutNanos);
             if (functions.isEmpty()) {
-                throw new CommandRefusal("ERR No functions registered");
+                throw new CommandException("ERR No functions registered");
             }
             return library.with(functions);
         } catch (ScriptTimeoutException e) {
-            throw mostNanos < MOST_LOAD_NANOS
-                    ? staged.tooLong()
-                    : new CommandRefusal("ERR Error registering functions: ERR FUNCTION LOAD timeout");
+            throw timeoutNanos < LOAD_TIMEOUT_NANOS
+                    ? staged.timeoutException()
+                    : new CommandException("ERR Error registering functions: ERR FUNCTION LOAD timeout");
         }
     }
 
@@ -156,22 +163,22 @@ final class FunctionCommands {
         String name = call.request().text(2);
         libraries.change(
                 call,
-                former -> {
-                    if (!former.has(name)) {
-                        throw new CommandRefusal("ERR Library not found");
+                previous -> {
+                    if (!previous.has(name)) {
+                        throw new CommandException("ERR Library not found");
                     }
-                    return former.without(name);
+                    return previous.without(name);
                 },
-                () -> call.answer(Reply.OK));
+                () -> call.reply(Reply.OK));
     }
 
     private void flush(CommandCall call) {
         CommandRequest request = call.request();
         checkSize(request, 3);
         if (request.size() == 3 && !request.is(2, "sync") && !request.is(2, "async")) {
-            throw new CommandRefusal("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
+            throw new CommandException("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
         }
-        libraries.change(call, Libraries::withoutAll, () -> call.answer(Reply.OK));
+        libraries.change(call, Libraries::withoutAll, () -> call.reply(Reply.OK));
     }
 
     private void restore(CommandCall call) {
@@ -180,55 +187,55 @@ final class FunctionCommands {
         boolean isFlushing = request.size() == 4 && request.is(3, "flush");
         boolean isReplacing = request.size() == 4 && request.is(3, "replace");
         if (request.size() == 4 && !isFlushing && !isReplacing && !request.is(3, "append")) {
-            throw new CommandRefusal(
+            throw new CommandException(
                     "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
         }
         read(
                 call,
-                codes(request.word(2)),
+                sources(request.argument(2)),
                 read -> libraries.change(
                         call,
-                        former -> {
-                            Libraries next = isFlushing ? former.withoutAll() : former;
+                        previous -> {
+                            Libraries next = isFlushing ? previous.withoutAll() : previous;
                             for (LuaLibrary library : read) {
                                 if (!isReplacing && next.has(library.name())) {
-                                    throw new CommandRefusal("ERR Library " + library.name() + " already exists");
+                                    throw new CommandException("ERR Library " + library.name() + " already exists");
                                 }
                                 next = next.with(library);
                             }
                             return next;
                         },
-                        () -> call.answer(Reply.OK)));
+                        () -> call.reply(Reply.OK)));
     }
 
-    private static List<byte[]> codes(byte[] payload) {
+    private static List<byte[]> sources(byte[] payload) {
         try {
             return LibraryPayload.read(payload, (int) Keyspace.MAX_VALUE_BYTES);
         } catch (DumpException e) {
-            throw new CommandRefusal("ERR " + e.getMessage());
+            throw new CommandException("ERR " + e.getMessage());
         }
     }
 
-    private static void checkSize(CommandRequest request, int most) {
-        if (request.size() > most) {
-            throw new CommandRefusal("ERR unknown subcommand or wrong number of arguments for '" + request.text(1)
+    private static void checkSize(CommandRequest request, int limit) {
+        if (request.size() > limit) {
+            throw new CommandException("ERR unknown subcommand or wrong number of arguments for '" + request.text(1)
                     + "'. Try FUNCTION HELP.");
         }
     }
 
-    // ---- what there is
+    // ---- commands that inspect libraries
 
     private void dump(CommandCall call) {
         libraries.get(
                 call,
-                now -> call.answer(new Reply.Bulk(LibraryPayload.write(
-                        now.all().stream().map(LuaLibrary::code).toList()))));
+                current -> call.reply(new Reply.Bulk(LibraryPayload.write(
+                        current.all().stream().map(LuaLibrary::code).toList()))));
     }
 
     private void count(CommandCall call) {
         libraries.get(
                 call,
-                now -> call.answer(pairs(
+                current -> call.reply(pairs(
                         "running_script",
                         Reply.NIL,
                         "engines",
@@ -236,43 +243,43 @@ final class FunctionCommands {
                                 ENGINE,
                                 pairs(
                                         "libraries_count",
-                                        Reply.number(now.all().size()),
+                                        Reply.number(current.all().size()),
                                         "functions_count",
-                                        Reply.number(now.functionCount()))))));
+                                        Reply.number(current.functionCount()))))));
     }
 
     private void list(CommandCall call) {
         CommandRequest request = call.request();
         Glob pattern = null;
         boolean hasCode = false;
-        for (int place = 2; place < request.size(); place++) {
-            if (!hasCode && request.is(place, "withcode")) {
+        for (int index = 2; index < request.size(); index++) {
+            if (!hasCode && request.is(index, "withcode")) {
                 hasCode = true;
-            } else if (pattern == null && request.is(place, "libraryname")) {
-                if (++place == request.size()) {
-                    throw new CommandRefusal("ERR library name argument was not given");
+            } else if (pattern == null && request.is(index, "libraryname")) {
+                if (++index == request.size()) {
+                    throw new CommandException("ERR library name argument was not given");
                 }
-                pattern = new Glob(inAnyCase(request.text(place)));
+                pattern = new Glob(lowerCaseBytes(request.text(index)));
             } else {
-                throw new CommandRefusal("ERR Unknown argument " + request.text(place));
+                throw new CommandException("ERR Unknown argument " + request.text(index));
             }
         }
-        Glob wanted = pattern;
+        Glob filter = pattern;
         boolean isWithCode = hasCode;
         libraries.get(
                 call,
-                now -> call.answer(new Reply.Items(now.all().stream()
-                        .filter(library -> wanted == null || wanted.matches(inAnyCase(library.name())))
+                current -> call.reply(new Reply.Array(current.all().stream()
+                        .filter(library -> filter == null || filter.matches(lowerCaseBytes(library.name())))
                         .map(library -> description(library, isWithCode))
                         .toList())));
     }
 
-    private static byte[] inAnyCase(String name) {
+    private static byte[] lowerCaseBytes(String name) {
         return name.toLowerCase(Locale.ROOT).getBytes(UTF_8);
     }
 
     private static Reply description(LuaLibrary library, boolean isWithCode) {
-        Reply functions = new Reply.Items(library.functions().stream()
+        Reply functions = new Reply.Array(library.functions().stream()
                 .map(function -> pairs(
                         "name",
                         Reply.bulk(function.name()),
@@ -291,7 +298,7 @@ final class FunctionCommands {
         return pairs(parts.toArray());
     }
 
-    /** @param parts names and their values in turn */
+    /** Builds a map reply from alternating names and values. */
     private static Reply pairs(Object... parts) {
         List<Map.Entry<Reply, Reply>> pairs = new ArrayList<>();
         for (int i = 0; i < parts.length; i += 2) {

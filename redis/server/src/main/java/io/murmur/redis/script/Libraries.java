@@ -2,7 +2,7 @@ package io.murmur.redis.script;
 
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -15,38 +15,38 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** All libraries of a cluster, as one value. Immutable. No two functions have names that differ in their case alone. */
+/** An immutable snapshot of the cluster's function libraries. Function names are unique, ignoring case. */
 final class Libraries {
 
-    /** None, as long as none was ever loaded. */
+    /** The initial state, before any library has been loaded. */
     static final Libraries NONE = new Libraries(0, List.of());
 
-    private static final int MOST = Integer.MAX_VALUE;
+    private static final int NO_LIMIT = Integer.MAX_VALUE;
 
-    private final long edition;
+    private final long version;
     private final Map<String, LuaLibrary> byName = new TreeMap<>();
 
-    /** By their names in small letters. */
+    /** The functions by lower-case name. */
     private final Map<String, LuaScript> functions = new HashMap<>();
 
-    private Libraries(long edition, Collection<LuaLibrary> libraries) {
-        this.edition = edition;
+    private Libraries(long version, Collection<LuaLibrary> libraries) {
+        this.version = version;
         for (LuaLibrary library : libraries) {
             byName.put(library.name(), library);
             for (LuaFunction function : library.functions()) {
                 if (functions.putIfAbsent(function.name().toLowerCase(Locale.ROOT), library.script(function)) != null) {
-                    throw new CommandRefusal("ERR Function " + function.name() + " already exists");
+                    throw new CommandException("ERR Function " + function.name() + " already exists");
                 }
             }
         }
     }
 
-    /** Returns a number that is greater than that of all that were there before. */
-    long edition() {
-        return edition;
+    /** Returns the version number, which increases with every stored change. */
+    long version() {
+        return version;
     }
 
-    /** Returns them by name. */
+    /** Returns the libraries, sorted by name. */
     Collection<LuaLibrary> all() {
         return Collections.unmodifiableCollection(byName.values());
     }
@@ -55,7 +55,7 @@ final class Libraries {
         return byName.containsKey(library);
     }
 
-    /** Returns what runs to call a function, by its name in any case; null when there is none. */
+    /** Looks up a function by name, ignoring case. Returns null if there is none. */
     @Nullable
     LuaScript function(String name) {
         return functions.get(name.toLowerCase(Locale.ROOT));
@@ -65,59 +65,59 @@ final class Libraries {
         return functions.size();
     }
 
-    // ---- changes: each returns the same object when there is nothing to change
+    // ---- updates: each returns this instance if nothing changes
 
     /**
-     * Adds a library, or puts it in the place of that of its name.
+     * Returns a copy with a library added or replaced.
      *
-     * @throws CommandRefusal when another one has a function of the same name
+     * @throws CommandException if another library has a function with the same name
      */
     Libraries with(LuaLibrary library) {
-        LuaLibrary former = byName.get(library.name());
-        if (former != null && former.sha1().equals(library.sha1())) {
+        LuaLibrary previous = byName.get(library.name());
+        if (previous != null && previous.sha1().equals(library.sha1())) {
             return this;
         }
         List<LuaLibrary> next = new ArrayList<>(without(library.name()).all());
         next.add(library);
-        return new Libraries(edition, next);
+        return new Libraries(version, next);
     }
 
     Libraries without(String library) {
         return has(library)
                 ? new Libraries(
-                        edition,
+                        version,
                         byName.values().stream()
-                                .filter(one -> !one.name().equals(library))
+                                .filter(candidate -> !candidate.name().equals(library))
                                 .toList())
                 : this;
     }
 
     Libraries withoutAll() {
-        return byName.isEmpty() ? this : new Libraries(edition, List.of());
+        return byName.isEmpty() ? this : new Libraries(version, List.of());
     }
 
-    /** Returns the same libraries as those that follow others. */
-    Libraries following(Libraries former, long wallMillis) {
-        return new Libraries(Math.max(former.edition + 1, wallMillis), byName.values());
+    /** Returns a copy whose version is higher than that of the previous snapshot. */
+    Libraries withVersionAfter(Libraries previous, long wallMillis) {
+        return new Libraries(Math.max(previous.version + 1, wallMillis), byName.values());
     }
 
-    // ---- as bytes
+    // ---- serialization
 
     byte[] toBytes() {
         WireWriter out = new WireWriter();
-        out.writeLong(edition);
-        out.writeCount(byName.size(), MOST);
+        out.writeLong(version);
+        out.writeCount(byName.size(), NO_LIMIT);
         for (LuaLibrary library : byName.values()) {
-            out.writeText(library.name(), MOST);
-            out.writeText(library.sha1(), MOST);
-            out.writeBytes(library.text(), MOST);
-            out.writeCount(library.functions().size(), MOST);
+            out.writeText(library.name(), NO_LIMIT);
+            out.writeText(library.sha1(), NO_LIMIT);
+            out.writeBytes(library.text(), NO_LIMIT);
+            out.writeCount(library.functions().size(), NO_LIMIT);
             for (LuaFunction function : library.functions()) {
-                out.writeText(function.name(), MOST);
+                out.writeText(function.name(), NO_LIMIT);
                 String description = function.description();
                 out.writeByte(description == null ? 0 : 1);
                 if (description != null) {
-                    out.writeText(description, MOST);
+                    out.writeText(description, NO_LIMIT);
                 }
                 int flags = 0;
                 for (ScriptFlag flag : function.flags()) {
@@ -130,33 +130,33 @@ final class Libraries {
     }
 
     /**
-     * Returns those that are written so.
+     * Deserializes a snapshot.
      *
-     * @param bytes null when none was ever loaded
-     * @param known returned when it is the same edition
+     * @param bytes null if no library has ever been loaded
+     * @param cached a cached snapshot, which is returned if its version matches
      */
-    static Libraries of(byte @Nullable [] bytes, Libraries known) {
+    static Libraries of(byte @Nullable [] bytes, Libraries cached) {
         if (bytes == null) {
             return NONE;
         }
         WireReader in = new WireReader(bytes);
-        long edition = in.readLong();
-        if (edition == known.edition) {
-            return known;
+        long version = in.readLong();
+        if (version == cached.version) {
+            return cached;
         }
         List<LuaLibrary> libraries = new ArrayList<>();
-        for (int i = in.readCount(MOST); i > 0; i--) {
-            String name = in.readText(MOST);
-            String sha1 = in.readText(MOST);
-            byte[] text = in.readBytes(MOST);
+        for (int i = in.readCount(NO_LIMIT); i > 0; i--) {
+            String name = in.readText(NO_LIMIT);
+            String sha1 = in.readText(NO_LIMIT);
+            byte[] text = in.readBytes(NO_LIMIT);
             List<LuaFunction> functions = new ArrayList<>();
-            for (int j = in.readCount(MOST); j > 0; j--) {
+            for (int j = in.readCount(NO_LIMIT); j > 0; j--) {
                 functions.add(new LuaFunction(
-                        in.readText(MOST), in.readBoolean() ? in.readText(MOST) : null, flags(in.readByte())));
+                        in.readText(NO_LIMIT), in.readBoolean() ? in.readText(NO_LIMIT) : null, flags(in.readByte())));
             }
             libraries.add(new LuaLibrary(name, sha1, text, functions));
         }
-        return new Libraries(edition, libraries);
+        return new Libraries(version, libraries);
     }
 
     private static Set<ScriptFlag> flags(int bits) {

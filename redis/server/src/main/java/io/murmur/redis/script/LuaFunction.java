@@ -3,5 +3,5 @@ package io.murmur.redis.script;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Function of a library, as the library has registered it. */
+/** The metadata that a library passes to {@code redis.register_function}. */
 record LuaFunction(String name, @Nullable String description, Set<ScriptFlag> flags) {}

@@ -1,55 +1,55 @@
 package io.murmur.redis.script;
 
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import java.util.List;
 import java.util.Locale;
 
 /**
- * Library of functions.
+ * A Lua function library, as loaded by {@code FUNCTION LOAD}.
  *
- * @param sha1 of its code
- * @param text its code as a machine takes it
+ * @param sha1 the digest of the original source code
+ * @param text the source code with the shebang line commented out
  */
 record LuaLibrary(String name, String sha1, byte[] text, List<LuaFunction> functions) {
 
     private static final String NAME = "name=";
 
     /**
-     * Returns the library that a code is, by its first line alone: its functions are not known yet.
+     * Creates a library from its shebang line. The functions are unknown until the code has run.
      *
-     * @throws CommandRefusal when that line does not say which engine runs it, and what it is called
+     * @throws CommandException if the shebang lacks a valid engine or library name
      */
-    static LuaLibrary named(byte[] code) {
-        if (!Shebang.isIn(code)) {
-            throw new CommandRefusal("ERR Missing library metadata");
+    static LuaLibrary parse(byte[] code) {
+        if (!Shebang.isPresent(code)) {
+            throw new CommandException("ERR Missing library metadata");
         }
         Shebang shebang = Shebang.of(code);
-        if (shebang == null || shebang.words().isEmpty()) {
-            throw new CommandRefusal("ERR Invalid library metadata");
+        if (shebang == null || shebang.tokens().isEmpty()) {
+            throw new CommandException("ERR Invalid library metadata");
         }
         String name = null;
-        for (String word : shebang.words().subList(1, shebang.words().size())) {
+        for (String word : shebang.tokens().subList(1, shebang.tokens().size())) {
             if (!word.toLowerCase(Locale.ROOT).startsWith(NAME)) {
-                throw new CommandRefusal("ERR Invalid metadata value given: " + word);
+                throw new CommandException("ERR Invalid metadata value given: " + word);
             }
             if (name != null) {
-                throw new CommandRefusal("ERR Invalid metadata value, name argument was given multiple times");
+                throw new CommandException("ERR Invalid metadata value, name argument was given multiple times");
             }
             name = word.substring(NAME.length());
         }
         if (name == null) {
-            throw new CommandRefusal("ERR Library name was not given");
+            throw new CommandException("ERR Library name was not given");
         }
         if (!name.matches("\\w+")) {
-            throw new CommandRefusal(
+            throw new CommandException(
                     "ERR Library names can only contain letters, numbers, or underscores(_) and must be"
                             + " at least one character long");
         }
-        String engine = shebang.words().get(0).substring(2);
+        String engine = shebang.tokens().get(0).substring(2);
         if (!engine.equalsIgnoreCase("lua")) {
-            throw new CommandRefusal("ERR Engine '" + engine + "' not found");
+            throw new CommandException("ERR Engine '" + engine + "' not found");
         }
-        return new LuaLibrary(name, Scripts.sha1(code), shebang.text(), List.of());
+        return new LuaLibrary(name, ScriptStore.sha1(code), shebang.text(), List.of());
     }
 
     /** Returns the same library with these functions. */
@@ -62,9 +62,9 @@ record LuaLibrary(String name, String sha1, byte[] text, List<LuaFunction> funct
         return Shebang.original(text);
     }
 
-    /** Returns what runs to call one of its functions. */
+    /** Returns the script that calls a function of this library. */
     LuaScript script(LuaFunction function) {
-        boolean isReading = function.flags().contains(ScriptFlag.NO_WRITES);
-        return new LuaScript(sha1, text, isReading ? LuaScript.Access.READ : LuaScript.Access.WRITE, function.name());
+        boolean isReadOnly = function.flags().contains(ScriptFlag.NO_WRITES);
+        return new LuaScript(sha1, text, isReadOnly ? LuaScript.Access.READ : LuaScript.Access.WRITE, function.name());
     }
 }

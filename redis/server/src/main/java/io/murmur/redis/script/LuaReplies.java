@@ -11,34 +11,34 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Answers of commands as values of Lua, and values of Lua as answers, as Redis has them. */
+/** Converts between RESP replies and Lua values, following Redis' rules. */
 final class LuaReplies {
 
-    /** Tables in tables. */
-    private static final int DEEPEST = 100;
+    /** Maximum nesting depth of tables. */
+    private static final int MAX_DEPTH = 100;
 
     private LuaReplies() {}
 
     /**
-     * Pushes an answer.
+     * Pushes a reply onto the Lua stack.
      *
-     * @param protocol 3 when the script knows maps, sets and numbers with a fraction
+     * @param protocol the script's RESP version; 3 enables maps, sets and doubles
      */
     static void push(LuaMachine lua, Reply reply, int protocol) {
-        boolean isNewer = protocol == 3;
+        boolean isResp3 = protocol == 3;
         switch (reply) {
             case Reply.Simple simple -> pushField(lua, "ok", simple.text());
             case Reply.Failed failed -> pushField(lua, "err", failed.text());
             case Reply.Int number -> lua.push((double) number.value());
             case Reply.Bulk bulk -> lua.push(bulk.bytes());
-            case Reply.Nil ignored -> pushNothing(lua, isNewer);
-            case Reply.NilItems ignored -> pushNothing(lua, isNewer);
-            case Reply.Silence ignored -> pushNothing(lua, isNewer);
-            case Reply.Items items -> pushItems(lua, items.items(), protocol);
+            case Reply.Nil ignored -> pushNull(lua, isResp3);
+            case Reply.NilArray ignored -> pushNull(lua, isResp3);
+            case Reply.NoReply ignored -> pushNull(lua, isResp3);
+            case Reply.Array items -> pushItems(lua, items.items(), protocol);
             case Reply.Series series -> pushItems(lua, series.replies(), protocol);
             case Reply.Push push -> pushItems(lua, push.items(), protocol);
             case Reply.Distinct distinct -> {
-                if (isNewer) {
+                if (isResp3) {
                     lua.pushTable(0);
                     lua.pushTable(0);
                     distinct.items().forEach(item -> {
@@ -52,7 +52,7 @@ final class LuaReplies {
                 }
             }
             case Reply.Pairs pairs -> {
-                if (isNewer) {
+                if (isResp3) {
                     lua.pushTable(0);
                     lua.pushTable(0);
                     pairs.pairs().forEach(pair -> {
@@ -73,12 +73,12 @@ final class LuaReplies {
             case Reply.Rows rows ->
                 pushItems(
                         lua,
-                        isNewer
-                                ? rows.rows().stream().map(Reply.Items::new).toList()
+                        isResp3
+                                ? rows.rows().stream().map(Reply.Array::new).toList()
                                 : rows.rows().stream().flatMap(List::stream).toList(),
                         protocol);
             case Reply.Real real -> {
-                if (isNewer) {
+                if (isResp3) {
                     lua.pushTable(0);
                     lua.push(real.value());
                     lua.set(-2, "double");
@@ -89,11 +89,11 @@ final class LuaReplies {
             case Reply.Decimal number ->
                 push(
                         lua,
-                        isNewer ? new Reply.Real(Double.parseDouble(number.text())) : Reply.bulk(number.text()),
+                        isResp3 ? new Reply.Real(Double.parseDouble(number.text())) : Reply.bulk(number.text()),
                         protocol);
             case Reply.BigNumber number -> lua.push(number.text());
-            case Reply.Truth truth -> {
-                if (isNewer) {
+            case Reply.Bool truth -> {
+                if (isResp3) {
                     lua.push(truth.value());
                 } else {
                     lua.push(truth.value() ? 1.0 : 0.0);
@@ -103,8 +103,8 @@ final class LuaReplies {
         }
     }
 
-    private static void pushNothing(LuaMachine lua, boolean isNewer) {
-        if (isNewer) {
+    private static void pushNull(LuaMachine lua, boolean isResp3) {
+        if (isResp3) {
             lua.pushNil();
         } else {
             lua.push(false);
@@ -125,7 +125,7 @@ final class LuaReplies {
         }
     }
 
-    /** Returns the last value as an answer, and takes it away. */
+    /** Pops the top value off the Lua stack and converts it to a reply. */
     static Reply pop(LuaMachine lua, int protocol) {
         Reply reply = reply(lua, protocol, 0);
         lua.pop(1);
@@ -136,14 +136,14 @@ final class LuaReplies {
         return switch (lua.type(-1)) {
             case STRING -> new Reply.Bulk(Objects.requireNonNull(lua.text(-1)));
             case NUMBER -> Reply.number((long) lua.number(-1));
-            case BOOLEAN -> protocol == 3 ? new Reply.Truth(lua.isTrue(-1)) : lua.isTrue(-1) ? Reply.ONE : Reply.NIL;
+            case BOOLEAN -> protocol == 3 ? new Reply.Bool(lua.isTrue(-1)) : lua.isTrue(-1) ? Reply.ONE : Reply.NIL;
             case TABLE -> table(lua, protocol, depth);
             case NIL, LIGHT_USERDATA, FUNCTION, USERDATA, THREAD -> Reply.NIL;
         };
     }
 
     private static Reply table(LuaMachine lua, int protocol, int depth) {
-        if (depth == DEEPEST) {
+        if (depth == MAX_DEPTH) {
             throw new LuaException("ERR reached lua stack limit");
         }
         String error = field(lua, "err");
@@ -178,11 +178,11 @@ final class LuaReplies {
             return new Reply.Distinct(set.stream().map(Map.Entry::getKey).toList());
         }
         List<Reply> items = new ArrayList<>();
-        for (int place = 1; ; place++) {
-            lua.get(-1, place);
+        for (int index = 1; ; index++) {
+            lua.get(-1, index);
             if (lua.type(-1) == LuaMachine.Type.NIL) {
                 lua.pop(1);
-                return new Reply.Items(items);
+                return new Reply.Array(items);
             }
             items.add(reply(lua, protocol, depth + 1));
             lua.pop(1);

@@ -6,13 +6,13 @@ import io.murmur.lua.LuaException;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.KeyPositions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,35 +22,39 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * EVAL, EVALSHA and SCRIPT, and with them {@linkplain FunctionCommands those of functions}. All that a script does takes effect together or not at all. Its keys are of one slot; it may use keys of that slot that were not named,
- * but begins anew for each.
+ * Implements {@code EVAL}, {@code EVALSHA} and {@code SCRIPT}, and includes the
+ * {@linkplain FunctionCommands function commands}. A script's writes are committed atomically, and its keys must be in
+ * one slot. It may access undeclared keys of that slot, but each such key restarts it.
  */
 public final class ScriptCommands implements CommandGroup {
 
-    /** For how long a node goes by what it knows of libraries: each change of them waits for that. */
-    private static final KnownLibraries.Times TIMES =
-            new KnownLibraries.Times(Duration.ofMillis(20), Duration.ofMillis(25));
+    /** The lease on a node's cached libraries. Every change to the libraries waits for the lease to expire. */
+    private static final CachedLibraries.Times LIBRARY_LEASE =
+            new CachedLibraries.Times(Duration.ofMillis(20), Duration.ofMillis(25));
 
     private final ScriptRunner runner;
-    private final Scripts scripts;
+    private final ScriptStore scripts;
     private final FunctionCommands functions;
 
     public ScriptCommands(Keyspace keyspace) {
-        this(keyspace, TIMES);
+        this(keyspace, LIBRARY_LEASE);
     }
 
-    private ScriptCommands(Keyspace keyspace, KnownLibraries.Times times) {
+    private ScriptCommands(Keyspace keyspace, CachedLibraries.Times times) {
         this.runner = new ScriptRunner(keyspace);
-        this.scripts = new Scripts(keyspace);
-        this.functions = new FunctionCommands(keyspace, runner, new SharedLibraries(keyspace, times));
+        this.scripts = new ScriptStore(keyspace);
+        this.functions = new FunctionCommands(keyspace, runner, new LibraryStore(keyspace, times));
     }
 
-    /** Returns the commands of a node that looks for libraries each time, and so never waits. */
-    public static ScriptCommands lookingAlways(Keyspace keyspace) {
-        return new ScriptCommands(keyspace, new KnownLibraries.Times(Duration.ZERO, Duration.ZERO));
+    /** Creates commands that read the libraries on every use, so that changes never wait for a lease. */
+    public static ScriptCommands withoutLibraryCache(Keyspace keyspace) {
+        return new ScriptCommands(keyspace, new CachedLibraries.Times(Duration.ZERO, Duration.ZERO));
     }
 
-    /** Runs a script for nobody: the first one takes half a second of processor time, which no client is to wait for. From any thread. */
+    /**
+     * Runs a dummy script, so that no client waits for the half second of CPU time that the first script takes.
+     * Thread-safe.
+     */
     public void warmUp() {
         runner.machines()
                 .run(
@@ -71,35 +75,35 @@ public final class ScriptCommands implements CommandGroup {
         List<Command> commands = new ArrayList<>(functions.commands());
         commands.addAll(List.of(
                 ScriptRunner.command("eval", "2.6.0", "Runs a Lua script.", this::eval),
-                ScriptRunner.command("eval_ro", "7.0.0", "Runs a Lua script that writes nothing.", this::eval),
-                ScriptRunner.command("evalsha", "2.6.0", "Runs a Lua script that is known.", this::evalKnown),
+                ScriptRunner.command("eval_ro", "7.0.0", "Runs a read-only Lua script.", this::eval),
+                ScriptRunner.command("evalsha", "2.6.0", "Runs a stored Lua script by SHA-1 digest.", this::evalSha),
                 ScriptRunner.command(
-                        "evalsha_ro", "7.0.0", "Runs a Lua script that is known and writes nothing.", this::evalKnown),
-                Command.holding(
+                        "evalsha_ro", "7.0.0", "Runs a stored read-only Lua script by SHA-1 digest.", this::evalSha),
+                Command.container(
                         "script",
                         "2.6.0",
-                        "Is about Lua scripts that are known.",
+                        "Manages stored Lua scripts.",
                         List.of(
                                 Command.writing(
                                                 "script|load",
                                                 3,
-                                                KeyPlaces.NONE,
+                                                KeyPositions.NONE,
                                                 "2.6.0",
-                                                "Keeps a script.",
+                                                "Stores a script.",
                                                 this::load)
                                         .with(Flag.NOSCRIPT),
                                 Command.reading(
                                                 "script|exists",
                                                 -3,
-                                                KeyPlaces.NONE,
+                                                KeyPositions.NONE,
                                                 "2.6.0",
-                                                "Tells which scripts are known.",
+                                                "Checks whether scripts are stored.",
                                                 this::exist)
                                         .with(Flag.NOSCRIPT),
                                 Command.reading(
                                                 "script|show",
                                                 3,
-                                                KeyPlaces.NONE,
+                                                KeyPositions.NONE,
                                                 "8.0.0",
                                                 "Returns the text of a script.",
                                                 this::show)
@@ -107,45 +111,45 @@ public final class ScriptCommands implements CommandGroup {
                                 Command.writing(
                                                 "script|flush",
                                                 -2,
-                                                KeyPlaces.NONE,
+                                                KeyPositions.NONE,
                                                 "2.6.0",
-                                                "Forgets all scripts.",
+                                                "Deletes the stored scripts.",
                                                 this::flush)
                                         .with(Flag.NOSCRIPT),
-                                Command.plain(
+                                Command.keyless(
                                                 "script|kill",
                                                 2,
                                                 "2.6.0",
-                                                "Is refused: none runs for long.",
-                                                call -> call.refuse("NOTBUSY No scripts in execution right now."))
+                                                "Always returns NOTBUSY: scripts time out automatically.",
+                                                call -> call.fail("NOTBUSY No scripts in execution right now."))
                                         .with(Flag.NOSCRIPT),
-                                Command.plain(
+                                Command.keyless(
                                                 "script|debug",
                                                 3,
                                                 "3.2.0",
-                                                "Is refused.",
-                                                call -> call.refuse("ERR scripts are not debugged here"))
+                                                "Not supported.",
+                                                call -> call.fail("ERR SCRIPT DEBUG is not supported"))
                                         .with(Flag.NOSCRIPT)))));
         return commands;
     }
 
     private void eval(CommandCall call) {
-        byte[] text = call.request().word(1);
+        byte[] text = call.request().argument(1);
         LuaScript script = LuaScript.of(text);
-        if (scripts.known(script.sha1()) == null && !call.isStaged()) {
-            // Others may be asked for it by its name next. Nobody waits for that, nor hears if it fails.
-            scripts.keep(call.aside(), text, script, () -> {});
+        if (scripts.cached(script.sha1()) == null && !call.isStaged()) {
+            // Store the script in the background, best effort, because EVALSHA may be sent to another node next.
+            scripts.store(call.detached(), text, script, () -> {});
         }
-        runner.run(call, script, CommandRefusal.NO_INTEGER);
+        runner.run(call, script, CommandException.NOT_AN_INTEGER);
     }
 
-    private void evalKnown(CommandCall call) {
+    private void evalSha(CommandCall call) {
         String sha1 = call.request().text(1).toLowerCase(Locale.ROOT);
         scripts.find(call, sha1, script -> {
             if (script == null) {
-                call.refuse("NOSCRIPT No matching script. Please use EVAL.");
+                call.fail("NOSCRIPT No matching script. Please use EVAL.");
             } else {
-                runner.run(call, script, CommandRefusal.NO_INTEGER);
+                runner.run(call, script, CommandException.NOT_AN_INTEGER);
             }
         });
     }
@@ -153,41 +157,41 @@ public final class ScriptCommands implements CommandGroup {
     // ---- SCRIPT
 
     private void load(CommandCall call) {
-        byte[] text = call.request().word(2);
+        byte[] text = call.request().argument(2);
         LuaScript script = LuaScript.of(text);
         try {
             runner.machines().check(script);
         } catch (LuaException e) {
-            throw new CommandRefusal(LuaScript.COMPILE_ERROR + e.getMessage());
+            throw new CommandException(LuaScript.COMPILE_ERROR + e.getMessage());
         }
-        scripts.keep(
+        scripts.store(
                 call,
                 text,
                 script,
-                () -> call.answer(new Reply.Bulk(script.sha1().getBytes(UTF_8))));
+                () -> call.reply(new Reply.Bulk(script.sha1().getBytes(UTF_8))));
     }
 
     private void exist(CommandCall call) {
-        existFrom(call, 2, new ArrayList<>(), found -> call.answer(new Reply.Items(found)));
+        existFrom(call, 2, new ArrayList<>(), found -> call.reply(new Reply.Array(found)));
     }
 
-    private void existFrom(CommandCall call, int place, List<Reply> found, Consumer<List<Reply>> then) {
-        if (place == call.request().size()) {
-            then.accept(found);
+    private void existFrom(CommandCall call, int index, List<Reply> found, Consumer<List<Reply>> callback) {
+        if (index == call.request().size()) {
+            callback.accept(found);
             return;
         }
-        scripts.find(call, call.request().text(place).toLowerCase(Locale.ROOT), script -> {
+        scripts.find(call, call.request().text(index).toLowerCase(Locale.ROOT), script -> {
             found.add(script == null ? Reply.ZERO : Reply.ONE);
-            existFrom(call, place + 1, found, then);
+            existFrom(call, index + 1, found, callback);
         });
     }
 
     private void show(CommandCall call) {
         scripts.text(call, call.request().text(2).toLowerCase(Locale.ROOT), text -> {
             if (text == null) {
-                call.refuse("NOSCRIPT No matching script.");
+                call.fail("NOSCRIPT No matching script.");
             } else {
-                call.answer(new Reply.Bulk(text));
+                call.reply(new Reply.Bulk(text));
             }
         });
     }
@@ -195,9 +199,9 @@ public final class ScriptCommands implements CommandGroup {
     private void flush(CommandCall call) {
         CommandRequest request = call.request();
         if (request.size() > 3 || (request.size() == 3 && !request.is(2, "sync") && !request.is(2, "async"))) {
-            throw new CommandRefusal("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
+            throw new CommandException("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
         }
-        scripts.forgetAll(call);
-        call.answer(Reply.OK);
+        scripts.flush(call);
+        call.reply(Reply.OK);
     }
 }

@@ -3,7 +3,7 @@ package io.murmur.redis.script;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Flag that a script or a function has, in Redis' order. */
+/** The flags that a script or function can declare, in Redis' order. */
 enum ScriptFlag {
     NO_WRITES(1),
     ALLOW_OOM(2),
@@ -17,17 +17,17 @@ enum ScriptFlag {
         this.bit = bit;
     }
 
-    /** Returns the bit that stands for it where flags are stored. */
+    /** Returns the flag's bit mask in the stored format. */
     int bit() {
         return bit;
     }
 
-    /** As Redis writes it. */
+    /** Returns the flag's name in Redis, such as {@code no-writes}. */
     String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Returns the flag that Redis writes so; null when there is none. */
+    /** Returns the flag with this Redis name, or null if there is none. */
     static @Nullable ScriptFlag of(String text) {
         for (ScriptFlag flag : values()) {
             if (flag.text().equals(text)) {

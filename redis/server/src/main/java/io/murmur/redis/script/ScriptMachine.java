@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.murmur.lua.LuaException;
 import io.murmur.lua.LuaMachine;
 import io.murmur.lua.ScriptTimeoutException;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.io.IOException;
@@ -24,20 +24,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Machine that runs scripts one after another, each as if it were the first: without a way to leave anything behind. */
+/**
+ * A reusable Lua interpreter with the Redis scripting API. It runs one script at a time, and no state carries over
+ * between scripts. Not thread-safe.
+ */
 final class ScriptMachine {
 
     private static final Logger LOG = LoggerFactory.getLogger(ScriptMachine.class);
 
-    /** For what is no script of a client. */
-    private static final long MOST_NANOS = 1_000_000_000L;
+    /** Timeout for internal Lua code, such as the prelude. */
+    private static final long INTERNAL_TIMEOUT_NANOS = 1_000_000_000L;
 
-    /** A machine that has grown beyond this is not used again. */
-    private static final int MOST_KEPT_BYTES = 8 << 20;
+    /** An interpreter whose heap has reached this size is not returned to the pool. */
+    private static final int MAX_POOLED_HEAP_BYTES = 8 << 20;
 
-    private static final int MOST_TEXTS = 1000;
+    private static final int MAX_COMPILED_SCRIPTS = 1000;
 
-    /** Place of the functions that the prelude returns. */
+    /** Stack index of the table of functions that the prelude returns. */
     private static final int PRELUDE = 1;
 
     private static final int LOAD_LIBRARY = 1;
@@ -47,46 +50,51 @@ final class ScriptMachine {
     /** Stack index of the prelude's error handler. */
     private static final int ERROR_HANDLER = 2;
 
-    /** Place of the texts that have been compiled, by their digests. */
-    private static final int TEXTS = 3;
+    /** Stack index of the table of compiled scripts, keyed by SHA-1 digest. */
+    private static final int COMPILED_SCRIPTS = 3;
 
-    /** Runs a script's command. */
-    interface Caller {
+    /** Executes the commands that a script issues with {@code redis.call} or {@code redis.pcall}. */
+    interface CommandExecutor {
 
-        /** What is thrown ends the script, and is thrown once more when it has ended. */
+        /** Executes a command. An exception aborts the script, and is rethrown after the script has ended. */
         Reply call(CommandRequest request);
     }
 
-    /** Machines that nobody uses just now; as many as there have been at once. */
+    /** A pool of idle interpreters, which grows to the peak number of concurrent scripts. Thread-safe. */
     static final class Pool {
         private final ConcurrentLinkedDeque<ScriptMachine> idle = new ConcurrentLinkedDeque<>();
 
         /**
-         * Runs a script. From any thread.
+         * Runs a script on a pooled interpreter.
          *
-         * @throws ScriptTimeoutException when it has run for so many nanoseconds
+         * @throws ScriptTimeoutException if the script exceeds the timeout
          */
-        Reply run(LuaScript script, List<byte[]> keys, List<byte[]> arguments, Caller caller, long mostNanos) {
-            return use(machine -> machine.run(script, keys, arguments, caller, mostNanos));
+        Reply run(
+                LuaScript script,
+                List<byte[]> keys,
+                List<byte[]> arguments,
+                CommandExecutor executor,
+                long timeoutNanos) {
+            return use(machine -> machine.run(script, keys, arguments, executor, timeoutNanos));
         }
 
         /**
-         * Compiles a script. From any thread.
+         * Compiles a script without running it.
          *
-         * @throws LuaException when it is no Lua
+         * @throws LuaException if the script is not valid Lua
          */
         void check(LuaScript script) {
             use(machine -> machine.check(script));
         }
 
         /**
-         * Returns the functions that a library's text registers. From any thread.
+         * Runs a library's code and returns the functions that it registers.
          *
-         * @throws CommandRefusal when it fails, or registers none
-         * @throws ScriptTimeoutException when it has run for so many nanoseconds
+         * @throws CommandException if the code does not compile or raises an error
+         * @throws ScriptTimeoutException if the code exceeds the timeout
          */
-        List<LuaFunction> functionsOf(byte[] library, long mostNanos) {
-            return use(machine -> machine.functionsOf(library, mostNanos));
+        List<LuaFunction> functionsOf(byte[] library, long timeoutNanos) {
+            return use(machine -> machine.functionsOf(library, timeoutNanos));
         }
 
         private <R> R use(Function<ScriptMachine, R> work) {
@@ -94,11 +102,11 @@ final class ScriptMachine {
             if (machine == null) {
                 machine = new ScriptMachine();
             }
-            machine.isGood = false;
+            machine.isReusable = false;
             try {
                 return work.apply(machine);
             } finally {
-                if (machine.isGood) {
+                if (machine.isReusable) {
                     idle.push(machine);
                 }
             }
@@ -106,11 +114,11 @@ final class ScriptMachine {
     }
 
     private final LuaMachine lua = new LuaMachine();
-    private int texts;
+    private int compiledCount;
     private int protocol = 2;
     private int failedLine;
-    private boolean isGood;
-    private @Nullable Caller caller;
+    private boolean isReusable;
+    private @Nullable CommandExecutor executor;
     private @Nullable RuntimeException thrown;
 
     private ScriptMachine() {
@@ -118,11 +126,11 @@ final class ScriptMachine {
         lua.push(machine -> call(machine, true));
         lua.push(machine -> call(machine, false));
         lua.push(machine -> {
-            machine.push(Scripts.sha1(Objects.requireNonNull(machine.text(1))));
+            machine.push(ScriptStore.sha1(Objects.requireNonNull(machine.text(1))));
             return 1;
         });
         lua.push(machine -> {
-            LOG.info("a script says: {}", new String(Objects.requireNonNull(machine.text(2)), UTF_8));
+            LOG.info("Lua script log: {}", new String(Objects.requireNonNull(machine.text(2)), UTF_8));
             return 0;
         });
         lua.push(machine -> {
@@ -141,7 +149,7 @@ final class ScriptMachine {
             failedLine = (int) machine.number(1);
             return 0;
         });
-        lua.call(8, 2, MOST_NANOS);
+        lua.call(8, 2, INTERNAL_TIMEOUT_NANOS);
         lua.pushTable(0);
     }
 
@@ -153,7 +161,9 @@ final class ScriptMachine {
         }
     }
 
-    /** Implements {@code redis.call}, which raises the error of a command, and {@code redis.pcall}, which returns it. */
+    /**
+     * Implements {@code redis.call}, which raises the error of a command, and {@code redis.pcall}, which returns it.
+     */
     private int call(LuaMachine machine, boolean raisesError) {
         Reply reply = execute(machine);
         LuaReplies.push(machine, reply, protocol);
@@ -161,33 +171,38 @@ final class ScriptMachine {
     }
 
     private Reply execute(LuaMachine machine) {
-        byte[][] words = new byte[machine.size()][];
-        if (words.length == 0) {
+        byte[][] arguments = new byte[machine.size()][];
+        if (arguments.length == 0) {
             return Reply.error("ERR Please specify at least one argument for this redis lib call");
         }
-        for (int i = 0; i < words.length; i++) {
+        for (int i = 0; i < arguments.length; i++) {
             // Adding zero turns -0 into 0.
-            byte[] word = machine.type(i + 1) == LuaMachine.Type.NUMBER
+            byte[] argument = machine.type(i + 1) == LuaMachine.Type.NUMBER
                     ? Reply.Real.text(machine.number(i + 1) + 0.0).getBytes(UTF_8)
                     : machine.text(i + 1);
-            if (word == null) {
+            if (argument == null) {
                 return Reply.error("ERR Lua redis lib command arguments must be strings or integers");
             }
-            words[i] = word;
+            arguments[i] = argument;
         }
         if (thrown != null) {
-            throw new LuaException("the script has ended");
+            throw new LuaException("the script was aborted");
         }
         try {
-            return Objects.requireNonNull(caller).call(new CommandRequest(words));
+            return Objects.requireNonNull(executor).call(new CommandRequest(arguments));
         } catch (RuntimeException e) {
             thrown = e;
-            throw new LuaException("the script has ended");
+            throw new LuaException("the script was aborted");
         }
     }
 
-    private Reply run(LuaScript script, List<byte[]> keys, List<byte[]> arguments, Caller itsCaller, long mostNanos) {
-        caller = itsCaller;
+    private Reply run(
+            LuaScript script,
+            List<byte[]> keys,
+            List<byte[]> arguments,
+            CommandExecutor commandExecutor,
+            long timeoutNanos) {
+        executor = commandExecutor;
         thrown = null;
         failedLine = 0;
         protocol = 2;
@@ -195,7 +210,7 @@ final class ScriptMachine {
         try {
             lua.get(PRELUDE, SEED);
             lua.push((double) ThreadLocalRandom.current().nextInt());
-            lua.call(1, 0, MOST_NANOS);
+            lua.call(1, 0, INTERNAL_TIMEOUT_NANOS);
             String function = script.function();
             lua.protect(LuaMachine.GLOBALS, false);
             set("KEYS", function == null ? keys : null);
@@ -203,15 +218,15 @@ final class ScriptMachine {
             lua.protect(LuaMachine.GLOBALS, true);
             if (function != null) {
                 lua.get(PRELUDE, CALL_FUNCTION);
-                pushText(script);
+                pushCompiled(script);
                 lua.push(function);
                 push(keys);
                 push(arguments);
-                lua.call(4, 1, ERROR_HANDLER, mostNanos);
+                lua.call(4, 1, ERROR_HANDLER, timeoutNanos);
             } else {
-                pushText(script);
+                pushCompiled(script);
                 isCompiled = true;
-                lua.call(0, 1, ERROR_HANDLER, mostNanos);
+                lua.call(0, 1, ERROR_HANDLER, timeoutNanos);
             }
             Reply reply = LuaReplies.pop(lua, protocol);
             cleanUp();
@@ -221,24 +236,28 @@ final class ScriptMachine {
             cleanUp();
             rethrow();
             String message = String.valueOf(e.getMessage());
-            return Reply.error(isCompiled ? script.errorIn(message, failedLine) : LuaScript.COMPILE_ERROR + message);
+            return Reply.error(
+                    isCompiled ? script.withLocation(message, failedLine) : LuaScript.COMPILE_ERROR + message);
         } finally {
-            caller = null;
+            executor = null;
         }
     }
 
-    /** Makes it ready for the next, after what has ended by itself. */
+    /**
+     * Resets the Lua stack after a script has returned or raised an error, and decides whether this interpreter can be
+     * reused.
+     */
     private void cleanUp() {
         if (!lua.isUsable()) {
             return;
         }
-        isGood = lua.bytes() < MOST_KEPT_BYTES;
-        if (texts < MOST_TEXTS) {
-            lua.keep(TEXTS);
+        isReusable = lua.bytes() < MAX_POOLED_HEAP_BYTES;
+        if (compiledCount < MAX_COMPILED_SCRIPTS) {
+            lua.setTop(COMPILED_SCRIPTS);
         } else {
-            lua.keep(ERROR_HANDLER);
+            lua.setTop(ERROR_HANDLER);
             lua.pushTable(0);
-            texts = 0;
+            compiledCount = 0;
         }
     }
 
@@ -268,7 +287,7 @@ final class ScriptMachine {
 
     private boolean check(LuaScript script) {
         try {
-            pushText(script);
+            pushCompiled(script);
             cleanUp();
             return true;
         } catch (LuaException e) {
@@ -277,33 +296,33 @@ final class ScriptMachine {
         }
     }
 
-    private void pushText(LuaScript script) {
-        lua.get(TEXTS, script.sha1());
+    private void pushCompiled(LuaScript script) {
+        lua.get(COMPILED_SCRIPTS, script.sha1());
         if (lua.type(-1) == LuaMachine.Type.FUNCTION) {
             return;
         }
         lua.pop(1);
-        texts++;
-        lua.load(script.text(), "@" + script.source());
-        lua.set(TEXTS, script.sha1());
-        lua.get(TEXTS, script.sha1());
+        compiledCount++;
+        lua.load(script.text(), "@" + script.chunkName());
+        lua.set(COMPILED_SCRIPTS, script.sha1());
+        lua.get(COMPILED_SCRIPTS, script.sha1());
     }
 
     // ---- libraries
 
-    private List<LuaFunction> functionsOf(byte[] library, long mostNanos) {
+    private List<LuaFunction> functionsOf(byte[] library, long timeoutNanos) {
         lua.get(PRELUDE, LOAD_LIBRARY);
         try {
             lua.load(library, "@" + LuaScript.LIBRARY);
         } catch (LuaException e) {
             cleanUp();
-            throw new CommandRefusal("ERR Error compiling function: " + e.getMessage());
+            throw new CommandException("ERR Error compiling function: " + e.getMessage());
         }
         try {
-            lua.call(1, 1, mostNanos);
+            lua.call(1, 1, timeoutNanos);
             List<LuaFunction> functions = new ArrayList<>();
-            for (int place = 1; place <= lua.length(-1); place++) {
-                lua.get(-1, place);
+            for (int index = 1; index <= lua.length(-1); index++) {
+                lua.get(-1, index);
                 functions.add(new LuaFunction(Objects.requireNonNull(text("name")), text("description"), flags()));
                 lua.pop(1);
             }
@@ -311,12 +330,12 @@ final class ScriptMachine {
             return functions;
         } catch (LuaException e) {
             cleanUp();
-            throw new CommandRefusal(
+            throw new CommandException(
                     "ERR Error registering functions: " + LuaScript.withCode(String.valueOf(e.getMessage())));
         }
     }
 
-    /** Returns a text of the table on top; null when there is none of this name. */
+    /** Returns a string field of the table on top of the stack, or null if the field is absent. */
     private @Nullable String text(String name) {
         lua.get(-1, name);
         byte[] text = lua.text(-1);
@@ -327,8 +346,8 @@ final class ScriptMachine {
     private Set<ScriptFlag> flags() {
         Set<ScriptFlag> flags = EnumSet.noneOf(ScriptFlag.class);
         lua.get(-1, "flags");
-        for (int place = 1; place <= lua.length(-1); place++) {
-            lua.get(-1, place);
+        for (int index = 1; index <= lua.length(-1); index++) {
+            lua.get(-1, index);
             byte[] text = lua.text(-1);
             ScriptFlag flag = text == null ? null : ScriptFlag.of(new String(text, UTF_8).toLowerCase(Locale.ROOT));
             if (flag == null) {

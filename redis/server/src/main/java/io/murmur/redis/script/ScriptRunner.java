@@ -3,25 +3,25 @@ package io.murmur.redis.script;
 import io.murmur.lua.ScriptTimeoutException;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.session.ResolvedCommand;
 import java.util.List;
 
-/** Runner of scripts and functions, which work on keys of one slot: all that one does takes effect together or not at all. */
+/** Runs a Lua script or function as a transaction on keys of one slot. */
 final class ScriptRunner {
 
-    private static final int KEY_COUNT = 2;
+    private static final int KEY_COUNT_INDEX = 2;
 
     private final Keyspace keyspace;
     private final ScriptMachine.Pool machines = new ScriptMachine.Pool();
-    private final UsedKeys usedKeys = new UsedKeys();
+    private final ScriptKeyUsage usedKeys = new ScriptKeyUsage();
 
     ScriptRunner(Keyspace keyspace) {
         this.keyspace = keyspace;
@@ -31,77 +31,77 @@ final class ScriptRunner {
         return machines;
     }
 
-    /** Returns a command that runs scripts: behind its name stands what is to run, then the number of keys, the keys, and arguments. */
+    /** Defines a command of the form {@code NAME script numkeys [key ...] [arg ...]}. */
     static Command command(String name, String since, String summary, Command.Handler handler) {
-        KeyPlaces keys = KeyPlaces.counted(KEY_COUNT);
+        KeyPositions keys = KeyPositions.counted(KEY_COUNT_INDEX);
         Command command = name.endsWith("_ro")
                 ? Command.reading(name, -3, keys, since, summary, handler)
-                : Command.changing(name, -3, keys, since, summary, handler);
+                : Command.readWrite(name, -3, keys, since, summary, handler);
         return command.with(Flag.NOSCRIPT, Flag.MOVABLEKEYS);
     }
 
     /**
-     * Runs a script, and answers what it returns.
+     * Runs a script and replies with its return value.
      *
-     * @param noNumber the error when the number of keys is none
+     * @param invalidKeyCountError the error text to use if {@code numkeys} is not an integer
      */
-    void run(CommandCall call, LuaScript script, String noNumber) {
+    void run(CommandCall call, LuaScript script, String invalidKeyCountError) {
         CommandRequest request = call.request();
-        boolean isReading = request.name().endsWith("_ro");
-        long count = CommandRequest.integer(request.word(KEY_COUNT), noNumber);
-        if (count > request.size() - 1 - KEY_COUNT) {
-            throw new CommandRefusal("ERR Number of keys can't be greater than number of args");
+        boolean isReadOnly = request.name().endsWith("_ro");
+        long count = CommandRequest.integer(request.argument(KEY_COUNT_INDEX), invalidKeyCountError);
+        if (count > request.size() - 1 - KEY_COUNT_INDEX) {
+            throw new CommandException("ERR Number of keys can't be greater than number of args");
         }
         if (count < 0) {
-            throw new CommandRefusal("ERR Number of keys can't be negative");
+            throw new CommandException("ERR Number of keys can't be negative");
         }
-        if (isReading && script.access() == LuaScript.Access.WRITE) {
-            throw new CommandRefusal("ERR Can not execute a script with write flag using *_ro command.");
+        if (isReadOnly && script.access() == LuaScript.Access.WRITE) {
+            throw new CommandException("ERR Can not execute a script with write flag using *_ro command.");
         }
-        List<byte[]> keys = request.words(KEY_COUNT + 1).subList(0, (int) count);
-        List<byte[]> arguments = request.words(KEY_COUNT + 1 + (int) count);
-        boolean isWriting = !isReading && script.access() != LuaScript.Access.READ;
-        UsedKeys.OfScript used = usedKeys.of(script);
-        keyspace.together(
+        List<byte[]> keys = request.arguments(KEY_COUNT_INDEX + 1).subList(0, (int) count);
+        List<byte[]> arguments = request.arguments(KEY_COUNT_INDEX + 1 + (int) count);
+        boolean mayWrite = !isReadOnly && script.access() != LuaScript.Access.READ;
+        ScriptKeyUsage.Usage used = usedKeys.of(script);
+        keyspace.transact(
                 call,
                 keys,
-                new Keyspace.Work<Reply>() {
+                new Keyspace.TransactionBody<Reply>() {
                     @Override
-                    public Reply on(StagedKeyspace staged) {
-                        Reply reply = answer(
-                                script, keys, arguments, inner -> command(call, inner, staged, isWriting), staged);
+                    public Reply run(StagedKeyspace staged) {
+                        Reply reply = execute(
+                                script, keys, arguments, inner -> command(call, inner, staged, mayWrite), staged);
                         used.add(call.cache().name(), keys, staged);
                         return reply;
                     }
 
                     @Override
-                    public boolean isLikelyToNeed(int place) {
-                        return used.isLikely(place);
+                    public boolean isLikelyToNeed(int index) {
+                        return used.isLikely(index);
                     }
                 },
-                call::answer);
+                call::reply);
     }
 
-    private Reply answer(
+    private Reply execute(
             LuaScript script,
             List<byte[]> keys,
             List<byte[]> arguments,
-            ScriptMachine.Caller caller,
+            ScriptMachine.CommandExecutor executor,
             StagedKeyspace staged) {
         try {
-            return machines.run(script, keys, arguments, caller, staged.mostNanos());
+            return machines.run(script, keys, arguments, executor, staged.timeoutNanos());
         } catch (ScriptTimeoutException e) {
-            throw staged.tooLong();
+            throw staged.timeoutException();
         }
     }
 
-    /** What a script's command answers. */
-    private static Reply command(CommandCall call, CommandRequest request, StagedKeyspace staged, boolean isWriting) {
+    /** Executes a command that a script has issued, and returns its reply. */
+    private static Reply command(CommandCall call, CommandRequest request, StagedKeyspace staged, boolean mayWrite) {
         ClientSession session = call.session();
         ResolvedCommand command;
         try {
-            command = session.line().resolve(request, call.cache());
-        } catch (CommandRefusal e) {
+            command = session.connection().resolve(request, call.cache());
+        } catch (CommandException e) {
             String text = String.valueOf(e.getMessage());
             return text.startsWith("ERR unknown command")
                     ? Reply.error("ERR Unknown Redis command called from script")
@@ -112,7 +112,7 @@ final class ScriptRunner {
         if (command.command().flags().contains(Flag.NOSCRIPT)) {
             return Reply.error("ERR This Redis command is not allowed from script");
         }
-        if (!isWriting && !command.command().isReadOnly()) {
+        if (!mayWrite && !command.command().isReadOnly()) {
             return Reply.error("ERR Write commands are not allowed from read-only scripts.");
         }
         return command.runOn(staged, session, true);

@@ -7,22 +7,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * First line of a script or a library, as {@code #!lua name=mine}.
+ * The parsed first line of a script or library, such as {@code #!lua name=mine}.
  *
- * @param words {@code #!} and the engine as one word, and its options; none when a quote is not closed
- * @param text all of it as Lua takes it: with a comment in place of the line, so that the others keep their numbers
+ * @param tokens the engine with its {@code #!} prefix, followed by the options; empty if a quote is unclosed
+ * @param text the full source code with the shebang commented out, which preserves line numbers
  */
-record Shebang(List<String> words, byte[] text) {
+record Shebang(List<String> tokens, byte[] text) {
 
     /** No quote is open. */
     private static final char NONE = 0;
 
-    /** Returns whether a text begins with such a line. */
-    static boolean isIn(byte[] text) {
+    /** Returns whether source code starts with a shebang. */
+    static boolean isPresent(byte[] text) {
         return text.length >= 2 && text[0] == '#' && text[1] == '!';
     }
 
-    /** Returns that of a text; null when it has no end. */
+    /** Parses the shebang of a script, or returns null if the line is not terminated. */
     static @Nullable Shebang of(byte[] text) {
         int end = 0;
         while (end < text.length && text[end] != '\n') {
@@ -31,24 +31,24 @@ record Shebang(List<String> words, byte[] text) {
         if (end == text.length) {
             return null;
         }
-        return new Shebang(words(new String(text, 0, end, UTF_8)), beginning(text, '-', '-'));
+        return new Shebang(tokens(new String(text, 0, end, UTF_8)), replacePrefix(text, '-', '-'));
     }
 
-    /** Returns the text of which {@link #text} was made. */
+    /** Restores the original source code from {@link #text}. */
     static byte[] original(byte[] text) {
-        return beginning(text, '#', '!');
+        return replacePrefix(text, '#', '!');
     }
 
-    private static byte[] beginning(byte[] text, char first, char second) {
+    private static byte[] replacePrefix(byte[] text, char first, char second) {
         byte[] copy = text.clone();
         copy[0] = (byte) first;
         copy[1] = (byte) second;
         return copy;
     }
 
-    private static List<String> words(String line) {
-        List<String> words = new ArrayList<>();
-        StringBuilder word = new StringBuilder();
+    private static List<String> tokens(String line) {
+        List<String> tokens = new ArrayList<>();
+        StringBuilder token = new StringBuilder();
         char quote = NONE;
         for (char letter : (line + " ").toCharArray()) {
             if (letter == quote) {
@@ -56,12 +56,12 @@ record Shebang(List<String> words, byte[] text) {
             } else if (quote == NONE && (letter == '"' || letter == '\'')) {
                 quote = letter;
             } else if (quote != NONE || !Character.isWhitespace(letter)) {
-                word.append(letter);
-            } else if (!word.isEmpty()) {
-                words.add(word.toString());
-                word.setLength(0);
+                token.append(letter);
+            } else if (!token.isEmpty()) {
+                tokens.add(token.toString());
+                token.setLength(0);
             }
         }
-        return quote == NONE ? words : List.of();
+        return quote == NONE ? tokens : List.of();
     }
 }

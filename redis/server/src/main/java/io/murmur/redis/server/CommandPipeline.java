@@ -9,48 +9,51 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Commands of one connection that have begun, in the order in which they came, and their answers until those may leave. It has bounds on all of that,
- * and says which command has to wait for which. On the connection's loop.
+ * Tracks a connection's in-flight commands and writes their replies in request order. It limits their number and
+ * memory, and determines when a command must wait for earlier ones. Confined to the connection's event loop.
  */
 final class CommandPipeline {
 
-    /** Commands under way, at most. */
-    private static final int MAX_UNDER_WAY = 1024;
+    /** Maximum number of commands in flight. */
+    private static final int MAX_IN_FLIGHT = 1024;
 
-    /** What the answers to all that is under way may come to, judged by the largest of late. */
-    private static final long ANSWER_BYTES = 16 << 20;
+    /** Limit on the expected total reply size of the commands in flight, estimated from the largest recent reply. */
+    private static final long MAX_EXPECTED_REPLY_BYTES = 16 << 20;
 
-    /** What requests whose answers have not left, and answers that wait for those before them, may come to before no more begin. */
-    private static final long HELD_BYTES = 16 << 20;
+    /** No further command starts while pending requests and buffered replies occupy this many bytes. */
+    private static final long MAX_BUFFERED_BYTES = 16 << 20;
 
-    /** What answers are taken to be in the beginning: 16 commands are under way until they have shown to be smaller. */
-    private static final int FIRST_GUESS = 1 << 20;
+    /** The initial estimate of the reply size. It allows 16 commands in flight until smaller replies are observed. */
+    private static final int INITIAL_REPLY_ESTIMATE = 1 << 20;
 
-    /** Who has more messages waiting behind a long command is closed, as who does not read them. */
-    private static final int MOST_WAITING = 100_000;
+    /** The connection is closed if more than this many push messages queue up behind a slow command. */
+    private static final int MAX_QUEUED = 100_000;
 
-    /** For so long does a message wait for a command that waits itself. */
+    /** How long a push message waits behind a blocked command, such as {@code BLPOP}. */
     private static final int BLOCKED_MILLIS = 200;
 
     private final Deque<PendingCommand> pending = new ArrayDeque<>();
-    private final KeysUnderWay keys = new KeysUnderWay();
-    private int underWay;
+    private final InFlightKeys keys = new InFlightKeys();
+    private int inFlight;
     private long commands;
-    private int writesUnderWay;
+    private int writesInFlight;
     private long heldBytes;
-    private boolean isAlone;
-    private int largestAnswer = FIRST_GUESS;
+    private boolean isExclusive;
+    private int replySizeEstimate = INITIAL_REPLY_ESTIMATE;
 
-    /** While a command is alone the next is not even looked at: who may do what, and at which levels, may depend on it. */
-    boolean hasRoom() {
-        return !isAlone
-                && underWay < MAX_UNDER_WAY
-                && (underWay == 0 || (long) underWay * largestAnswer < ANSWER_BYTES)
-                && pending.size() < MAX_UNDER_WAY
-                && heldBytes < HELD_BYTES;
+    /**
+     * Returns whether another command may start. During an exclusive command the next request is not even resolved,
+     * because permissions and consistency levels may change.
+     */
+    boolean hasCapacity() {
+        return !isExclusive
+                && inFlight < MAX_IN_FLIGHT
+                && (inFlight == 0 || (long) inFlight * replySizeEstimate < MAX_EXPECTED_REPLY_BYTES)
+                && pending.size() < MAX_IN_FLIGHT
+                && heldBytes < MAX_BUFFERED_BYTES;
     }
 
-    /** Returns how many commands have begun since the connection was opened. */
+    /** Returns the number of commands started since the connection was opened. */
     long commands() {
         return commands;
     }
@@ -59,40 +62,40 @@ final class CommandPipeline {
         return pending.isEmpty();
     }
 
-    /** Whether a command must not begin before one that is under way has ended, or it would take too long to find out. */
+    /** Returns whether a command conflicts with a command in flight, or there are too many keys to check. */
     boolean mustWait(ResolvedCommand next) {
-        if (underWay == 0) {
+        if (inFlight == 0) {
             return false;
         }
-        if (next.isAlone()) {
+        if (next.isExclusive()) {
             return true;
         }
         boolean writes = !next.command().isReadOnly();
-        return (writes || writesUnderWay > 0) && keys.meet(next.keys(), writes);
+        return (writes || writesInFlight > 0) && keys.conflictsWith(next.keyHashes(), writes);
     }
 
-    /** A command begins. */
-    void begin(PendingCommand command, ResolvedCommand resolved) {
+    /** Adds a command that is starting. */
+    void start(PendingCommand command, ResolvedCommand resolved) {
         pending.add(command);
         hold(command, resolved.request().bytes());
-        keys.begun(command);
-        underWay++;
+        keys.onStarted(command);
+        inFlight++;
         commands++;
-        isAlone |= resolved.isAlone();
-        writesUnderWay += command.isWrite() ? 1 : 0;
+        isExclusive |= resolved.isExclusive();
+        writesInFlight += command.isWrite() ? 1 : 0;
     }
 
-    /** What has been refused is answered in its turn. */
-    void addRefused(PendingCommand refused) {
-        pending.add(refused);
+    /** Adds a rejected request, so that its error is sent in request order. */
+    void addRejected(PendingCommand rejected) {
+        pending.add(rejected);
     }
 
-    /** Runs this once all that is under way has been answered; soon, when that waits for others. */
+    /** Runs a task after the replies to all commands in flight, or after a short delay if a command is blocked. */
     void runAfter(Runnable task, ClientSession session) {
         if (pending.isEmpty()) {
             task.run();
         } else if (session.isBlocked()) {
-            // It may be about to end: then its answer comes first.
+            // The blocked command may be about to complete, in which case its reply must be sent first.
             session.loop()
                     .schedule(
                             () -> {
@@ -106,30 +109,30 @@ final class CommandPipeline {
                             TimeUnit.MILLISECONDS);
         } else {
             pending.add(new PendingCommand(task));
-            if (pending.size() > MOST_WAITING) {
-                session.line().kill();
+            if (pending.size() > MAX_QUEUED) {
+                session.connection().kill();
             }
         }
     }
 
-    /** A command that had begun has its answer. */
-    void ended(PendingCommand command) {
-        keys.ended(command);
-        underWay--;
-        isAlone = false;
-        writesUnderWay -= command.isWrite() ? 1 : 0;
+    /** Records that a command in flight has completed. */
+    void onCompleted(PendingCommand command) {
+        keys.onCompleted(command);
+        inFlight--;
+        isExclusive = false;
+        writesInFlight -= command.isWrite() ? 1 : 0;
     }
 
-    /** Counts what is kept on a command's account until its answer leaves. */
+    /** Accounts for memory that a command occupies until its reply is written. */
     private void hold(PendingCommand command, long bytes) {
         command.hold(bytes);
         heldBytes += bytes;
     }
 
-    /** Writes the answers that are there, up to the first that is not; the newest may have to wait for it. */
-    void writeAnswered(PendingCommand newest, Reply answer, ReplyStream answers, ClientSession session) {
-        if (pending.peek() != newest) {
-            hold(newest, ReplyWriter.bytesOf(answer));
+    /** Writes the replies of completed commands in order, stopping at the first incomplete command. */
+    void writeCompleted(PendingCommand completed, Reply completedReply, ReplyStream replies, ClientSession session) {
+        if (pending.peek() != completed) {
+            hold(completed, ReplyWriter.bytesOf(completedReply));
             return;
         }
         while (!pending.isEmpty()) {
@@ -141,17 +144,17 @@ final class CommandPipeline {
             heldBytes -= first.heldBytes();
             Reply reply = first.deliver();
             if (reply != null) {
-                long before = answers.bytes();
-                answers.write(reply, session.protocol());
-                long size = answers.bytes() - before;
-                largestAnswer =
-                        (int) Math.min(Integer.MAX_VALUE, Math.max(size, largestAnswer - (largestAnswer >>> 3)));
+                long before = replies.bytes();
+                replies.write(reply, session.protocol());
+                long size = replies.bytes() - before;
+                replySizeEstimate = (int)
+                        Math.min(Integer.MAX_VALUE, Math.max(size, replySizeEstimate - (replySizeEstimate >>> 3)));
             }
         }
     }
 
-    /** Returns how many bytes the commands are in RESP that are not answered. */
-    long unansweredBytes() {
+    /** Returns the total RESP-encoded size of the requests in flight. */
+    long inFlightBytes() {
         long bytes = 0;
         for (PendingCommand each : pending) {
             bytes += each.isComplete() ? 0 : each.wireBytes();
@@ -159,11 +162,11 @@ final class CommandPipeline {
         return bytes;
     }
 
-    /** Returns the bytes of long requests that will not be answered, since the client has gone. */
-    long unansweredRoomBytes() {
+    /** Returns the bytes of the request memory budget that the commands in flight have reserved. */
+    long reservedBytes() {
         return pending.stream()
                 .filter(each -> !each.isComplete())
-                .mapToLong(PendingCommand::roomBytes)
+                .mapToLong(PendingCommand::reservedBytes)
                 .sum();
     }
 }

@@ -1,10 +1,10 @@
 package io.murmur.redis.server;
 
 import io.murmur.model.CacheSettings;
-import io.murmur.redis.command.CommandRights;
+import io.murmur.redis.command.CommandPermissions;
 import io.murmur.redis.command.Commands;
-import io.murmur.redis.command.LevelWords;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.command.LevelOptions;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
@@ -16,58 +16,60 @@ import io.murmur.security.User;
 import java.util.Arrays;
 import java.util.List;
 
-/** Check of what a client asks for: which command it is, at which levels, and whether this client may run it here and now. */
+/**
+ * Resolves a request to its command, cache and consistency levels, and checks that the client may run it on this node.
+ */
 final class CommandResolver {
 
     private final RespServer server;
     private final ClientSession session;
-    private final Redirects.Way way;
+    private final Redirects.ClientRouting routing;
 
-    CommandResolver(RespServer server, ClientSession session, Redirects.Way way) {
+    CommandResolver(RespServer server, ClientSession session, Redirects.ClientRouting routing) {
         this.server = server;
         this.session = session;
-        this.way = way;
+        this.routing = routing;
     }
 
-    /** Returns the command that is to run; or throws a {@link CommandRefusal}, which is the answer. */
+    /** Returns the command to run, or throws a {@link CommandException} with the error reply. */
     ResolvedCommand resolve(CommandRequest request) {
-        if (request.isCut()) {
-            throw new CommandRefusal(
-                    "TRYAGAIN overloaded: this node has no room for so long a request now; nothing was done");
+        if (request.isTruncated()) {
+            throw new CommandException(
+                    "TRYAGAIN overloaded: not enough memory for this large request; the command was not run");
         }
         if (server.security() != null && session.user() == null) {
-            return admitted(request);
+            return resolveUnauthenticated(request);
         }
         Command command = command(request);
         Levels levels = session.levels();
         CommandRequest inner = request;
-        if (command.name().equals(LevelWords.WITH)) {
-            LevelWords said = LevelWords.of(request, 2);
-            if (said.end() == request.size()) {
-                throw new CommandRefusal(
-                        "ERR a command is missing behind the levels, as in MURMUR WITH LEVEL one GET key");
+        if (command.name().equals(LevelOptions.WITH)) {
+            LevelOptions overrides = LevelOptions.of(request, 2);
+            if (overrides.end() == request.size()) {
+                throw new CommandException(
+                        "ERR expected a command after the levels, as in MURMUR WITH LEVEL one GET key");
             }
-            inner = request.from(said.end());
-            levels = said.over(session.levels());
+            inner = request.from(overrides.end());
+            levels = overrides.applyTo(session.levels());
             command = command(inner);
-            if (command.name().equals(LevelWords.WITH)) {
-                throw new CommandRefusal("ERR MURMUR WITH within MURMUR WITH");
+            if (command.name().equals(LevelOptions.WITH)) {
+                throw new CommandException("ERR MURMUR WITH cannot be nested");
             }
         }
         List<byte[]> keys = command.keys().of(inner);
-        CacheSettings cache = CommandRights.cache(server.host(), session, command, inner, keys);
-        checkRights(command, cache, false);
+        CacheSettings cache = CommandPermissions.cache(server.host(), session, command, inner, keys);
+        checkPermissions(command, cache, false);
         if (session.protocol() == 2) {
             session.subscriptions().check(command);
         }
-        String notReady = command.rights().isEmpty() ? null : server.host().notReadyBecause();
+        String notReady = command.permissions().isEmpty() ? null : server.host().notReadyBecause();
         if (notReady != null) {
             server.statistics().of(command).reject();
-            throw new CommandRefusal("LOADING " + notReady);
+            throw new CommandException("LOADING " + notReady);
         }
-        String moved = keys.isEmpty() ? null : way.redirect(keys.get(0));
+        String moved = keys.isEmpty() ? null : routing.redirect(keys.get(0));
         if (moved != null) {
-            throw new CommandRefusal(moved);
+            throw new CommandException(moved);
         }
         int[] hashes = new int[keys.size()];
         for (int i = 0; i < hashes.length; i++) {
@@ -76,67 +78,73 @@ final class CommandResolver {
         return new ResolvedCommand(command, inner, levels, cache, hashes);
     }
 
-    /** As {@link ClientSession.Line#resolve}. */
+    /** Resolves a command issued by a script; see {@link ClientSession.Line#resolve}. */
     ResolvedCommand resolve(CommandRequest request, CacheSettings cache) {
         Command command = command(request);
-        checkRights(command, cache, true);
+        checkPermissions(command, cache, true);
         return new ResolvedCommand(command, request, session.levels(), cache, new int[0]);
     }
 
     private Command command(CommandRequest request) {
         Command command = server.commands().named(request);
         try {
-            Commands.check(command, request);
-        } catch (CommandRefusal e) {
+            Commands.checkArity(command, request);
+        } catch (CommandException e) {
             server.statistics().of(command).reject();
             throw e;
         }
         return command;
     }
 
-    /** Of who has not said who it is. */
-    private ResolvedCommand admitted(CommandRequest request) {
+    /** Resolves a request from an unauthenticated client, which may only run {@code NO_AUTH} commands. */
+    private ResolvedCommand resolveUnauthenticated(CommandRequest request) {
         Command command;
         try {
             command = server.commands().of(request);
-        } catch (CommandRefusal e) {
-            throw new CommandRefusal(SessionErrors.NO_AUTH);
+        } catch (CommandException e) {
+            throw new CommandException(SessionErrors.NO_AUTH);
         }
         if (!command.flags().contains(Command.Flag.NO_AUTH)) {
             server.statistics().of(command).reject();
-            throw new CommandRefusal(SessionErrors.NO_AUTH);
+            throw new CommandException(SessionErrors.NO_AUTH);
         }
         return new ResolvedCommand(command, request, session.levels(), session.cache(), new int[0]);
     }
 
-    private void checkRights(Command command, CacheSettings cache, boolean isOfScript) {
+    private void checkPermissions(Command command, CacheSettings cache, boolean isFromScript) {
         User user = session.user();
-        String refusal = user == null ? null : CommandRights.refusal(command, user, cache.name());
-        if (refusal != null) {
+        String error = user == null ? null : CommandPermissions.denialMessage(command, user, cache.name());
+        if (error != null) {
             server.statistics().of(command).reject();
-            server.statistics().watch().aclLog().addCommand(command.name(), session, isOfScript);
-            throw new CommandRefusal("NOPERM " + refusal);
+            server.statistics().observer().aclLog().addCommand(command.name(), session, isFromScript);
+            throw new CommandException("NOPERM " + error);
         }
     }
 
-    /** Returns what the client hears: the answer, where there is room for it, and where the command could not have been done elsewhere. */
-    Reply told(PendingCommand command, Reply answer) {
-        if (answer instanceof Reply.Failed failed && failed.mayDoElsewhere()) {
-            return orElsewhere(command, failed);
+    /**
+     * Returns the reply to send. A retryable failure may become {@code MOVED}, and a read reply becomes an error if
+     * there is no memory to buffer it.
+     */
+    Reply finalReply(PendingCommand command, Reply reply) {
+        if (reply instanceof Reply.Failed failed && failed.isRetryableElsewhere()) {
+            return redirectIfStalled(command, failed);
         }
-        return command.isWrite() ? answer : server.admit(answer);
+        return command.isWrite() ? reply : server.admit(reply);
     }
 
-    /** Returns where to go instead, when this took so long that this node was frozen or cut off, and the client routes by itself. */
-    private Reply orElsewhere(PendingCommand command, Reply.Failed failed) {
+    /**
+     * Replaces a failure with {@code MOVED} if the client is cluster-aware and the delay suggests that this node was
+     * paused or partitioned.
+     */
+    private Reply redirectIfStalled(PendingCommand command, Reply.Failed failed) {
         ResolvedCommand resolved = command.resolved();
         if (resolved == null
-                || resolved.keys().length == 0
-                || !server.pauses().areLongEnough(System.nanoTime() - command.beganNanos())) {
+                || resolved.keyHashes().length == 0
+                || !server.pauseDetector().exceedsThreshold(System.nanoTime() - command.startNanos())) {
             return failed;
         }
-        String moved =
-                way.elsewhere(resolved.command().keys().of(resolved.request()).get(0));
+        String moved = routing.redirectAfterStall(
+                resolved.command().keys().of(resolved.request()).get(0));
         return moved == null ? failed : new Reply.Failed(moved);
     }
 }

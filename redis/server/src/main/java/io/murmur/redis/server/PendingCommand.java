@@ -12,14 +12,14 @@ final class PendingCommand implements Consumer<Reply> {
 
     private final @Nullable ResolvedCommand resolved;
     private final boolean isReplyWanted;
-    private final long beganNanos;
-    private final long roomBytes;
+    private final long startNanos;
+    private final long reservedBytes;
     private final Runnable task;
     private final BiConsumer<PendingCommand, Reply> onReply;
     private @Nullable Reply reply;
     private long heldBytes;
     private boolean isInHandler = true;
-    private boolean areKeysNoted;
+    private boolean areKeysIndexed;
 
     /**
      * @param resolved the command, or null for a request that was rejected before it began
@@ -28,12 +28,12 @@ final class PendingCommand implements Consumer<Reply> {
     PendingCommand(
             @Nullable ResolvedCommand resolved,
             boolean isReplyWanted,
-            long beganNanos,
+            long startNanos,
             BiConsumer<PendingCommand, Reply> onReply) {
         this.resolved = resolved;
         this.isReplyWanted = isReplyWanted;
-        this.beganNanos = beganNanos;
-        this.roomBytes = resolved == null ? 0 : resolved.request().longBytes();
+        this.startNanos = startNanos;
+        this.reservedBytes = resolved == null ? 0 : resolved.request().largeArgumentBytes();
         this.onReply = onReply;
         this.task = () -> {};
     }
@@ -42,31 +42,31 @@ final class PendingCommand implements Consumer<Reply> {
     PendingCommand(Runnable task) {
         this.resolved = null;
         this.isReplyWanted = false;
-        this.beganNanos = 0;
-        this.roomBytes = 0;
-        this.onReply = (command, answer) -> {};
+        this.startNanos = 0;
+        this.reservedBytes = 0;
+        this.onReply = (command, result) -> {};
         this.task = task;
-        this.reply = Reply.SILENCE;
+        this.reply = Reply.NO_REPLY;
     }
 
     @Override
-    public void accept(Reply answer) {
-        onReply.accept(this, answer);
+    public void accept(Reply result) {
+        onReply.accept(this, result);
     }
 
-    /** Returns the command, or null if none began. */
+    /** Returns the command, or null if this entry is a rejected request or a task. */
     @Nullable
     ResolvedCommand resolved() {
         return resolved;
     }
 
-    long beganNanos() {
-        return beganNanos;
+    long startNanos() {
+        return startNanos;
     }
 
-    /** Returns the bytes that a long request takes from the request budget until it is answered. */
-    long roomBytes() {
-        return roomBytes;
+    /** Returns the bytes that a large request reserves from the memory budget until it completes. */
+    long reservedBytes() {
+        return reservedBytes;
     }
 
     /** Returns the size of the request on the wire, or 0 if no command began. */
@@ -84,8 +84,8 @@ final class PendingCommand implements Consumer<Reply> {
     }
 
     /** Stores the reply until all earlier replies have been written. */
-    void complete(Reply answer) {
-        reply = answer;
+    void complete(Reply result) {
+        reply = result;
     }
 
     boolean isComplete() {
@@ -113,7 +113,7 @@ final class PendingCommand implements Consumer<Reply> {
 
     /** Adds the hashes of the command's keys to {@code inFlight}. */
     void addKeysTo(Collection<Integer> inFlight) {
-        areKeysNoted = true;
+        areKeysIndexed = true;
         for (int key : keys()) {
             inFlight.add(key);
         }
@@ -121,7 +121,7 @@ final class PendingCommand implements Consumer<Reply> {
 
     /** Undoes {@link #addKeysTo}, if it was called. */
     void removeKeysFrom(Collection<Integer> inFlight) {
-        if (areKeysNoted) {
+        if (areKeysIndexed) {
             for (Integer key : keys()) {
                 inFlight.remove(key);
             }
@@ -134,6 +134,6 @@ final class PendingCommand implements Consumer<Reply> {
 
     /** Returns the hashes of the command's keys. */
     int[] keys() {
-        return resolved == null ? new int[0] : resolved.keys();
+        return resolved == null ? new int[0] : resolved.keyHashes();
     }
 }

@@ -7,151 +7,169 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers that send clients to other nodes: MOVED, as Redis has it.
- *
+ * Decides when to redirect a client to another node with {@code MOVED}. This happens in two cases:
  * <ul>
- *   <li>While this node stops. Clients that route by themselves then ask for the new map while they still reach it. Without that they find a closed port,
- *       and perhaps no other address that is still right.
- *   <li>When a command was held up here, since this node was frozen or cut off, and nothing of it was done. The client sends it again if it still waits.
+ *   <li>This node is shutting down. Cluster-aware clients then refresh their slot map while they can still reach it.
+ *       Otherwise they would find a closed port, and might know no other valid address.
+ *   <li>A command failed without effect because this node was paused or partitioned. A client that is still waiting
+ *       retries it on the other node.
  * </ul>
  *
- * <p>For a client that does not route, MOVED is an error, and any node serves any key. Which clients route shows in their keys: all of them are
- * in slots for which one and the same map has led clients to this node. It may be an old map: clients keep theirs for as long as it serves.
+ * <p>Standalone clients treat {@code MOVED} as an error, so they are never redirected; any node can serve any key. A
+ * client counts as cluster-aware if all its keys are in slots that one slot map assigns to this node. Previous maps
+ * count too, because clients use a map for as long as it works.
  */
 public final class Redirects {
 
-    /** A client that was sent on, and has not come again for so long, has found its new way. */
+    /** A redirected client that has needed no further redirect for this long is assumed to have switched nodes. */
     private static final long QUIET_NANOS = 1_000_000_000;
 
-    /** So long is waited for a client that has yet to be sent on, since it says nothing. */
+    /** How long a shutdown waits for an idle client to send a command that can be redirected. */
     private static final long IDLE_NANOS = 2_000_000_000;
 
-    /** So many keys are not looked at when the last one has left no doubt, since each command passes here. */
-    private static final int PASSED = 7;
+    /** Number of keys skipped after a conclusive sample, to reduce the cost per command. */
+    private static final int SKIPPED_KEYS = 7;
 
-    /** A client routes when its keys are in so many different 64ths of the slots, and none where it was not led. */
-    private static final int ENOUGH = 32;
+    /**
+     * A client counts as cluster-aware once its keys cover this many of 64 slot buckets, all in slots assigned to this
+     * node.
+     */
+    private static final int MIN_BUCKETS = 32;
 
-    /** When a map leads clients here for more slots, their keys tell nothing. */
+    /**
+     * Slot maps that assign more slots to this node are ignored, because keys would not reveal whether a client is
+     * cluster-aware.
+     */
     private static final int MAX_SLOTS = Slots.COUNT / 4 * 3;
 
-    /** The oldest makes room. At most 32. */
+    /**
+     * Number of slot maps retained; the oldest is replaced. At most 32, because an {@code int} bit mask indexes them.
+     */
     private static final int MAX_MAPS = 16;
 
-    /** The slots that each map leads here for. */
+    /** The slots that each recent slot map assigns to this node. */
     private volatile List<BitSet> maps = List.of();
 
     private int replaced;
 
-    /** While this node stops. */
+    /** The redirect target of each slot during shutdown; null before then. */
     private volatile @Nullable List<String> addresses;
 
-    /** By slot, another node that serves it when all is well; {@code host:port}, or empty. */
-    private volatile List<String> others = List.of();
+    /** For each slot, the {@code host:port} of another node that normally serves it, or an empty string. */
+    private volatile List<String> alternativeAddresses = List.of();
 
     /**
-     * Takes note that from now on clients are led here for these slots. From any thread.
+     * Records the slots that the current slot map assigns to this node. Thread-safe.
      *
-     * @param perSlot who else serves each slot, {@code host:port}; empty where nobody does
+     * @param perSlot for each slot, the {@code host:port} of another node that serves it, or an empty string
      */
-    public synchronized void lead(BitSet slots, List<String> perSlot) {
-        others = List.copyOf(perSlot);
+    public synchronized void addSlotMap(BitSet slots, List<String> perSlot) {
+        alternativeAddresses = List.copyOf(perSlot);
         if (slots.cardinality() > MAX_SLOTS || maps.contains(slots)) {
             return;
         }
-        List<BitSet> now = new ArrayList<>(maps);
+        List<BitSet> updated = new ArrayList<>(maps);
         BitSet map = (BitSet) slots.clone();
-        if (now.size() < MAX_MAPS) {
-            now.add(map);
+        if (updated.size() < MAX_MAPS) {
+            updated.add(map);
         } else {
-            now.set(replaced++ % MAX_MAPS, map);
+            updated.set(replaced++ % MAX_MAPS, map);
         }
-        maps = List.copyOf(now);
+        maps = List.copyOf(updated);
     }
 
     /**
-     * Sends clients that route away from now on.
+     * Starts redirecting all cluster-aware clients.
      *
-     * @param perSlot where to, {@code host:port}; empty where there is no other node
+     * @param perSlot for each slot, the target {@code host:port}, or an empty string if there is no other node
      */
-    void sendTo(List<String> perSlot) {
+    void startRedirecting(List<String> perSlot) {
         addresses = List.copyOf(perSlot);
     }
 
-    /** One client's way. On its connection's loop. */
-    final class Way {
+    /**
+     * Detects whether one client is cluster-aware, and redirects it. Confined to the connection's event loop unless
+     * noted.
+     */
+    final class ClientRouting {
 
-        private int passing;
-        /** Which maps, by place, lead here for all keys since the first that is counted in {@link #seen}. */
-        private int fitting;
+        private int keysToSkip;
+        /** Bit mask of the slot maps that assign all keys sampled in {@link #seenBuckets} to this node. */
+        private int matchingMaps;
 
-        /** In which 64ths of the slots those keys are. */
-        private long seen;
+        /** Bit mask of the buckets (slot modulo 64) of the sampled keys. */
+        private long seenBuckets;
 
-        private volatile boolean isRouted;
-        /** When this client was sent on last, by {@link System#nanoTime}; 0 when it never was. */
-        private volatile long sentOnNanos;
+        private volatile boolean isClusterAware;
+        /** The {@link System#nanoTime} of the last redirect, or 0 if there was none. */
+        private volatile long lastRedirectNanos;
 
-        /** Returns whether the client finds the node of a key by itself. From any thread. */
-        boolean isRouted() {
-            return isRouted;
+        /** Returns whether the client routes commands by slot. Thread-safe. */
+        boolean isClusterAware() {
+            return isClusterAware;
         }
 
-        /** Returns what the client is told instead of having a command on this key done, or null when it is to be done. */
+        /**
+         * Returns the {@code MOVED} error for a key during shutdown, or null if the command should run on this node.
+         */
         @Nullable
         String redirect(byte[] key) {
             List<String> perSlot = addresses;
             if (perSlot == null) {
-                if (passing > 0) {
-                    passing--;
+                if (keysToSkip > 0) {
+                    keysToSkip--;
                 } else {
-                    look(Slots.of(key));
+                    sample(Slots.of(key));
                 }
                 return null;
             }
             String moved = moved(key, perSlot);
             if (moved != null) {
-                sentOnNanos = System.nanoTime();
+                lastRedirectNanos = System.nanoTime();
             }
             return moved;
         }
 
-        /** Returns what the client is told of a command on this key that was held up here; null when it does not route by itself. From any thread. */
+        /**
+         * Returns the {@code MOVED} error for a command that stalled on this node, or null if the client cannot be
+         * redirected. Thread-safe.
+         */
         @Nullable
-        String elsewhere(byte[] key) {
-            return moved(key, others);
+        String redirectAfterStall(byte[] key) {
+            return moved(key, alternativeAddresses);
         }
 
         private @Nullable String moved(byte[] key, List<String> perSlot) {
             int slot = Slots.of(key);
-            String address = isRouted && !perSlot.isEmpty() ? perSlot.get(slot) : "";
+            String address = isClusterAware && !perSlot.isEmpty() ? perSlot.get(slot) : "";
             return address.isEmpty() ? null : "MOVED " + slot + " " + address;
         }
 
-        private void look(int slot) {
-            int leading = 0;
+        private void sample(int slot) {
+            int mapsWithSlot = 0;
             List<BitSet> known = maps;
-            for (int place = 0; place < known.size(); place++) {
-                leading |= known.get(place).get(slot) ? 1 << place : 0;
+            for (int index = 0; index < known.size(); index++) {
+                mapsWithSlot |= known.get(index).get(slot) ? 1 << index : 0;
             }
-            boolean goesOn = (fitting & leading) != 0;
-            fitting = goesOn ? fitting & leading : leading;
-            seen = (goesOn ? seen : 0) | (leading == 0 ? 0 : 1L << slot);
-            boolean is = Long.bitCount(seen) >= ENOUGH;
-            passing = is || leading == 0 ? PASSED : 0;
-            if (is != isRouted) {
-                isRouted = is;
+            boolean stillMatches = (matchingMaps & mapsWithSlot) != 0;
+            matchingMaps = stillMatches ? matchingMaps & mapsWithSlot : mapsWithSlot;
+            seenBuckets = (stillMatches ? seenBuckets : 0) | (mapsWithSlot == 0 ? 0 : 1L << slot);
+            boolean hasEnoughSamples = Long.bitCount(seenBuckets) >= MIN_BUCKETS;
+            keysToSkip = hasEnoughSamples || mapsWithSlot == 0 ? SKIPPED_KEYS : 0;
+            if (hasEnoughSamples != isClusterAware) {
+                isClusterAware = hasEnoughSamples;
             }
         }
 
         /**
-         * Returns whether the client, which routes by itself, has yet to find its new way. From any thread.
+         * Returns whether this is a cluster-aware client that has not switched to another node yet. Thread-safe.
          *
-         * @param sinceNanos for how long clients have been sent on
+         * @param elapsedNanos the time elapsed since redirects started
          */
-        boolean isStillComing(long nowNanos, long sinceNanos) {
-            long sentOn = sentOnNanos;
-            return isRouted && (sentOn == 0 ? sinceNanos < IDLE_NANOS : nowNanos - sentOn < QUIET_NANOS);
+        boolean isRedirectPending(long nowNanos, long elapsedNanos) {
+            long redirectNanos = lastRedirectNanos;
+            return isClusterAware
+                    && (redirectNanos == 0 ? elapsedNanos < IDLE_NANOS : nowNanos - redirectNanos < QUIET_NANOS);
         }
     }
 }

@@ -4,7 +4,7 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.resp.RequestDecoder;
 import io.murmur.transport.Addresses;
-import io.murmur.transport.LongWrite;
+import io.murmur.transport.LargeArrayWrite;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -15,34 +15,37 @@ import io.netty.handler.ssl.SslHandler;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Answers on their way to a client: what is answered in one turn of the loop leaves in one write. On the connection's loop. */
+/**
+ * Writes replies to a client, coalescing those of one event-loop iteration into a single flush. Confined to the
+ * connection's event loop.
+ */
 final class ReplyStream {
 
-    /** Of messages of channels, as Redis has it. */
-    private static final long MOST_UNREAD_BYTES = 32 << 20;
+    /** The output buffer limit for pub/sub clients, as in Redis. */
+    private static final long MAX_UNREAD_BYTES = 32 << 20;
 
     /** Push messages are flushed at this size, so that a burst is not held in memory once for each subscriber. */
     private static final int PUSH_FLUSH_BYTES = 8 << 10;
 
-    /** How long an unread reply may cause the long replies of other clients to be rejected. */
+    /** How long an unread reply may cause the large replies of other clients to be rejected. */
     private static final int MAX_BLOCKING_SECONDS = 10;
 
     private final RespServer server;
     private final Channel channel;
     private final ReplyWriter writer;
-    private boolean isFlushDue;
+    private boolean isFlushScheduled;
     private boolean isPushing;
     private boolean isClosed;
-    private volatile boolean haveAllLeft;
+    private volatile boolean isDrained;
     private long bytesCounted;
 
     ReplyStream(RespServer server, Channel channel) {
         this.server = server;
         this.channel = channel;
-        this.writer = new ReplyWriter(channel.alloc(), this::hand);
+        this.writer = new ReplyWriter(channel.alloc(), this::writeToChannel);
     }
 
-    /** Returns how many bytes its answers have come to. */
+    /** Returns the total number of reply bytes written. */
     long bytes() {
         return writer.bytes();
     }
@@ -51,11 +54,11 @@ final class ReplyStream {
         writer.write(reply, protocol);
     }
 
-    /** Sends what was not asked for; a client that does not read it is not waited for. */
+    /** Sends a push message, or disconnects the client if its output buffer exceeds the limit. */
     void push(Reply message, int protocol) {
         ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
-        if (waiting != null && waiting.totalPendingWriteBytes() > MOST_UNREAD_BYTES) {
-            server.note("a client that listens has " + MOST_UNREAD_BYTES + " bytes unread; it is closed");
+        if (waiting != null && waiting.totalPendingWriteBytes() > MAX_UNREAD_BYTES) {
+            server.logProblem("disconnecting a slow subscriber with more than " + MAX_UNREAD_BYTES + " unread bytes");
             channel.close();
             return;
         }
@@ -64,92 +67,92 @@ final class ReplyStream {
         if (writer.bytes() - bytesCounted >= PUSH_FLUSH_BYTES) {
             flush();
         } else {
-            flushSoon();
+            scheduleFlush();
         }
         isPushing = false;
     }
 
-    /** Sends what has been written, behind whatever else the loop has to do now. */
-    void flushSoon() {
-        if (!isFlushDue && !isClosed) {
-            isFlushDue = true;
+    /** Schedules a flush after the tasks that are already queued on the event loop. */
+    void scheduleFlush() {
+        if (!isFlushScheduled && !isClosed) {
+            isFlushScheduled = true;
             channel.eventLoop().execute(() -> {
-                isFlushDue = false;
+                isFlushScheduled = false;
                 flush();
             });
         }
     }
 
     void flush() {
-        if (!isClosed && handOn()) {
+        if (!isClosed && flushWriter()) {
             channel.flush();
         }
     }
 
-    private boolean handOn() {
-        boolean isAny = writer.handOn();
+    private boolean flushWriter() {
+        boolean hasData = writer.flush();
         server.statistics().wrote(writer.bytes() - bytesCounted);
         bytesCounted = writer.bytes();
-        return isAny;
+        return hasData;
     }
 
-    /** Long strings come alone, and count until the socket has taken them. */
-    private void hand(ByteBuf buffer) {
+    /** Writes a buffer to the channel. A large reply counts towards the server's limit until the socket accepts it. */
+    private void writeToChannel(ByteBuf buffer) {
         int bytes = buffer.readableBytes();
-        ChannelFuture write = channel.write(LongWrite.of(channel, buffer));
-        if (bytes > RequestDecoder.FIRST_PART && !isPushing) {
-            server.answerBytes().add(bytes);
+        ChannelFuture write = channel.write(LargeArrayWrite.of(channel, buffer));
+        if (bytes > RequestDecoder.LARGE_VALUE_BYTES && !isPushing) {
+            server.unreadReplyBytes().add(bytes);
             Future<?> check = channel.eventLoop()
                     .scheduleWithFixedDelay(
                             this::closeIfBlockingOthers, MAX_BLOCKING_SECONDS, MAX_BLOCKING_SECONDS, TimeUnit.SECONDS);
-            write.addListener(taken -> {
+            write.addListener(future -> {
                 check.cancel(false);
-                server.answerBytes().add(-bytes);
+                server.unreadReplyBytes().add(-bytes);
             });
         }
     }
 
     private void closeIfBlockingOthers() {
-        if (!server.acceptsLongReplies()) {
-            server.note(Addresses.host(channel) + ": disconnected, because it has not read a long reply for "
+        if (!server.acceptsLargeReplies()) {
+            server.logProblem(Addresses.host(channel) + ": disconnected, because it has not read a large reply for "
                     + MAX_BLOCKING_SECONDS + " s and other clients need the memory");
             channel.close();
         }
     }
 
-    /** Forgets what has not been sent, since the client has gone. */
+    /** Discards unsent replies after the client has disconnected. */
     void discard() {
         isClosed = true;
         writer.discard();
     }
 
-    /** Sends what has been written, and ends the connection once the client has it. */
+    /** Flushes the pending replies and then closes the connection gracefully. */
     void close() {
-        handOn();
+        flushWriter();
         isClosed = true;
         // Input is discarded from now on. A client may not start to read until it has sent everything.
         channel.config().setAutoRead(true);
-        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> hangUp());
+        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> shutdownOutput());
     }
 
     /**
-     * Closes this side, and reads until the other has closed as well. Were all closed while anything that has come is unread, TCP would reset
-     * the connection, and the other side lose answers that it has not read yet.
+     * Shuts down output and continues reading until the client closes. A full close with unread input would send a TCP
+     * reset, and the client could lose unread replies.
      */
-    private void hangUp() {
-        haveAllLeft = true;
+    private void shutdownOutput() {
+        isDrained = true;
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (!(channel instanceof DuplexChannel duplex) || !channel.isActive() || duplex.isInputShutdown()) {
             channel.close();
         } else if (tls == null) {
             duplex.shutdownOutput();
         } else {
-            tls.closeOutbound().addListener(told -> duplex.shutdownOutput());
+            tls.closeOutbound().addListener(closed -> duplex.shutdownOutput());
         }
     }
 
-    /** Returns whether the last answer has left. From any thread. */
-    boolean haveAllLeft() {
-        return haveAllLeft;
+    /** Returns whether the final reply before closing has been sent. Thread-safe. */
+    boolean isDrained() {
+        return isDrained;
     }
 }

@@ -1,16 +1,16 @@
 package io.murmur.redis.server;
 
 import io.murmur.model.CacheSettings;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.ProtocolException;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.RequestStream;
-import io.murmur.redis.session.ClientLine;
+import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.ResolvedCommand;
-import io.murmur.security.TlsEntrance;
+import io.murmur.security.TlsDetector;
 import io.murmur.security.User;
 import io.murmur.transport.Addresses;
 import io.murmur.transport.ClientBuffers;
@@ -33,76 +33,79 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client. Its answers leave in the order of its commands, many in one write. Commands may be under way at the same time as long as nobody could tell: a
- * command waits for all before it that have a key in common with it, unless they only read; and one without keys is alone. All of it on the connection's loop.
+ * Serves one Redis client. Replies are sent in request order, many per write. Pipelined commands run concurrently where
+ * the client cannot observe the difference: a command waits for earlier commands on the same key unless both only read,
+ * and a command without keys runs exclusively. Confined to the connection's event loop.
  *
- * <p>What it costs is bounded (invariant 9). No command begins while answers wait for the reader, while as many are under way as their own and their
- * answers' sizes allow, or while one before it has to be waited for; as long as none begins nothing is read, and TCP has the sender wait.
+ * <p>Memory use is bounded (invariant 9). No command starts while the output buffer is full, the pipeline is at its
+ * limit, or a conflicting command is in flight. The connection then stops reading, so TCP applies backpressure.
  *
- * <p>The exception is a client that has stopped reading. It may be sending a whole pipeline before it reads the first reply, so backpressure would
- * be a deadlock. Its requests are buffered, up to half of the limit of {@link ClientBuffers}.
+ * <p>The exception is a client that has stopped reading. It may be sending a whole pipeline before it reads the first
+ * reply, so backpressure would cause a deadlock. Its requests are buffered, up to half of the limit of
+ * {@link ClientBuffers}.
  */
-final class RespConnection extends ChannelInboundHandlerAdapter implements ClientSession.Line {
+final class RespConnection extends ChannelInboundHandlerAdapter implements ClientSession.Connection {
 
     private static final Logger LOG = LoggerFactory.getLogger(RespConnection.class);
 
-    private static final int LAST_SECONDS = 5;
+    private static final int CLOSE_TIMEOUT_SECONDS = 5;
 
-    /** What a browser sends whom a page has talked into speaking to this port. */
-    private static final List<String> OF_BROWSERS = List.of("post", "host:");
+    /** Command names that reveal an HTTP request, as in a cross-protocol attack through a browser. */
+    private static final List<String> HTTP_MARKERS = List.of("post", "host:");
 
     private final RespServer server;
     private final ClientSession session;
     private final RequestStream requests;
-    private final Redirects.Way way;
-    private final ReplyStream answers;
+    private final Redirects.ClientRouting routing;
+    private final ReplyStream replies;
     private final ClientBuffers.Account buffers;
     private final OutputStall stall;
     private final Channel channel;
-    private final long sinceNanos = System.nanoTime();
-    private final ClientIdentity identity;
+    private final long openedNanos = System.nanoTime();
+    private final ConnectionAuth auth;
     private final CommandResolver resolver;
     private final CommandPipeline pipeline = new CommandPipeline();
-    private final CommandClock commandClock;
+    private final CommandTimer commandTimer;
     private @Nullable ResolvedCommand waiting;
     private @Nullable ScheduledFuture<?> deadline;
-    /** The end of the last pause of this process after which the client was known to be there still. */
+    /** The end time of the last process pause after which the client was checked for a disconnect. */
     private long lastPauseNanos;
 
-    private boolean hasGivenUp;
+    private boolean isAbandoned;
     private String lastCommand = "NULL";
-    /** When bytes came last. */
-    private long heardNanos = sinceNanos;
+    /** The time at which input was last received. */
+    private long lastReadNanos = openedNanos;
 
     private boolean isPaused;
-    private boolean isWorking;
-    /** What has been read is still done, and nothing more is read. */
-    private boolean isEnding;
+    private boolean isProcessing;
+    /** Whether reading has stopped. Requests that were already received still run. */
+    private boolean isDraining;
 
-    /** Nothing more begins. */
+    /** Whether the connection has stopped starting commands. */
     private boolean isClosing;
 
     private boolean isClosed;
 
-    /** Hears of requests that come in. */
+    /** Handles flow-control events and prefetch hints from the request stream. */
     private final class RequestListener implements RequestStream.Listener {
 
         @Override
-        public void goOn() {
+        public void onResume() {
             resume();
         }
 
         @Override
         public void tooSlow() {
-            server.note(host() + ": a long request stopped on its way while others waited for room");
+            server.logProblem(
+                    host() + ": disconnected: its large request stalled while other clients waited for memory");
             channel.close();
         }
 
-        /** A stranger's keys are not looked at: it will hear that it is one. */
+        /** Prefetches keys, unless the client is unauthenticated and its reads will be rejected. */
         @Override
-        public void expect(List<byte[]> keys) {
+        public void prefetch(List<byte[]> keys) {
             if (server.security() == null || session.user() != null) {
-                server.host().expect(session, keys);
+                server.host().prefetch(session, keys);
             }
         }
     }
@@ -113,34 +116,34 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         this.session = new ClientSession(id, channel.eventLoop(), server.host().cache(), this);
         this.requests = new RequestStream(
                 server.boundsOf(session), server.requestBytes(), channel.eventLoop(), new RequestListener());
-        this.way = server.redirects().new Way();
-        this.identity = new ClientIdentity(server, session, channel);
-        this.resolver = new CommandResolver(server, session, way);
-        this.commandClock = new CommandClock(server.statistics(), session);
-        this.answers = new ReplyStream(server, channel);
+        this.routing = server.redirects().new ClientRouting();
+        this.auth = new ConnectionAuth(server, session, channel);
+        this.resolver = new CommandResolver(server, session, routing);
+        this.commandTimer = new CommandTimer(server.statistics(), session);
+        this.replies = new ReplyStream(server, channel);
         this.buffers = server.buffers().register(channel, requests::backlogBytes);
         this.stall = new OutputStall(channel, this::resume);
         session.recordWith(server.statistics()::newRecorder);
-        session.tellWrites(server.tracking()::tracks);
+        session.setTrackedCaches(server.tracking()::tracks);
     }
 
     ClientSession session() {
         return session;
     }
 
-    // ---- how it begins and ends
+    // ---- lifecycle
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
         switch (server.opened(this)) {
-            case WELCOME -> identity.await();
-            case ONE_TOO_MANY -> {
-                refuse("ERR max number of clients reached");
+            case ACCEPTED -> auth.startTimeout();
+            case LIMIT_REACHED -> {
+                reject("ERR max number of clients reached");
                 server.closed(this);
                 // Frees the descriptor without waiting for the client to close its side.
                 context.close();
             }
-            // Without a word, as when the port is closed: clients take that for what it is and try another node.
+            // Close without an error reply, so that the client treats it as a closed port and tries another node.
             case STOPPING -> {
                 isClosing = true;
                 context.close();
@@ -148,51 +151,55 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         }
     }
 
-    private void refuse(String error) {
-        answers.write(new Reply.Failed(error), 2);
+    private void reject(String error) {
+        replies.write(new Reply.Failed(error), 2);
         isClosing = true;
         flushAndClose();
     }
 
     @Override
-    public void closeBehindAnswers() {
+    public void closeAfterReplies() {
         isClosing = true;
     }
 
     /**
-     * Ends it: what has been read is done and answered, and nothing more is read. So whatever was done is answered, and what a client sends again
-     * because it has no answer was not done. After {@value #LAST_SECONDS} s no more begins. From any thread.
+     * Closes the connection gracefully: stops reading, and completes the requests already received. Every executed
+     * command gets its reply, so the client can safely retry the others. No command starts after
+     * {@value #CLOSE_TIMEOUT_SECONDS} s. Thread-safe.
      */
-    void end() {
+    void closeGracefully() {
         channel.eventLoop().execute(() -> {
-            isEnding = true;
-            channel.eventLoop().schedule(this::beginNoMore, LAST_SECONDS, TimeUnit.SECONDS);
-            work();
+            isDraining = true;
+            channel.eventLoop().schedule(this::stopStartingCommands, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            processRequests();
         });
     }
 
-    private void beginNoMore() {
+    private void stopStartingCommands() {
         isClosing = true;
         waiting = null;
         closeIfDone();
     }
 
-    /** Returns the way that the client finds to this node. */
-    Redirects.Way way() {
-        return way;
+    /** Returns the state that decides whether this client can be redirected. */
+    Redirects.ClientRouting routing() {
+        return routing;
     }
 
-    /** See {@link ClientIdentity#isYetToAsk}. From any thread. */
-    boolean isYetToAsk(long nowNanos) {
-        return identity.isYetToAsk(nowNanos);
+    /**
+     * Returns whether the client is new and has sent only its handshake; see
+     * {@link ConnectionAuth#isAwaitingFirstCommand}. Thread-safe.
+     */
+    boolean isAwaitingFirstCommand(long nowNanos) {
+        return auth.isAwaitingFirstCommand(nowNanos);
     }
 
-    /** Whether its last answer has left. From any thread. */
-    boolean hasSaidAll() {
-        return answers.haveAllLeft();
+    /** Returns whether the final reply before closing has been sent. Thread-safe. */
+    boolean isDrained() {
+        return replies.isDrained();
     }
 
-    /** Ends it now. From any thread. */
+    /** Closes the connection immediately. Thread-safe. */
     @Override
     public void kill() {
         channel.close();
@@ -206,22 +213,22 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     private void flushAndClose() {
         isClosed = true;
-        identity.stop();
-        answers.close();
-        // Whoever does not read its last answer does not keep the connection.
-        deadline = channel.eventLoop().schedule(() -> channel.close(), LAST_SECONDS, TimeUnit.SECONDS);
+        auth.stop();
+        replies.close();
+        // Force the close if the client does not read its last replies in time.
+        deadline = channel.eventLoop().schedule(() -> channel.close(), CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     /**
-     * Ends the connection when the client has closed its side. One that does so right behind its last command, as {@code nc -N} does, still reads: all is
-     * done and answered. One that has waited for a while has given up: nothing more begins.
+     * Handles a half-close by the client. If it closely follows the last command, as with {@code nc -N}, all commands
+     * still complete. After a longer wait the client has presumably timed out, so the connection is closed.
      */
-    private void endBehindLastCommand() {
-        if (answers.haveAllLeft() || server.pauses().areLongEnough(System.nanoTime() - heardNanos)) {
+    private void onInputShutdown() {
+        if (replies.isDrained() || server.pauseDetector().exceedsThreshold(System.nanoTime() - lastReadNanos)) {
             channel.close();
         } else {
-            isEnding = true;
-            work();
+            isDraining = true;
+            processRequests();
         }
     }
 
@@ -233,33 +240,33 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         if (deadline != null) {
             deadline.cancel(false);
         }
-        identity.stop();
+        auth.stop();
         stall.reset();
-        answers.discard();
-        requests.close(pipeline.unansweredRoomBytes());
-        session.end();
+        replies.discard();
+        requests.close(pipeline.reservedBytes());
+        session.release();
         server.host().channels().removeAll(session);
         server.closed(this);
     }
 
-    // ---- what comes
+    // ---- requests
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object read) {
         ByteBuf bytes = (ByteBuf) read;
         server.statistics().read(bytes.readableBytes());
-        heardNanos = System.nanoTime();
+        lastReadNanos = System.nanoTime();
         if (isClosing) {
             bytes.release();
             return;
         }
         requests.add(bytes, stall.isStalled());
-        work();
+        processRequests();
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        answers.flush();
+        replies.flush();
     }
 
     @Override
@@ -272,25 +279,25 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private void resume() {
-        work();
-        answers.flushSoon();
+        processRequests();
+        replies.scheduleFlush();
     }
 
-    /** Begins what may begin. */
-    private void work() {
-        if (isWorking) {
+    /** Starts as many commands as the pipeline allows, and updates backpressure. */
+    private void processRequests() {
+        if (isProcessing) {
             return;
         }
-        isWorking = true;
-        commandClock.beginTurn();
+        isProcessing = true;
+        commandTimer.startIteration();
         try {
-            while (!isClosing && hasRoom()) {
+            while (!isClosing && hasCapacity()) {
                 ResolvedCommand next = waiting == null ? next() : waiting;
                 if (next == null) {
                     break;
                 }
                 waiting = null;
-                if (hasGivenUp(commandClock.lastNanos())) {
+                if (isAbandoned(commandTimer.lastNanos())) {
                     isClosing = true;
                     break;
                 }
@@ -303,25 +310,25 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         } catch (ProtocolException e) {
             server.statistics().malformed();
             LOG.debug("{}: {}", address(), e.getMessage());
-            answered(e.reply());
+            rejectRequest(e.reply());
             isClosing = true;
         } finally {
-            commandClock.endRow();
-            isWorking = false;
+            commandTimer.endBatch();
+            isProcessing = false;
         }
         if (stall.isTimedOut() && isBacklogFull() && !isClosing) {
             rejectPipeline();
         }
         requests.release(isClosing);
         buffers.update();
-        if (isEnding && waiting == null && pipeline.isEmpty() && hasRoom()) {
-            // What is left is not whole, or there is none.
+        if (isDraining && waiting == null && pipeline.isEmpty() && hasCapacity()) {
+            // Any remaining input is an incomplete request.
             isClosing = true;
         }
-        boolean isBusy = requests.isWaitingForRoom() || (requests.hasMore() && (waiting != null || !hasRoom()));
-        boolean isStuck = isEnding || isClosing || (stall.isStalled() ? isBacklogFull() : isBusy);
-        if (channel.config().isAutoRead() == isStuck && !isClosed) {
-            channel.config().setAutoRead(!isStuck);
+        boolean isBusy = requests.isWaitingForMemory() || (requests.hasMore() && (waiting != null || !hasCapacity()));
+        boolean shouldStopReading = isDraining || isClosing || (stall.isStalled() ? isBacklogFull() : isBusy);
+        if (channel.config().isAutoRead() == shouldStopReading && !isClosed) {
+            channel.config().setAutoRead(!shouldStopReading);
         }
         closeIfDone();
     }
@@ -337,29 +344,33 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private void rejectPipeline() {
         String reason = "pipeline too long: " + maxBacklogBytes()
                 + " bytes of commands are waiting for the client to read its replies";
-        server.note(host() + ": " + reason);
-        answered(Reply.error("ERR " + reason + "; this and all later commands were not run; send shorter pipelines"));
+        server.logProblem(host() + ": " + reason);
+        rejectRequest(
+                Reply.error("ERR " + reason + "; this and all later commands were not run; send shorter pipelines"));
         isClosing = true;
     }
 
     @Override
-    public boolean hasGivenUp(long nowNanos) {
-        long pauseNanos = server.pauses().lastEnd(nowNanos);
-        if (pauseNanos != lastPauseNanos && !hasGivenUp) {
+    public boolean isAbandoned(long nowNanos) {
+        long pauseNanos = server.pauseDetector().lastPauseEnd(nowNanos);
+        if (pauseNanos != lastPauseNanos && !isAbandoned) {
             lastPauseNanos = pauseNanos;
-            hasGivenUp = isClosed || server.pauses().hasLeft(channel, pauseNanos);
-            if (hasGivenUp) {
-                server.note(host() + ": it has left while this node stood still; what it had asked for is not begun");
+            isAbandoned = isClosed || server.pauseDetector().hasDisconnected(channel, pauseNanos);
+            if (isAbandoned) {
+                server.logProblem(host() + ": client disconnected while this node was paused; dropping its commands");
             }
         }
-        return hasGivenUp;
+        return isAbandoned;
     }
 
-    private boolean hasRoom() {
-        return pipeline.hasRoom() && !isPaused && channel.isWritable();
+    private boolean hasCapacity() {
+        return pipeline.hasCapacity() && !isPaused && channel.isWritable();
     }
 
-    /** Null when more has to come first. What is none is answered. */
+    /**
+     * Returns the next valid command, or null if more input or pipeline capacity is needed. Invalid requests receive an
+     * error reply.
+     */
     private @Nullable ResolvedCommand next() throws ProtocolException {
         while (requests.hasMore()) {
             CommandRequest request = requests.next();
@@ -368,16 +379,16 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             }
             try {
                 return resolver.resolve(request);
-            } catch (CommandRefusal e) {
-                if (OF_BROWSERS.contains(request.name())) {
-                    server.note(host() + ": it speaks HTTP");
+            } catch (CommandException e) {
+                if (HTTP_MARKERS.contains(request.name())) {
+                    server.logProblem(host() + ": disconnected: received an HTTP request; use the HTTP port instead");
                     isClosing = true;
                     return null;
                 }
-                requests.refused(request);
-                session.transaction().spoil();
-                answered(e.reply());
-                if (!hasRoom()) {
+                requests.onRejected(request);
+                session.transaction().abort();
+                rejectRequest(e.reply());
+                if (!hasCapacity()) {
                     return null;
                 }
             }
@@ -386,63 +397,63 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private void run(ResolvedCommand next) {
-        long nowNanos = commandClock.begins(next);
-        boolean isHeard = session.takesNextAnswer() || next.isReplyOn();
-        PendingCommand begun = new PendingCommand(next, isHeard, nowNanos, this::done);
+        long nowNanos = commandTimer.onStarted(next);
+        boolean isReplyWanted = session.shouldReplyToNext() || next.enablesReplies();
+        PendingCommand pending = new PendingCommand(next, isReplyWanted, nowNanos, this::onReply);
         lastCommand = next.command().name();
-        identity.asks(lastCommand);
-        pipeline.begin(begun, next);
+        auth.onCommand(lastCommand);
+        pipeline.start(pending, next);
         server.tracking().beforeCommand(session, next);
-        CommandCall call = new CommandCall(next, session, begun);
-        call.begins(nowNanos);
-        call.goOn(() -> session.transaction().run(next, call, server.queueRoom()));
-        call.hasBegun();
-        begun.handlerReturned();
+        CommandCall call = new CommandCall(next, session, pending);
+        call.beforeHandler(nowNanos);
+        call.runStep(() -> session.transaction().run(next, call, server.transactionBudget()));
+        call.afterHandler();
+        pending.handlerReturned();
     }
 
-    // ---- what leaves
+    // ---- replies
 
-    /** Of what never began. */
-    private void answered(Reply reply) {
-        PendingCommand refused =
-                new PendingCommand(null, session.takesNextAnswer(), commandClock.lastNanos(), this::ended);
-        refused.complete(reply);
-        pipeline.addRefused(refused);
-        commandClock.ended(refused, reply);
-        pipeline.writeAnswered(refused, reply, answers, session);
+    /** Sends the error for a request that was rejected before it started, in request order. */
+    private void rejectRequest(Reply reply) {
+        PendingCommand rejected =
+                new PendingCommand(null, session.shouldReplyToNext(), commandTimer.lastNanos(), this::complete);
+        rejected.complete(reply);
+        pipeline.addRejected(rejected);
+        commandTimer.onCompleted(rejected, reply);
+        pipeline.writeCompleted(rejected, reply, replies, session);
     }
 
-    private void done(PendingCommand command, Reply answer) {
-        server.tracking().answerAfterNotices(session, () -> ended(command, answer));
+    private void onReply(PendingCommand command, Reply result) {
+        server.tracking().replyAfterInvalidations(session, () -> complete(command, result));
     }
 
-    private void ended(PendingCommand command, Reply answer) {
-        Reply reply = resolver.told(command, answer);
+    private void complete(PendingCommand command, Reply result) {
+        Reply reply = resolver.finalReply(command, result);
         command.complete(reply);
-        pipeline.ended(command);
-        requests.answered(command.roomBytes(), System.nanoTime() - command.beganNanos());
+        pipeline.onCompleted(command);
+        requests.onCompleted(command.reservedBytes(), System.nanoTime() - command.startNanos());
         if (isClosed) {
             return;
         }
-        commandClock.ended(command, reply);
-        pipeline.writeAnswered(command, reply, answers, session);
-        if (!isWorking) {
-            if (requests.hasMore() || waiting != null || isClosing || isEnding) {
-                work();
+        commandTimer.onCompleted(command, reply);
+        pipeline.writeCompleted(command, reply, replies, session);
+        if (!isProcessing) {
+            if (requests.hasMore() || waiting != null || isClosing || isDraining) {
+                processRequests();
             }
-            answers.flushSoon();
+            replies.scheduleFlush();
         }
     }
 
     @Override
     public void push(Reply message) {
         if (!isClosed && channel.isActive()) {
-            answers.push(message, session.protocol());
+            replies.push(message, session.protocol());
         }
     }
 
     @Override
-    public void afterAnswers(Runnable task) {
+    public void afterReplies(Runnable task) {
         pipeline.runAfter(task, session);
     }
 
@@ -459,13 +470,16 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         }
     }
 
-    // ---- who it is
+    // ---- client identity and state
 
-    /** Goes by what the file of users says now: by other rights, or not at all. From any thread. */
-    void reviewUser() {
+    /**
+     * Applies a changed users file: updates the permissions, or disconnects the client if its credentials are no longer
+     * valid. Thread-safe.
+     */
+    void revalidateUser() {
         channel.eventLoop().execute(() -> {
-            if (!identity.isStillGood()) {
-                beginNoMore();
+            if (!auth.revalidate()) {
+                stopStartingCommands();
             }
         });
     }
@@ -476,18 +490,18 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     @Override
-    public boolean hasEnded() {
-        return isClosed || isEnding || Transport.hasLeft(channel, System.nanoTime());
+    public boolean isInputClosed() {
+        return isClosed || isDraining || Transport.hasPeerClosed(channel, System.nanoTime());
     }
 
-    /** It has said who it is, or is a stranger from here on. */
+    /** Sets or clears the authenticated user, and adjusts the request size limits. */
     @Override
-    public void known(@Nullable User user) {
-        identity.is(user);
-        requests.goBy(server.boundsOf(session));
+    public void setUser(@Nullable User user) {
+        auth.setUser(user);
+        requests.setBounds(server.boundsOf(session));
     }
 
-    /** Without the port, which is another with each attempt. */
+    /** Returns the client's host without the port, which differs on every connection attempt. */
     @Override
     public String host() {
         return Addresses.host(channel);
@@ -508,35 +522,34 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         return resolver.resolve(request, cache);
     }
 
-    /** How it stands. On its loop. */
     @Override
-    public ClientLine seen() {
+    public ClientInfo info() {
         long now = System.nanoTime();
-        long outWaiting = channel.unsafe().outboundBuffer() == null
+        long outputBufferBytes = channel.unsafe().outboundBuffer() == null
                 ? 0
                 : channel.unsafe().outboundBuffer().totalPendingWriteBytes();
-        return ClientLine.of(
+        return ClientInfo.of(
                 session,
-                TimeUnit.NANOSECONDS.toSeconds(now - sinceNanos),
-                TimeUnit.NANOSECONDS.toSeconds(now - commandClock.lastNanos()),
+                TimeUnit.NANOSECONDS.toSeconds(now - openedNanos),
+                TimeUnit.NANOSECONDS.toSeconds(now - commandTimer.lastNanos()),
                 requests.unreadBytes(),
-                pipeline.unansweredBytes(),
-                outWaiting,
-                new ClientLine.Traffic(requests.bytes(), answers.bytes(), pipeline.commands()),
+                pipeline.inFlightBytes(),
+                outputBufferBytes,
+                new ClientInfo.Traffic(requests.bytes(), replies.bytes(), pipeline.commands()),
                 lastCommand);
     }
 
-    // ---- what goes wrong
+    // ---- errors and channel events
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (TlsEntrance.PLAIN_TEXT.equals(event)) {
-            server.note(host() + ": it does not speak TLS");
-            refuse("ERR this port speaks TLS and nothing else");
+        if (TlsDetector.PLAIN_TEXT.equals(event)) {
+            server.logProblem(host() + ": rejected a plaintext connection; enable TLS in the client");
+            reject("ERR this port requires TLS");
         } else if (event instanceof ChannelInputShutdownEvent) {
-            endBehindLastCommand();
+            onInputShutdown();
         } else if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
-            server.note(
+            server.logProblem(
                     host() + ": " + TlsFailure.ofHandshake(handshake.cause()).reason());
             context.close();
         }
@@ -547,7 +560,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         if (cause instanceof IOException || cause instanceof DecoderException) {
             LOG.debug("{}: {}", address(), cause.toString());
         } else {
-            LOG.error("the connection of {} failed unexpectedly; it is closed", address(), cause);
+            LOG.error("closing the connection from {} after an unexpected error", address(), cause);
         }
         isClosing = true;
         context.close();

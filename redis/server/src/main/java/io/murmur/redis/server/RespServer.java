@@ -3,7 +3,7 @@ package io.murmur.redis.server;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
 import io.murmur.redis.backend.ChangeBackend;
-import io.murmur.redis.command.CommandRights;
+import io.murmur.redis.command.CommandPermissions;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Channels;
@@ -12,16 +12,16 @@ import io.murmur.redis.pubsub.KeyTracking;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.resp.RequestDecoder;
-import io.murmur.redis.session.ClientLine;
+import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Transaction;
-import io.murmur.security.Listening;
-import io.murmur.security.RefusalLog;
+import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
+import io.murmur.security.ServerBootstraps;
 import io.murmur.transport.AcceptLimit;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;
-import io.murmur.transport.LongWrite;
+import io.murmur.transport.LargeArrayWrite;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -48,52 +48,61 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The port for Redis clients: who may come in, how many, and what is known of the connections. From any thread. */
+/**
+ * Accepts Redis client connections, enforces connection and memory limits, and drains the connections on shutdown.
+ * Thread-safe.
+ */
 public final class RespServer implements Clients {
 
     private static final Logger LOG = LoggerFactory.getLogger(RespServer.class);
 
-    /** Where security is on: whoever has not said who it is by then is closed. */
-    static final int STRANGER_SECONDS = 10;
+    /** With security enabled, a client that has not authenticated within this time is disconnected. */
+    static final int AUTH_TIMEOUT_SECONDS = 10;
 
     private static final WriteBufferWaterMark WATER_MARKS = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
     /**
-     * Longer than most networks fail. A client whose connection this node had given up on would lose a command or two when the network is back:
-     * Redis does not give up on it, so that clients do not expect it.
+     * Timeout for an unresponsive peer, chosen to outlast most network outages. Redis keeps such connections open, so
+     * clients do not expect a disconnect and would lose commands when the network recovers.
      */
-    private static final int SILENCE_SECONDS = 60;
+    private static final int DEAD_PEER_TIMEOUT_SECONDS = 60;
 
-    /** Clients ask for the new map as soon as they are sent on. But Lettuce asks once in 5 s at most, and `docker stop` kills after 10 s. */
+    /**
+     * Maximum time spent redirecting clients on shutdown. Lettuce refreshes its slot map at most every 5 s, and
+     * {@code docker stop} kills the process after 10 s.
+     */
     private static final int REDIRECT_SECONDS = 8;
 
-    private static final long LOOK_NANOS = 5_000_000;
+    private static final long DRAIN_POLL_NANOS = 5_000_000;
 
-    /** As many as Redis takes. */
-    private static final int MAX_WORDS = 1 << 20;
+    /** Maximum number of arguments per request, as in Redis. */
+    private static final int MAX_ARGUMENTS = 1 << 20;
 
-    /** Some of the largest values, or many small ones. */
-    private static final long REQUEST_BYTES = 64 << 20;
+    /** Maximum request size, which fits several values of the maximum size. */
+    private static final long MAX_REQUEST_BYTES = 64 << 20;
 
-    /** Answers may take more than requests: most are values that are in memory anyway. */
-    private static final int ANSWER_SHARE = 2;
+    /**
+     * The limit for unread large replies, as a multiple of the request budget. Most replies refer to values that are in
+     * memory anyway.
+     */
+    private static final int REPLY_BUDGET_FACTOR = 2;
 
-    private static final Reply NO_ROOM_FOR_ANSWER = Reply.error(
-            "TRYAGAIN overloaded: too many long answers of this node wait to be read by their clients; nothing was done");
+    private static final Reply REPLY_BUDGET_EXCEEDED = Reply.error(
+            "TRYAGAIN overloaded: too many large replies are waiting to be read; the command had no effect");
 
-    /** What is queued since MULTI may take such a part of the room for long requests. */
-    private static final int QUEUE_PART = 4;
+    /** The commands queued by {@code MULTI} are limited to the request budget divided by this number. */
+    private static final int TRANSACTION_BUDGET_DIVISOR = 4;
 
-    /** What the port asks of the node; from any thread, at once. */
-    public interface Host extends CommandRights.CacheLookup {
+    /** The services that the server needs from its node. All methods are thread-safe and do not block. */
+    public interface Host extends CommandPermissions.CacheLookup {
 
-        /** Who listens to what. */
+        /** Returns the pub/sub subscriptions. */
         Channels channels();
 
-        /** What tells of changes to keys. */
+        /** Returns the source of key changes for {@code CLIENT TRACKING}. */
         ChangeBackend tracker();
 
-        /** The cache of whoever has not chosen another. */
+        /** Returns the default cache of a new connection. */
         CacheSettings cache();
 
         @Override
@@ -101,18 +110,18 @@ public final class RespServer implements Clients {
             return session.cache();
         }
 
-        /** The longest value. */
+        /** Returns the maximum size of a value in bytes. */
         int maxValueBytes();
 
-        /** Why keys cannot be served, or null when they can. */
+        /** Returns why the node cannot serve keys, or null if it is ready. */
         @Nullable
         String notReadyBecause();
 
         /**
-         * A session is about to read these keys, one after another: what is in memory may be brought near meanwhile. On the session's loop;
-         * without effect on anything but the time it takes.
+         * Hints that a session is about to read these keys in order, so that they can be prefetched into the CPU's
+         * caches. Called on the session's event loop; affects only performance.
          */
-        default void expect(ClientSession session, List<byte[]> keys) {}
+        default void prefetch(ClientSession session, List<byte[]> keys) {}
     }
 
     /** Binds a port. */
@@ -127,12 +136,12 @@ public final class RespServer implements Clients {
     private final IntSupplier maxConnections;
     private final ByteBudget requestBytes;
     private final ClientBuffers buffers;
-    private final Transaction.Room queueRoom;
-    private final Pauses pauses;
+    private final Transaction.QueueBudget transactionBudget;
+    private final ProcessPauseDetector pauseDetector;
     private final Redirects redirects = new Redirects();
     private final KeyTracking tracking;
-    private final LongAdder answerBytes = new LongAdder();
-    private final RefusalLog refusals = new RefusalLog(LOG, System::nanoTime);
+    private final LongAdder unreadReplyBytes = new LongAdder();
+    private final RejectionLog problemLog = new RejectionLog(LOG, System::nanoTime);
     private final Map<Long, RespConnection> connections = new ConcurrentHashMap<>();
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong lastId = new AtomicLong();
@@ -140,9 +149,11 @@ public final class RespServer implements Clients {
     private volatile boolean isDraining;
 
     /**
-     * @param security null where whoever comes may come in
-     * @param requestBytes room for long requests until they are answered, for all who need some
-     * @param pauses of this process
+     * Creates a server that is not listening yet.
+     *
+     * @param security null if security is disabled
+     * @param requestBytes the shared memory budget for large requests in flight
+     * @param pauseDetector detects pauses of this process
      */
     public RespServer(
             Host host,
@@ -152,7 +163,7 @@ public final class RespServer implements Clients {
             IntSupplier maxConnections,
             ByteBudget requestBytes,
             ClientBuffers buffers,
-            Pauses pauses) {
+            ProcessPauseDetector pauseDetector) {
         this.host = host;
         this.commands = commands;
         this.statistics = statistics;
@@ -160,20 +171,25 @@ public final class RespServer implements Clients {
         this.maxConnections = maxConnections;
         this.requestBytes = requestBytes;
         this.buffers = buffers;
-        this.queueRoom = new Transaction.Room(requestBytes.allBytes() / QUEUE_PART);
-        this.pauses = pauses;
+        this.transactionBudget = new Transaction.QueueBudget(requestBytes.maxBytes() / TRANSACTION_BUDGET_DIVISOR);
+        this.pauseDetector = pauseDetector;
         this.tracking = new KeyTracking(host.tracker(), this, host::cacheOf);
     }
 
     /**
-     * Binds the port; connections are spread over the loops.
+     * Binds the port and distributes connections over the event loops.
      *
-     * @param opened is told of each connection
+     * @param opened called for each new connection
      */
     public void listen(EventLoopGroup acceptor, EventLoopGroup loops, Consumer<Channel> opened, Binding binding)
             throws IOException {
-        Channel port = binding.bind(Listening.bootstrap(
-                        acceptor, new ClientLoops(loops), WATER_MARKS, SILENCE_SECONDS, security, channel -> {
+        Channel port = binding.bind(ServerBootstraps.bootstrap(
+                        acceptor,
+                        new ClientAffinityEventLoopGroup(loops),
+                        WATER_MARKS,
+                        DEAD_PEER_TIMEOUT_SECONDS,
+                        security,
+                        channel -> {
                             channel.pipeline().addLast(connection(channel));
                             opened.accept(channel);
                         })
@@ -181,28 +197,33 @@ public final class RespServer implements Clients {
                 .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, () -> RespServer::sizeOf)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true));
         listening = port;
-        long everyNanos = Pauses.LOOK.toNanos();
+        long intervalNanos = ProcessPauseDetector.CHECK_INTERVAL.toNanos();
         port.eventLoop()
                 .scheduleWithFixedDelay(
-                        () -> pauses.lastEnd(System.nanoTime()), everyNanos, everyNanos, TimeUnit.NANOSECONDS);
+                        () -> pauseDetector.lastPauseEnd(System.nanoTime()),
+                        intervalNanos,
+                        intervalNanos,
+                        TimeUnit.NANOSECONDS);
     }
 
-    /** Returns the size of a write. Netty's default counts a long value as 0, so it would never reach the water marks. */
+    /**
+     * Returns the size of a write. Netty's default counts a large value as 0, so it would never reach the water marks.
+     */
     private static int sizeOf(Object write) {
-        return write instanceof LongWrite value ? (int) value.count() : ((ByteBuf) write).readableBytes();
+        return write instanceof LargeArrayWrite value ? (int) value.count() : ((ByteBuf) write).readableBytes();
     }
 
-    /** A connection's handler. */
+    /** Creates the handler for a new connection. */
     RespConnection connection(Channel channel) {
         return new RespConnection(this, lastId.incrementAndGet(), channel);
     }
 
-    /** The port; null where none is open. */
+    /** Returns the listening channel, or null before the port is bound. */
     public @Nullable Channel listening() {
         return listening;
     }
 
-    /** Where it listens, 0 where it does not. */
+    /** Returns the port number, or 0 before the port is bound. */
     public int port() {
         Channel port = listening;
         return port != null && port.localAddress() instanceof InetSocketAddress address ? address.getPort() : 0;
@@ -225,35 +246,35 @@ public final class RespServer implements Clients {
         return security;
     }
 
-    /** Bytes of long answers that wait for their clients to read them, of all connections. */
-    LongAdder answerBytes() {
-        return answerBytes;
+    /** Returns the total size of the large replies that clients have not read yet. */
+    LongAdder unreadReplyBytes() {
+        return unreadReplyBytes;
     }
 
     /** Returns the reply to a read, or an error if there is no memory to buffer it. */
-    Reply admit(Reply answer) {
-        long bytes = answer instanceof Reply.Bulk bulk ? bulk.bytes().length : 0;
-        if (answer instanceof Reply.Items items) {
+    Reply admit(Reply reply) {
+        long bytes = reply instanceof Reply.Bulk bulk ? bulk.bytes().length : 0;
+        if (reply instanceof Reply.Array items) {
             bytes = ReplyWriter.bytesOf(items);
         }
-        if (bytes <= RequestDecoder.FIRST_PART) {
-            return answer;
+        if (bytes <= RequestDecoder.LARGE_VALUE_BYTES) {
+            return reply;
         }
         // Buffers can be twice the size of their content. Exceeding their limit would disconnect other clients too.
         long maxBytes = buffers.maxBytes() / 2;
-        if (bytes > maxBytes && ReplyWriter.wireBytesOf(answer) > maxBytes) {
+        if (bytes > maxBytes && ReplyWriter.wireBytesOf(reply) > maxBytes) {
             return Reply.error("ERR the reply exceeds " + maxBytes + " bytes; read less at once, or raise -Xmx");
         }
-        return acceptsLongReplies() ? answer : NO_ROOM_FOR_ANSWER;
+        return acceptsLargeReplies() ? reply : REPLY_BUDGET_EXCEEDED;
     }
 
-    boolean acceptsLongReplies() {
-        return answerBytes.sum() <= ANSWER_SHARE * requestBytes.allBytes();
+    boolean acceptsLargeReplies() {
+        return unreadReplyBytes.sum() <= REPLY_BUDGET_FACTOR * requestBytes.maxBytes();
     }
 
-    /** Room for what all clients have queued since MULTI. */
-    Transaction.Room queueRoom() {
-        return queueRoom;
+    /** Returns the memory budget for commands queued by {@code MULTI}, shared by all connections. */
+    Transaction.QueueBudget transactionBudget() {
+        return transactionBudget;
     }
 
     ByteBudget requestBytes() {
@@ -264,41 +285,46 @@ public final class RespServer implements Clients {
         return buffers;
     }
 
-    Pauses pauses() {
-        return pauses;
+    ProcessPauseDetector pauseDetector() {
+        return pauseDetector;
     }
 
-    /** Where clients go when this node stops. */
+    /** Returns the policy for redirecting clients to other nodes. */
     public Redirects redirects() {
         return redirects;
     }
 
-    /** What a request may come to: no more than there is room for in all, unless one value is as long. */
+    /**
+     * Returns a session's request size limits. A request may exceed the memory budget only to fit one value of the
+     * maximum size.
+     */
     RequestDecoder.Bounds boundsOf(ClientSession session) {
         return security != null && session.user() == null
-                ? RequestDecoder.Bounds.OF_STRANGERS
+                ? RequestDecoder.Bounds.UNAUTHENTICATED
                 : new RequestDecoder.Bounds(
-                        MAX_WORDS,
+                        MAX_ARGUMENTS,
                         Math.max(host.maxValueBytes(), Limits.KEY_CEILING_BYTES),
-                        Math.min(REQUEST_BYTES, Math.max(requestBytes.allBytes(), host.maxValueBytes() + (1 << 20))));
+                        Math.min(
+                                MAX_REQUEST_BYTES,
+                                Math.max(requestBytes.maxBytes(), host.maxValueBytes() + (1 << 20))));
     }
 
-    /** How a new connection is met. */
-    enum Reception {
-        WELCOME,
-        ONE_TOO_MANY,
+    /** Whether a new connection is accepted, or why it is rejected. */
+    enum Admission {
+        ACCEPTED,
+        LIMIT_REACHED,
         STOPPING
     }
 
-    Reception opened(RespConnection connection) {
+    Admission opened(RespConnection connection) {
         connections.put(connection.session().id(), connection);
-        boolean isOneTooMany = count.incrementAndGet() > maxCount();
-        if (isOneTooMany || isDraining) {
-            statistics.refused();
-            return isDraining ? Reception.STOPPING : Reception.ONE_TOO_MANY;
+        boolean isOverLimit = count.incrementAndGet() > maxCount();
+        if (isOverLimit || isDraining) {
+            statistics.recordRejectedConnection();
+            return isDraining ? Admission.STOPPING : Admission.LIMIT_REACHED;
         }
-        statistics.opened();
-        return Reception.WELCOME;
+        statistics.recordConnection();
+        return Admission.ACCEPTED;
     }
 
     void closed(RespConnection connection) {
@@ -307,17 +333,17 @@ public final class RespServer implements Clients {
         }
     }
 
-    /** Tells the operator of something odd, unless it is too often. */
-    void note(String line) {
-        refusals.note("the port for Redis clients: " + line);
+    /** Logs a problem with a client connection, subject to rate limiting. */
+    void logProblem(String line) {
+        problemLog.log("Redis port: " + line);
     }
 
-    /** Who is connected may now do what the users' file says now. */
+    /** Applies a changed users file to all open connections. */
     public void usersChanged() {
-        connections.values().forEach(RespConnection::reviewUser);
+        connections.values().forEach(RespConnection::revalidateUser);
     }
 
-    /** How many connections there are, those that are ending included. */
+    /** Returns the number of connections, including those that are closing. */
     public int count() {
         return count.get();
     }
@@ -349,25 +375,25 @@ public final class RespServer implements Clients {
     }
 
     @Override
-    public CompletableFuture<Collection<ClientLine>> seen() {
-        Map<Long, ClientLine> lines = Collections.synchronizedMap(new TreeMap<>());
-        CompletableFuture<?>[] asked = connections.values().stream()
+    public CompletableFuture<Collection<ClientInfo>> list() {
+        Map<Long, ClientInfo> lines = Collections.synchronizedMap(new TreeMap<>());
+        CompletableFuture<?>[] futures = connections.values().stream()
                 .map(connection -> CompletableFuture.runAsync(
                         () -> {
                             if (connection.isOpen()) {
-                                lines.put(connection.session().id(), connection.seen());
+                                lines.put(connection.session().id(), connection.info());
                             }
                         },
                         connection.session().loop()))
                 .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(asked).thenApply(ignored -> lines.values());
+        return CompletableFuture.allOf(futures).thenApply(ignored -> lines.values());
     }
 
     @Override
-    public void each(Consumer<ClientSession> what) {
+    public void forEachSession(Consumer<ClientSession> action) {
         connections.values().forEach(connection -> {
             ClientSession session = connection.session();
-            session.loop().execute(() -> what.accept(session));
+            session.loop().execute(() -> action.accept(session));
         });
     }
 
@@ -375,58 +401,59 @@ public final class RespServer implements Clients {
     public boolean kill(long id) {
         RespConnection connection = connections.get(id);
         if (connection != null) {
-            connection.end();
+            connection.closeGracefully();
         }
         return connection != null;
     }
 
     /**
-     * Sends clients that route by themselves to other nodes, until they come no more, for {@value #REDIRECT_SECONDS} s at most. Then takes no new connections, and ends
-     * those there are once they have their answers. Blocks.
+     * Redirects cluster-aware clients until they have switched nodes, for at most {@value #REDIRECT_SECONDS} s. Then
+     * stops accepting connections, and closes each connection after its pending replies. Blocks the calling thread.
      *
-     * @param perSlot where clients are to go, {@code host:port}; empty where there is no other node
+     * @param perSlot for each slot, the target {@code host:port}, or an empty string if there is no other node
      */
     public void drain(List<String> perSlot) {
-        redirects.sendTo(perSlot);
+        redirects.startRedirecting(perSlot);
         long start = System.nanoTime();
-        while (areStillComing(System.nanoTime(), System.nanoTime() - start)) {
-            LockSupport.parkNanos(LOOK_NANOS);
+        while (areRedirectsPending(System.nanoTime(), System.nanoTime() - start)) {
+            LockSupport.parkNanos(DRAIN_POLL_NANOS);
         }
         isDraining = true;
         Channel port = listening;
         if (port != null) {
             port.close().awaitUninterruptibly();
         }
-        connections.values().forEach(RespConnection::end);
+        connections.values().forEach(RespConnection::closeGracefully);
     }
 
     /**
-     * Returns whether clients that route by themselves have yet to find their new way, or some have just come and may be about to ask for it.
+     * Returns whether any cluster-aware client has yet to switch nodes, or a new connection may be about to request the
+     * slot map.
      *
-     * @param sinceNanos for how long clients have been sent on
+     * @param elapsedNanos the time elapsed since redirects started
      */
-    boolean areStillComing(long nowNanos, long sinceNanos) {
-        if (sinceNanos >= TimeUnit.SECONDS.toNanos(REDIRECT_SECONDS)) {
+    boolean areRedirectsPending(long nowNanos, long elapsedNanos) {
+        if (elapsedNanos >= TimeUnit.SECONDS.toNanos(REDIRECT_SECONDS)) {
             return false;
         }
-        boolean doAnyRoute = false;
-        boolean areAnyYetToAsk = false;
+        boolean hasClusterAwareClient = false;
+        boolean hasNewClient = false;
         for (RespConnection client : connections.values()) {
-            if (client.way().isStillComing(nowNanos, sinceNanos)) {
+            if (client.routing().isRedirectPending(nowNanos, elapsedNanos)) {
                 return true;
             }
-            doAnyRoute |= client.way().isRouted();
-            areAnyYetToAsk |= client.isYetToAsk(nowNanos);
+            hasClusterAwareClient |= client.routing().isClusterAware();
+            hasNewClient |= client.isAwaitingFirstCommand(nowNanos);
         }
-        return doAnyRoute && areAnyYetToAsk;
+        return hasClusterAwareClient && hasNewClient;
     }
 
-    /** Whether any connection has yet to give its last answers. */
-    public boolean isAnswering() {
-        return connections.values().stream().anyMatch(connection -> !connection.hasSaidAll());
+    /** Returns whether any connection has yet to send its final reply. */
+    public boolean hasPendingReplies() {
+        return connections.values().stream().anyMatch(connection -> !connection.isDrained());
     }
 
-    /** Ends whoever is left. */
+    /** Closes all remaining connections immediately. */
     public void closeConnections() {
         connections.values().forEach(RespConnection::kill);
     }

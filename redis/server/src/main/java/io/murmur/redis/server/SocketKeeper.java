@@ -25,158 +25,168 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Second process that holds the sockets of Redis clients as well, so that their connections are closed, and not reset, when the node is killed, and soon closed when it
- * stands still.
+ * Runs a helper process that shares the sockets of Redis clients, so that their connections are closed cleanly when the
+ * node is killed or stalls.
  *
- * <p><b>The problem.</b> The kernel resets the connections of a process that ends with requests unread. Lettuce sends all that is unanswered to
- * another node when its connection is closed, and fails a command when it is reset.
+ * <p><b>Problem.</b> The kernel resets the connections of a process that exits with unread input. Lettuce retries
+ * pending commands on another node after a clean close, but fails a command after a reset.
  *
- * <p><b>The idea.</b> A socket lives until the last process that holds it has let go. {@link SocketKeeperProcess} is handed each one (SCM_RIGHTS, see unix(7)),
- * and does nothing with it while the node lives. Then it closes the sending side, and reads what still comes until the client has closed the other.
+ * <p><b>Solution.</b> A socket stays open while any process has a descriptor for it. Each descriptor is passed to
+ * {@link SocketKeeperProcess} (SCM_RIGHTS, see unix(7)), which leaves it alone while the node is healthy. When the node
+ * dies, the helper shuts down output and discards input until the client closes.
  *
- * <p>When it hears nothing of the node for a second, the node is frozen, or collects garbage for long. It closes the sending side of the other nodes' connections then, so
- * that these lead clients elsewhere, and after 1.5 s that of clients, be they new, until it hears of the node. So clients turn to other nodes at once, and do not wait as long
- * as they wait for an answer: 2 s and more, twice.
+ * <p>If heartbeats stop for 1 s, the node is suspended or in a long garbage collection. The helper then shuts down
+ * output on the connections from other nodes, so that they route clients elsewhere. After 1.5 s it does the same for
+ * existing and new client connections, until heartbeats resume. Clients thus fail over without waiting for two timeouts
+ * of 2 s or more.
  *
- * <p><b>The trade-off.</b> Some 50 MB of memory. So the process begins with the first connection that has stood for a second, and shorter ones are not handed
- * over. It is of no use where both end at once, as in a container that is killed. From any thread; needs epoll.
+ * <p><b>Cost.</b> The helper needs about 50 MB of memory, so it is started lazily. Open connections are passed to it
+ * once per second, which misses short-lived ones. It does not help if both processes die together, as in a killed
+ * container. Thread-safe; requires epoll.
  */
 public final class SocketKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger(SocketKeeper.class);
 
-    private static final int LOOK_SECONDS = 1;
+    private static final int CHECK_INTERVAL_SECONDS = 1;
 
-    /** So often the process hears that the node is awake. */
-    private static final int WORD_MILLIS = 200;
+    /** The interval between heartbeats to the helper process. */
+    private static final int HEARTBEAT_MILLIS = 200;
 
-    /** Its number. */
+    /** The number by which the helper identifies the listening socket. */
     private static final String LISTENING = "0";
 
-    /** What has failed is tried again after so many looks. */
-    private static final int LOOKS_AFTER_FAILURE = 5;
+    /** Number of periodic checks to skip before restarting a failed helper. */
+    private static final int BACKOFF_CHECKS = 5;
 
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("socket-keeper", true));
 
-    /** All that are open. */
+    /** The open connections of Redis clients. */
     private final Set<Channel> clients = ConcurrentHashMap.newKeySet();
 
-    /** The port of Redis clients. */
+    /** Supplies the listening channel of the Redis port. */
     private final Supplier<@Nullable Channel> listening;
 
-    private final Supplier<Collection<Channel>> others;
-    private @Nullable Link link;
-    private int looksToWait;
+    private final Supplier<Collection<Channel>> clusterConnections;
+    private @Nullable Helper helper;
+    private int checksToSkip;
     private volatile boolean isNodeStopping;
 
     /**
-     * @param listening the port of Redis clients; null while it is being opened
-     * @param others the open connections to the node's other port, whose sockets are held as well
+     * Starts the periodic checks and heartbeats.
+     *
+     * @param listening supplies the listening channel of the Redis port, or null until it is bound
+     * @param clusterConnections supplies the open connections to the cluster port, which the helper also holds
      */
-    public SocketKeeper(Supplier<@Nullable Channel> listening, Supplier<Collection<Channel>> others) {
+    public SocketKeeper(Supplier<@Nullable Channel> listening, Supplier<Collection<Channel>> clusterConnections) {
         this.listening = listening;
-        this.others = others;
-        thread.scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
-        thread.scheduleWithFixedDelay(this::sayAwake, WORD_MILLIS, WORD_MILLIS, TimeUnit.MILLISECONDS);
+        this.clusterConnections = clusterConnections;
+        thread.scheduleWithFixedDelay(this::check, CHECK_INTERVAL_SECONDS, CHECK_INTERVAL_SECONDS, TimeUnit.SECONDS);
+        thread.scheduleWithFixedDelay(this::sendHeartbeat, HEARTBEAT_MILLIS, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Returns whether a process of its own can outlive the node's: not where that is the first one of a container. */
-    public static boolean isOfUse() {
+    /** Returns whether a helper can outlive the node. It cannot if the node is PID 1 of a container. */
+    public static boolean canOutliveNode() {
         return ProcessHandle.current().pid() != 1;
     }
 
-    /** Has the socket of a Redis client's connection held from about now on, until the connection is closed. */
+    /** Registers a client connection. The helper holds its socket from the next check until the connection closes. */
     public void add(Channel client) {
         clients.add(client);
         client.closeFuture().addListener(closed -> clients.remove(client));
     }
 
-    /** From now on no process is started, nor missed: Ctrl-C ends it together with the node. It lets go of the port, which is to be closed. */
-    public void nodeStops() {
+    /**
+     * Prepares for shutdown: makes the helper release the listening socket, and stops supervising it, because Ctrl-C
+     * terminates both processes.
+     */
+    public void onNodeStopping() {
         isNodeStopping = true;
         thread.execute(() -> {
-            if (link != null) {
-                link.write(LISTENING);
+            if (helper != null) {
+                helper.write(LISTENING);
             }
         });
     }
 
-    /** Ends the process. What is still open is closed by it. */
+    /** Stops the helper process, which closes any remaining connections. */
     public void stop() {
         thread.execute(() -> {
-            if (link != null) {
-                link.close();
+            if (helper != null) {
+                helper.close();
             }
         });
         thread.shutdown();
     }
 
-    private void sayAwake() {
-        if (link != null) {
-            link.write("");
+    private void sendHeartbeat() {
+        if (helper != null) {
+            helper.write("");
         }
     }
 
-    private void look() {
+    private void check() {
         if (isNodeStopping) {
             return;
         }
-        if (link != null && !link.process.isAlive()) {
-            LOG.warn("the process that holds clients' sockets has ended with {}", link.process.exitValue());
-            link.close();
-            link = null;
-            looksToWait = LOOKS_AFTER_FAILURE;
+        if (helper != null && !helper.process.isAlive()) {
+            LOG.warn(
+                    "the socket keeper process exited with status {}; restarting it shortly",
+                    helper.process.exitValue());
+            helper.close();
+            helper = null;
+            checksToSkip = BACKOFF_CHECKS;
         }
-        if (looksToWait > 0) {
-            looksToWait--;
+        if (checksToSkip > 0) {
+            checksToSkip--;
             return;
         }
-        // The first clients may come before whoever opens the port hears that it is open.
+        // The first clients can connect before the bind call has returned the listening channel.
         Channel port = listening.get();
         if (clients.isEmpty() || port == null) {
             return;
         }
         try {
-            if (link == null) {
-                link = new Link(((EpollServerSocketChannel) port).fd().intValue());
+            if (helper == null) {
+                helper = new Helper(((EpollServerSocketChannel) port).fd().intValue());
             }
-            Link to = link;
-            Stream.concat(clients.stream(), others.get().stream())
-                    .filter(channel -> !to.handed.contains(channel))
-                    .forEach(channel -> channel.eventLoop().execute(() -> to.hand(channel)));
+            Helper to = helper;
+            Stream.concat(clients.stream(), clusterConnections.get().stream())
+                    .filter(channel -> !to.shared.contains(channel))
+                    .forEach(channel -> channel.eventLoop().execute(() -> to.share(channel)));
         } catch (IOException | RuntimeException e) {
-            // Whatever it is: the next look is to come.
-            LOG.warn("no process holds clients' sockets: {}", e.getMessage());
-            looksToWait = LOOKS_AFTER_FAILURE;
+            // An uncaught exception would cancel the periodic check.
+            LOG.warn("cannot start the socket keeper process, will retry: {}", e.getMessage());
+            checksToSkip = BACKOFF_CHECKS;
         }
     }
 
-    /** The process, and the ways to it. */
-    private final class Link {
-        final Set<Channel> handed = ConcurrentHashMap.newKeySet();
+    /** A running helper process, with the pipe and the Unix socket that connect to it. */
+    private final class Helper {
+        final Set<Channel> shared = ConcurrentHashMap.newKeySet();
         final Process process;
         private final Socket sockets;
-        private final BufferedWriter released;
+        private final BufferedWriter stdin;
         private long lastNumber;
 
-        /** Starts it. Blocks until it listens. */
-        Link(int port) throws IOException {
+        /** Starts the helper process, and blocks until it is listening. */
+        Helper(int port) throws IOException {
             Path folder = Files.createTempDirectory("murmur-sockets");
             Path path = folder.resolve("sockets");
             try {
                 process = start(path);
-                released = process.outputWriter();
+                stdin = process.outputWriter();
                 sockets = Socket.newSocketDomain();
                 try {
                     if (process.inputReader().readLine() == null) {
                         throw new IOException(
-                                "it has ended at once; '" + String.join(" ", command(path)) + "' says why");
+                                "it exited immediately; run '" + String.join(" ", command(path)) + "' to see why");
                     }
                     sockets.connect(new DomainSocketAddress(path.toFile()));
                     sockets.sendFd(port);
                 } catch (IOException e) {
-                    // Its input ends, and so does the process.
+                    // The helper exits when its standard input is closed.
                     close();
                     throw e;
                 }
@@ -202,56 +212,62 @@ public final class SocketKeeper {
 
         private static Process start(Path path) throws IOException {
             ProcessBuilder builder = new ProcessBuilder(command(path)).redirectError(ProcessBuilder.Redirect.DISCARD);
-            // They are meant for the node.
+            // The node's JVM options must not apply to the helper.
             builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"));
             return builder.start();
         }
 
-        /** On the connection's loop, so that it is not closed meanwhile, and its number that of another. */
-        void hand(Channel channel) {
-            if (!(channel instanceof EpollSocketChannel socket) || !socket.isOpen() || handed.contains(socket)) {
+        /**
+         * Passes a socket to the helper. Runs on the connection's event loop, so that the descriptor cannot be closed
+         * and reused meanwhile.
+         */
+        void share(Channel channel) {
+            if (!(channel instanceof EpollSocketChannel socket) || !socket.isOpen() || shared.contains(socket)) {
                 return;
             }
             try {
                 long number = send(socket);
                 if (number > 0) {
-                    handed.add(channel);
-                    channel.closeFuture().addListener(closed -> letGo(channel, number));
+                    shared.add(channel);
+                    channel.closeFuture().addListener(closed -> release(channel, number));
                 }
             } catch (IOException e) {
-                LOG.debug("a socket was not handed over", e);
+                LOG.debug("cannot pass a socket to the socket keeper process", e);
             }
         }
 
-        /** Returns the number by which the other process knows the socket: it counts as well. 0 when the way to it is full. */
+        /**
+         * Sends a descriptor and returns its sequence number, which both processes count. Returns 0 if the Unix
+         * socket's buffer is full.
+         */
         private synchronized long send(EpollSocketChannel channel) throws IOException {
             return sockets.sendFd(channel.fd().intValue()) > 0 ? ++lastNumber : 0;
         }
 
-        private void letGo(Channel channel, long number) {
-            handed.remove(channel);
+        private void release(Channel channel, long number) {
+            shared.remove(channel);
             try {
                 thread.execute(() -> write(String.valueOf(number)));
             } catch (RejectedExecutionException e) {
-                LOG.trace("the node stops, and the process with it", e);
+                LOG.trace("socket not released: the socket keeper is shutting down", e);
             }
         }
 
         private void write(String line) {
             try {
-                released.write(line + "\n");
-                released.flush();
+                stdin.write(line + "\n");
+                stdin.flush();
             } catch (IOException e) {
-                LOG.debug("the process that holds clients' sockets has ended", e);
+                LOG.debug("the socket keeper process has exited", e);
             }
         }
 
         void close() {
             try {
-                released.close();
+                stdin.close();
                 sockets.close();
             } catch (IOException e) {
-                LOG.debug("the process that holds clients' sockets has ended", e);
+                LOG.debug("the socket keeper process has exited", e);
             }
         }
     }

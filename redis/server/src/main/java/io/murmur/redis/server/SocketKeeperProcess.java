@@ -34,51 +34,52 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Process that {@link SocketKeeper} starts. Sockets come by way of a Unix socket, and are numbered as they come, from 0; the first is the one that listens. A line of its standard
- * input has the number of one that the node has closed, or nothing, which tells that the node is awake. The input's end is the node's end.
+ * The helper process of {@link SocketKeeper}. It receives socket descriptors over a Unix socket and numbers them in
+ * order; number 0 is the listening socket. On standard input, a line with a number releases that socket, an empty line
+ * is a heartbeat, and end of file means that the node has exited.
  */
 final class SocketKeeperProcess {
 
-    /** Whoever has not closed its side by then is cut off. */
-    private static final int LAST_SECONDS = 10;
+    /** How long to wait for clients to close their connections before this process exits. */
+    private static final int CLOSE_TIMEOUT_SECONDS = 10;
 
-    private static final int LOOK_MILLIS = 100;
+    private static final int CHECK_INTERVAL_MILLIS = 100;
 
-    /** After so many looks without a line the node stands still, and the other nodes are told: 1 s. */
-    private static final int LOOKS_OF_NODES = 10;
+    /** Number of checks without a heartbeat (1 s) after which other nodes are disconnected from the stalled node. */
+    private static final int PEER_DISCONNECT_CHECKS = 10;
 
     /**
-     * After so many looks without a line clients are sent away: 1.5 s. The other nodes no longer lead them here by then. Clients that give up by themselves do so after 2 s and
-     * more.
+     * Number of checks without a heartbeat (1.5 s) after which clients are disconnected. By then other nodes no longer
+     * route clients here, and client timeouts of 2 s or more have not fired yet.
      */
-    private static final int LOOKS_OF_CLIENTS = 15;
+    private static final int CLIENT_DISCONNECT_CHECKS = 15;
 
     /** Limits the connections accepted for a stalled node to fewer descriptors than the node reserves for storage. */
-    private static final int MAX_NEWCOMERS = 48;
+    private static final int MAX_NEW_CONNECTIONS = 48;
 
     private static final Long LISTENING = 0L;
 
-    /** Of a client's address, as Netty's native code writes it. */
+    /** The size of a client address as written by Netty's native code. */
     private static final int ADDRESS_BYTES = 26;
 
     private final EventLoopGroup loop = Transport.loops(1, "sockets");
     private final Map<Long, FileDescriptor> held = new HashMap<>();
 
-    /** Numbers of those that the node had closed before they came here. */
-    private final Set<Long> early = new HashSet<>();
+    /** The numbers of sockets that the node released before their descriptors arrived. */
+    private final Set<Long> releasedEarly = new HashSet<>();
 
-    /** Looks since the node's last line. They are counted, and not timed, since this process may have stood still itself. */
-    private int silentLooks;
+    /** Checks since the last line from the node. Counting checks instead of time ignores pauses of this process. */
+    private int checksSinceHeartbeat;
 
-    private final AtomicInteger newcomers = new AtomicInteger();
+    private final AtomicInteger newConnections = new AtomicInteger();
     private long nextNumber;
     private @Nullable Channel node;
 
     private SocketKeeperProcess() {}
 
-    /** @param arguments the path of the Unix socket to make */
+    /** Runs the helper. The only argument is the path of the Unix socket to create. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        // Not by Logback, which writes to the standard output unless it is configured; the node reads that.
+        // Unconfigured Logback would write to standard output, which the node reads.
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         new SocketKeeperProcess().run(new DomainSocketAddress(arguments[0]));
     }
@@ -96,17 +97,18 @@ final class SocketKeeperProcess {
                 })
                 .bind(address)
                 .sync();
-        loop.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        loop.scheduleWithFixedDelay(
+                this::checkHeartbeat, CHECK_INTERVAL_MILLIS, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         System.out.println("listens");
         BufferedReader closed = new BufferedReader(new InputStreamReader(System.in, US_ASCII));
         for (String line = closed.readLine(); line != null; line = closed.readLine()) {
-            heard(line);
+            onLine(line);
         }
-        sendNewcomersAway(Integer.MAX_VALUE);
-        letGo(LISTENING);
+        rejectNewConnections(Integer.MAX_VALUE);
+        release(LISTENING);
         Channel ended = node();
         if (ended != null) {
-            // What the node had sent before it ended has come by then.
+            // Wait until all descriptors that the node sent have arrived.
             ended.closeFuture().sync();
         }
         closeAll();
@@ -128,53 +130,57 @@ final class SocketKeeperProcess {
 
     private synchronized void hold(FileDescriptor socket) throws IOException {
         long number = nextNumber++;
-        if (early.remove(number)) {
+        if (releasedEarly.remove(number)) {
             socket.close();
         } else {
             held.put(number, socket);
         }
     }
 
-    private synchronized void heard(String line) throws IOException {
-        silentLooks = 0;
+    private synchronized void onLine(String line) throws IOException {
+        checksSinceHeartbeat = 0;
         if (!line.isEmpty()) {
-            letGo(Long.parseLong(line));
+            release(Long.parseLong(line));
         }
     }
 
-    private synchronized void letGo(long number) throws IOException {
+    private synchronized void release(long number) throws IOException {
         FileDescriptor socket = held.remove(number);
         if (socket == null) {
-            early.add(number);
+            releasedEarly.add(number);
         } else {
             socket.close();
         }
     }
 
-    /** Sends clients away from a node that stands still. What they had sent stays unread: the node looks whether they have left when it is awake. */
-    private synchronized void look() {
+    /**
+     * Disconnects peers and clients if the node has stalled. Their input stays unread: when the node resumes, it checks
+     * for disconnects before running commands.
+     */
+    private synchronized void checkHeartbeat() {
         FileDescriptor listening = held.get(LISTENING);
-        if (listening == null || ++silentLooks < LOOKS_OF_NODES) {
+        if (listening == null || ++checksSinceHeartbeat < PEER_DISCONNECT_CHECKS) {
             return;
         }
         Socket port = new Socket(listening.intValue());
-        if (silentLooks == LOOKS_OF_NODES || silentLooks == LOOKS_OF_CLIENTS) {
+        if (checksSinceHeartbeat == PEER_DISCONNECT_CHECKS || checksSinceHeartbeat == CLIENT_DISCONNECT_CHECKS) {
             held.forEach((number, socket) -> {
-                boolean isClients = new Socket(socket.intValue()).localAddress().getPort()
-                        == port.localAddress().getPort();
-                if (!LISTENING.equals(number) && isClients == (silentLooks == LOOKS_OF_CLIENTS)) {
-                    closeSendingSide(socket);
+                boolean isRedisClient =
+                        new Socket(socket.intValue()).localAddress().getPort()
+                                == port.localAddress().getPort();
+                if (!LISTENING.equals(number) && isRedisClient == (checksSinceHeartbeat == CLIENT_DISCONNECT_CHECKS)) {
+                    shutdownOutput(socket);
                 }
             });
         }
-        if (silentLooks < LOOKS_OF_CLIENTS) {
+        if (checksSinceHeartbeat < CLIENT_DISCONNECT_CHECKS) {
             return;
         }
-        // Those that come back are sent on as well.
-        sendNewcomersAway(MAX_NEWCOMERS);
+        // Also disconnect clients that reconnect.
+        rejectNewConnections(MAX_NEW_CONNECTIONS);
     }
 
-    private synchronized void sendNewcomersAway(int maxOpen) {
+    private synchronized void rejectNewConnections(int maxOpen) {
         FileDescriptor listening = held.get(LISTENING);
         if (listening == null) {
             return;
@@ -182,37 +188,37 @@ final class SocketKeeperProcess {
         try {
             Socket port = new Socket(listening.intValue());
             byte[] address = new byte[ADDRESS_BYTES];
-            while (newcomers.get() < maxOpen) {
+            while (newConnections.get() < maxOpen) {
                 int socket = port.accept(address);
                 if (socket < 0) {
                     return;
                 }
-                newcomers.incrementAndGet();
-                Channel client = sayFarewell(socket);
-                client.closeFuture().addListener(closed -> newcomers.decrementAndGet());
+                newConnections.incrementAndGet();
+                Channel client = closeGracefully(socket);
+                client.closeFuture().addListener(closed -> newConnections.decrementAndGet());
                 loop.schedule(() -> client.close(), 1, TimeUnit.SECONDS);
             }
         } catch (IOException | RuntimeException e) {
-            System.err.println("a client was not sent on: " + e);
+            System.err.println("cannot accept and close a new connection: " + e);
         }
     }
 
-    private static void closeSendingSide(FileDescriptor socket) {
+    private static void shutdownOutput(FileDescriptor socket) {
         try {
             new Socket(socket.intValue()).shutdown(false, true);
         } catch (IOException | NotYetConnectedException e) {
-            System.err.println("the other side has gone by itself: " + e);
+            System.err.println("the peer has already disconnected: " + e);
         }
     }
 
-    private Channel sayFarewell(int socket) {
+    private Channel closeGracefully(int socket) {
         EpollSocketChannel client = new EpollSocketChannel(socket);
-        client.pipeline().addLast(new Farewell());
+        client.pipeline().addLast(new DiscardHandler());
         loop.register(client).addListener(registered -> client.shutdownOutput());
         return client;
     }
 
-    /** Holds no lock while it waits: the loop that reads what clients still send takes it as well. */
+    /** Closes all sockets gracefully. Waits without the lock, which the event loop that drains input also needs. */
     private void closeAll() throws InterruptedException {
         List<FileDescriptor> sockets;
         synchronized (this) {
@@ -220,16 +226,16 @@ final class SocketKeeperProcess {
         }
         List<Channel> clients = new ArrayList<>();
         for (FileDescriptor socket : sockets) {
-            clients.add(sayFarewell(socket.intValue()));
+            clients.add(closeGracefully(socket.intValue()));
         }
-        long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(LAST_SECONDS);
+        long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_TIMEOUT_SECONDS);
         for (Channel client : clients) {
             client.closeFuture().await(untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
     }
 
-    /** Reads what a client still sends: a socket with unread bytes would be reset. */
-    private static final class Farewell extends ChannelInboundHandlerAdapter {
+    /** Discards a client's remaining input, because closing a socket with unread data sends a TCP reset. */
+    private static final class DiscardHandler extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
             ReferenceCountUtil.release(bytes);

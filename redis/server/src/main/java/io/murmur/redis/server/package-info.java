@@ -8,7 +8,7 @@
  *       {@link io.murmur.redis.server.CommandResolver} checks each request,
  *       {@link io.murmur.redis.server.CommandPipeline} orders the commands in flight, and
  *       {@link io.murmur.redis.server.ReplyStream} writes the replies.
- *   <li>{@link io.murmur.redis.server.Redirects}, {@link io.murmur.redis.server.Pauses} and
+ *   <li>{@link io.murmur.redis.server.Redirects}, {@link io.murmur.redis.server.ProcessPauseDetector} and
  *       {@link io.murmur.redis.server.SocketKeeper} help clients fail over when the node stops, stalls or is killed.
  * </ul>
  */

@@ -5,7 +5,7 @@ import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.redis.backend.ChangeBackend;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.security.User;
@@ -21,145 +21,157 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Facts that a connection has said of itself, and goes by. All of it for the connection's loop. */
+/**
+ * The state of one Redis connection: user, selected cache, protocol version, transaction, subscriptions and client
+ * options. Confined to the connection's event loop.
+ */
 public final class ClientSession {
 
-    /** Which of its answers a client wants. */
-    public enum Answers {
+    /** The mode set by {@code CLIENT REPLY}. */
+    public enum ReplyMode {
         ALL,
         NONE
     }
 
-    /** Its connection. */
-    public interface Line {
+    /** The network connection of a session. */
+    public interface Connection {
 
-        /** Closes it once all that came before has been answered, and this call as well. */
-        void closeBehindAnswers();
+        /** Closes the connection after the replies to the current command and all earlier commands. */
+        void closeAfterReplies();
 
-        /** Its user has shown who it is; null where nobody has to. */
-        void known(@Nullable User user);
+        /** Sets the authenticated user; null if security is disabled or the client has logged out. */
+        void setUser(@Nullable User user);
 
-        /** Whether it is still there. */
+        /** Returns whether the connection is open. */
         boolean isOpen();
 
-        /** Whether the other side has closed it, or its half of it, be it behind commands that are not read yet: it may still read answers. */
-        boolean hasEnded();
+        /**
+         * Returns whether the connection is closed or half-closed, even if unread requests precede the close. The
+         * client may still be reading replies.
+         */
+        boolean isInputClosed();
 
         /**
-         * Whether the client has gone while this process stood still: it may have sent the same by way of another node, and written more since. On its loop.
+         * Returns whether the client disconnected while this process was paused. It may since have retried on another
+         * node and written newer values. Call it on the event loop.
          *
-         * @param nowNanos by {@link System#nanoTime}
+         * @param nowNanos a {@link System#nanoTime} reading
          */
-        boolean hasGivenUp(long nowNanos);
+        boolean isAbandoned(long nowNanos);
 
-        /** Sends what was not asked for, between two answers. On its loop. */
+        /** Sends a push message between replies. Call it on the event loop. */
         void push(Reply message);
 
-        /** Runs this once all that is under way has been answered; within a moment when a command waits for something to come. On its loop. */
-        void afterAnswers(Runnable task);
+        /**
+         * Runs a task after the replies to all commands in flight, or after a short delay if a command is blocked. Call
+         * it on the event loop.
+         */
+        void afterReplies(Runnable task);
 
         /** Applies backpressure: starts no further command until the future completes. Call it on the event loop. */
         void pauseUntil(CompletableFuture<?> ready);
 
-        /** Closes it now. From any thread. */
+        /** Closes the connection immediately. Thread-safe. */
         void kill();
 
         /**
-         * Returns the command that a script asks for, if its user may run it.
+         * Resolves a command issued by a script, and checks the user's permissions.
          *
-         * @param cache that of the script's keys
-         * @throws CommandRefusal is the answer
+         * @param cache the cache of the script's keys
+         * @throws CommandException if the command is invalid or not permitted
          */
         ResolvedCommand resolve(CommandRequest request, CacheSettings cache);
 
-        /** How it stands. */
-        ClientLine seen();
+        /** Returns the connection's {@code CLIENT LIST} entry. Call it on the event loop. */
+        ClientInfo info();
 
-        /** The other side's, without its port. */
+        /** Returns the client's host, without the port. */
         String host();
 
-        /** The other side's: host and port. */
+        /** Returns the client's {@code host:port}. */
         String address();
 
-        /** This side's: host and port. */
+        /** Returns the server's {@code host:port}. */
         String localAddress();
     }
 
     private final long id;
     private final EventLoop loop;
-    private CacheSettings ownCache;
-    private final Line line;
+    private CacheSettings defaultCache;
+    private final Connection connection;
     private final Writes writes = new Writes();
     private final Subscriptions subscriptions = new Subscriptions();
     private final Transaction transaction = new Transaction();
-    private final Tracking tracking = new Tracking();
-    private final FieldNames fieldNames = new FieldNames();
+    private final TrackingState tracking = new TrackingState();
+    private final HashFieldsets fieldsets = new HashFieldsets();
     private CacheSettings cache;
     private CacheSettings cacheOutsideTransaction;
     private int protocol = 2;
-    private Levels levels = Levels.OF_CACHE;
+    private Levels levels = Levels.CACHE_DEFAULTS;
     private @Nullable User user;
     private String name = "";
     private String clientLibrary = "";
     private String clientLibraryVersion = "";
-    private Answers answers = Answers.ALL;
-    private boolean isNextSilent;
+    private ReplyMode replyMode = ReplyMode.ALL;
+    private boolean skipsNextReply;
     private boolean isReadOnly;
-    private boolean isKept;
-    private boolean isUntouching;
+    private boolean isNoEvict;
+    private boolean isNoTouch;
     private String masterName = "";
-    private List<Key> expected = List.of();
-    private int nextExpected;
+    private List<Key> prefetchedKeys = List.of();
+    private int nextPrefetched;
     private List<ChangeBackend.Write> newWrites = new ArrayList<>();
     private Predicate<String> isTracked = cache -> false;
-    private @Nullable Consumer<Boolean> unblocking;
-    private @Nullable Runnable monitoring;
+    private @Nullable Consumer<Boolean> unblockHandler;
+    private @Nullable Runnable stopMonitoring;
     private Function<ClientSession, CommandRecorder> recorders = session -> CommandRecorder.NONE;
     private long blockedNanos;
     private long waitedNanos;
 
     /**
-     * @param id unique in this life of the node
-     * @param cache that of all its keys, until another is chosen
+     * Creates a session.
+     *
+     * @param id the client id, unique since the node started
+     * @param cache the initially selected cache
      */
-    public ClientSession(long id, EventLoop loop, CacheSettings cache, Line line) {
+    public ClientSession(long id, EventLoop loop, CacheSettings cache, Connection connection) {
         this.id = id;
         this.loop = loop;
-        this.ownCache = cache;
+        this.defaultCache = cache;
         this.cache = cache;
         this.cacheOutsideTransaction = cache;
-        this.line = line;
+        this.connection = connection;
     }
 
     public long id() {
         return id;
     }
 
-    /** The connection's, on which commands run and are answered. */
+    /** Returns the event loop on which the connection's commands run and complete. */
     public EventLoop loop() {
         return loop;
     }
 
-    public Line line() {
-        return line;
+    public Connection connection() {
+        return connection;
     }
 
-    /** That of its keys. */
+    /** Returns the selected cache. */
     public CacheSettings cache() {
         return cache;
     }
 
-    public void use(CacheSettings other) {
+    public void selectCache(CacheSettings other) {
         cache = other;
         if (!transaction.isOpen()) {
             cacheOutsideTransaction = other;
         }
     }
 
-    /** Goes by what its caches are like now. */
-    public void renewCaches(UnaryOperator<CacheSettings> newest) {
+    /** Replaces the session's cache settings with their current versions. */
+    public void refreshCaches(UnaryOperator<CacheSettings> newest) {
         cache = newest.apply(cache);
-        ownCache = newest.apply(ownCache);
+        defaultCache = newest.apply(defaultCache);
         cacheOutsideTransaction = newest.apply(cacheOutsideTransaction);
     }
 
@@ -169,12 +181,12 @@ public final class ClientSession {
         return transaction.end();
     }
 
-    /** 2 or 3. */
+    /** Returns the RESP version, 2 or 3. */
     public int protocol() {
         return protocol;
     }
 
-    public void speak(int version) {
+    public void setProtocol(int version) {
         protocol = version;
     }
 
@@ -182,26 +194,26 @@ public final class ClientSession {
         return levels;
     }
 
-    public void goBy(Levels next) {
+    public void setLevels(Levels next) {
         levels = next;
     }
 
-    /** Null where whoever comes may do anything, and as long as it has not said who it is. */
+    /** Returns the authenticated user, or null if security is disabled or the client has not authenticated. */
     public @Nullable User user() {
         return user;
     }
 
-    public void is(@Nullable User known) {
-        user = known;
+    public void setUser(@Nullable User newUser) {
+        user = newUser;
     }
 
-    /** As it calls itself; empty when it has not. */
+    /** Returns the name set with {@code CLIENT SETNAME}, or an empty string. */
     public String name() {
         return name;
     }
 
-    public void call(String itself) {
-        name = itself;
+    public void setName(String newName) {
+        name = newName;
     }
 
     public String clientLibrary() {
@@ -212,129 +224,133 @@ public final class ClientSession {
         return clientLibraryVersion;
     }
 
-    public void clientLibrary(String itsName) {
-        clientLibrary = itsName;
+    public void clientLibrary(String libraryName) {
+        clientLibrary = libraryName;
     }
 
     public void clientLibraryVersion(String version) {
         clientLibraryVersion = version;
     }
 
-    /** CLIENT REPLY ON and OFF. */
-    public void want(Answers wanted) {
-        answers = wanted;
-        isNextSilent = false;
+    /** Implements {@code CLIENT REPLY ON} and {@code OFF}. */
+    public void setReplyMode(ReplyMode mode) {
+        replyMode = mode;
+        skipsNextReply = false;
     }
 
-    /** CLIENT REPLY SKIP: of the next command no answer is wanted. */
-    public void skipNext() {
-        isNextSilent = answers == Answers.ALL;
+    /** Suppresses the reply to the next command, for {@code CLIENT REPLY SKIP}. */
+    public void skipNextReply() {
+        skipsNextReply = replyMode == ReplyMode.ALL;
     }
 
-    /** Whether the command that is about to run is to be answered. */
-    public boolean takesNextAnswer() {
-        boolean takes = answers == Answers.ALL && !isNextSilent;
-        isNextSilent = false;
-        return takes;
+    /** Returns whether the next command gets a reply, and consumes a pending {@code CLIENT REPLY SKIP}. */
+    public boolean shouldReplyToNext() {
+        boolean shouldReply = replyMode == ReplyMode.ALL && !skipsNextReply;
+        skipsNextReply = false;
+        return shouldReply;
     }
 
-    /** READONLY; every node serves all keys in any case. */
-    public void readOnly(boolean is) {
-        isReadOnly = is;
+    /** Sets the {@code READONLY} flag. It does not affect routing, because every node serves all keys. */
+    public void readOnly(boolean enabled) {
+        isReadOnly = enabled;
     }
 
     public boolean isReadOnly() {
         return isReadOnly;
     }
 
-    /** CLIENT NO-EVICT. */
-    public void keep(boolean kept) {
-        isKept = kept;
+    /** Sets the {@code CLIENT NO-EVICT} flag. */
+    public void setNoEvict(boolean enabled) {
+        isNoEvict = enabled;
     }
 
-    public boolean isKept() {
-        return isKept;
+    public boolean isNoEvict() {
+        return isNoEvict;
     }
 
-    /** CLIENT NO-TOUCH. */
-    public void untouching(boolean is) {
-        isUntouching = is;
+    /** Sets the {@code CLIENT NO-TOUCH} flag. */
+    public void setNoTouch(boolean enabled) {
+        isNoTouch = enabled;
     }
 
-    public boolean isUntouching() {
-        return isUntouching;
+    public boolean isNoTouch() {
+        return isNoTouch;
     }
 
-    /** What it has queued since MULTI. */
+    /** Returns the {@code MULTI} and {@code WATCH} state. */
     public Transaction transaction() {
         return transaction;
     }
 
-    /** Of which keys it wants to hear when they change. */
-    public Tracking tracking() {
+    /** Returns the {@code CLIENT TRACKING} state. */
+    public TrackingState tracking() {
         return tracking;
     }
 
-    /** Fields that it has prepared to write hashes with. */
-    public FieldNames fieldNames() {
-        return fieldNames;
+    /** Returns the fieldsets prepared with {@code HIMPORT}. */
+    public HashFieldsets fieldsets() {
+        return fieldsets;
     }
 
-    /** What it listens to. */
+    /** Returns the pub/sub subscriptions. */
     public Subscriptions subscriptions() {
         return subscriptions;
     }
 
-    /** The master that it has asked SENTINEL about, by the name it has for it; empty when it has not. */
+    /** Returns the master name that the client used in a {@code SENTINEL} query, or an empty string. */
     public String masterName() {
         return masterName;
     }
 
-    public void askedFor(String master) {
+    public void setMasterName(String master) {
         masterName = master;
     }
 
-    /** It is about to read these, in this order. */
-    public void expect(List<Key> keys) {
-        expected = keys;
-        nextExpected = 0;
+    /** Stores the prefetched keys, in the order in which they will be read. */
+    public void setPrefetchedKeys(List<Key> keys) {
+        prefetchedKeys = keys;
+        nextPrefetched = 0;
     }
 
-    /** The key of these bytes in a cache: that which was expected, where it was. */
-    public Key key(String ofCache, byte[] bytes) {
-        for (int place = nextExpected; place < expected.size(); place++) {
-            Key key = expected.get(place);
-            if (Arrays.equals(key.bytes(), bytes) && key.cache().equals(ofCache)) {
-                nextExpected = place + 1;
-                if (nextExpected == expected.size()) {
-                    // A connection that is idle keeps none of them.
-                    expect(List.of());
+    /** Returns the key for a cache and key bytes, reusing a prefetched instance if one matches. */
+    public Key key(String cacheName, byte[] bytes) {
+        for (int index = nextPrefetched; index < prefetchedKeys.size(); index++) {
+            Key key = prefetchedKeys.get(index);
+            if (Arrays.equals(key.bytes(), bytes) && key.cache().equals(cacheName)) {
+                nextPrefetched = index + 1;
+                if (nextPrefetched == prefetchedKeys.size()) {
+                    // Release the keys, so that an idle connection does not retain them.
+                    setPrefetchedKeys(List.of());
                 }
                 return key;
             }
         }
-        return new Key(ofCache, bytes);
+        return new Key(cacheName, bytes);
     }
 
-    /** A write of this connection is done. */
-    public void wrote(Key key, Version version, int acknowledged) {
-        writes.note(key, version, acknowledged);
+    /** Records a completed write, for {@code WAIT} and {@code CLIENT TRACKING}. */
+    public void recordWrite(Key key, Version version, int acknowledged) {
+        writes.add(key, version, acknowledged);
         if (isTracked.test(ClearMark.cacheOf(key.cache()))) {
             newWrites.add(new ChangeBackend.Write(key, version, acknowledged));
         }
     }
 
-    /** @param tracked whether any client of this node wants to hear of writes to a cache, by its name */
-    public void tellWrites(Predicate<String> tracked) {
+    /**
+     * Selects the writes that {@link #takeNewWrites} returns.
+     *
+     * @param tracked tests whether any client of this node tracks the named cache
+     */
+    public void setTrackedCaches(Predicate<String> tracked) {
         isTracked = tracked;
     }
 
-    /** CLIENT TRACKING OFF. */
+    /** Implements {@code CLIENT TRACKING OFF}. */
     public void stopTracking() {
         tracking.stop(this);
     }
 
-    /** Returns what it has written since it was asked last, as far as anybody wants to hear of it. */
+    /** Returns the writes to tracked caches since the previous call. */
     public List<ChangeBackend.Write> takeNewWrites() {
         if (newWrites.isEmpty()) {
             return List.of();
@@ -344,54 +360,55 @@ public final class ClientSession {
         return all;
     }
 
-    /** What it has written and WAIT asks about. */
+    /** Returns the recent writes, whose replication {@code WAIT} checks. */
     public Writes writes() {
         return writes;
     }
 
     /**
-     * Its command waits for something to come.
+     * Marks the session as blocked or unblocked.
      *
-     * @param ending ends that early: with an error, or as if its time were over; null when none waits any more
+     * @param onUnblock aborts the blocking command with an error (true) or as a timeout (false); null when the command
+     *     stops blocking
      */
-    public void block(@Nullable Consumer<Boolean> ending) {
+    public void block(@Nullable Consumer<Boolean> onUnblock) {
         long now = System.nanoTime();
         waitedNanos += isBlocked() ? now - blockedNanos : 0;
         blockedNanos = now;
-        unblocking = ending;
+        unblockHandler = onUnblock;
     }
 
-    /** Whether its command waits for something to come. */
+    /** Returns whether the client is waiting in a blocking command. */
     public boolean isBlocked() {
-        return unblocking != null;
+        return unblockHandler != null;
     }
 
-    /** Returns for how long its last command has waited for something to come; asked again, 0. */
+    /** Returns and resets the time that the last command spent blocked. */
     public long takeWaitedNanos() {
         long waited = waitedNanos;
         waitedNanos = 0;
         return waited;
     }
 
-    /** Ends the command that waits, if one does. */
+    /** Aborts the blocked command, if any, for {@code CLIENT UNBLOCK}. */
     public void unblock(boolean isError) {
-        if (unblocking != null) {
-            unblocking.accept(isError);
+        if (unblockHandler != null) {
+            unblockHandler.accept(isError);
         }
     }
 
     /**
-     * It is shown what others do.
+     * Puts the session in {@code MONITOR} mode.
      *
-     * @param stop ends that; run when the connection ends or is reset
+     * @param stop unregisters the monitor when the connection is closed or reset
      */
     public void monitor(Runnable stop) {
-        monitoring = stop;
+        stopMonitoring = stop;
     }
 
-    /** Whether it is shown what others do. */
+    /** Returns whether the session is in {@code MONITOR} mode. */
     public boolean isMonitor() {
-        return monitoring != null;
+        return stopMonitoring != null;
     }
 
     /** Sets the factory of recorders for this session's transactions and scripts. */
@@ -404,92 +421,101 @@ public final class ClientSession {
         return recorders.apply(this);
     }
 
-    /** Gives up what others hold for it. */
-    public void end() {
+    /** Releases shared resources: discards the transaction, and stops tracking and monitoring. */
+    public void release() {
         transaction.end();
         tracking.stop(this);
-        if (monitoring != null) {
-            monitoring.run();
-            monitoring = null;
+        if (stopMonitoring != null) {
+            stopMonitoring.run();
+            stopMonitoring = null;
         }
     }
 
-    /** As it was in the beginning, but for who the user is. */
+    /** Restores the initial state, except for the user, for {@code RESET}. */
     public void reset() {
         protocol = 2;
-        levels = Levels.OF_CACHE;
-        cache = ownCache;
-        cacheOutsideTransaction = ownCache;
+        levels = Levels.CACHE_DEFAULTS;
+        cache = defaultCache;
+        cacheOutsideTransaction = defaultCache;
         name = "";
-        answers = Answers.ALL;
-        isNextSilent = false;
+        replyMode = ReplyMode.ALL;
+        skipsNextReply = false;
         isReadOnly = false;
-        isKept = false;
-        isUntouching = false;
-        fieldNames.discardAll();
-        end();
+        isNoEvict = false;
+        isNoTouch = false;
+        fieldsets.discardAll();
+        release();
     }
 
-    /** What a connection has written, as far as WAIT asks about it: of each key the last write, which stands for those before. */
+    /**
+     * Records a connection's recent writes for {@code WAIT}. Only the latest write of each key is stored, because it
+     * supersedes earlier ones.
+     */
     public static final class Writes {
 
-        /** Older ones are known to be held by those alone that acknowledged in time. */
-        static final int MOST = 128;
+        /** Maximum number of keys stored. For older writes, only the lowest acknowledgement count is retained. */
+        static final int MAX_KEYS = 128;
 
         /**
-         * One of them.
+         * A completed write.
          *
-         * @param acknowledged owners that are known to hold it
+         * @param acknowledged the number of replicas known to store it
          */
         public record Write(Key key, Version version, int acknowledged) {}
 
         private final LinkedHashMap<Key, Write> latest = new LinkedHashMap<>();
-        private int least = Integer.MAX_VALUE;
+        private int minEvictedAcks = Integer.MAX_VALUE;
 
-        private void note(Key key, Version version, int acknowledged) {
-            Write former = latest.remove(key);
-            if (former != null && former.version().compareTo(version) > 0) {
-                latest.put(key, former);
+        private void add(Key key, Version version, int acknowledged) {
+            Write previous = latest.remove(key);
+            if (previous != null && previous.version().compareTo(version) > 0) {
+                latest.put(key, previous);
                 return;
             }
-            if (latest.size() == MOST) {
+            if (latest.size() == MAX_KEYS) {
                 Write eldest = latest.values().iterator().next();
                 latest.remove(eldest.key());
-                least = Math.min(least, eldest.acknowledged());
+                minEvictedAcks = Math.min(minEvictedAcks, eldest.acknowledged());
             }
             latest.put(key, new Write(key, version, acknowledged));
         }
 
-        /** Whether the last write of a key was of this version or a later one. */
+        /** Returns whether the connection's last write of a key has this version or a newer one. */
         public boolean has(Key key, Version version) {
             Write last = latest.get(key);
             return last != null && last.version().compareTo(version) >= 0;
         }
 
-        /** The last writes. */
+        /** Returns the latest write of each recently written key. */
         public List<Write> latest() {
             return List.copyOf(latest.values());
         }
 
-        /** The fewest owners that are known to hold any write before those; the greatest int when there was none. */
-        public int leastOfOlder() {
-            return least;
+        /**
+         * Returns the lowest acknowledgement count among the evicted writes, or {@code Integer.MAX_VALUE} if there are
+         * none.
+         */
+        public int minEvictedAcks() {
+            return minEvictedAcks;
         }
 
-        /** So many owners have been found to hold it: it need not be asked about again to know as much. */
-        public void found(Write write, int holders) {
-            if (holders > write.acknowledged()) {
+        /** Raises the known replica count of a write, so that a later {@code WAIT} need not query it again. */
+        public void updateAcks(Write write, int replicas) {
+            if (replicas > write.acknowledged()) {
                 latest.computeIfPresent(
                         write.key(),
                         (key, last) -> last.version().equals(write.version())
-                                ? new Write(key, last.version(), Math.max(holders, last.acknowledged()))
+                                ? new Write(key, last.version(), Math.max(replicas, last.acknowledged()))
                                 : last);
             }
         }
 
-        /** It has been told of those older than the latest: what is known of them never changes, and would be the answer for good. */
-        public void forgetOlder() {
-            least = Integer.MAX_VALUE;
+        /**
+         * Discards the count for evicted writes after {@code WAIT} has reported it. It can never increase, so it would
+         * cap all later results.
+         */
+        public void clearEvicted() {
+            minEvictedAcks = Integer.MAX_VALUE;
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.murmur.redis.session;
 
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
-import io.murmur.security.Right;
+import io.murmur.security.Permission;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -12,29 +12,29 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * A command: what clients are told of it (COMMAND), what is checked before it runs, and what runs.
+ * The definition of a Redis command: its {@code COMMAND} metadata, its preconditions and its handler.
  *
- * @param name in small letters; that of a subcommand behind its command's and a bar, as {@code client|id}
- * @param arity how many words it has, its name included; below 0: at least so many
- * @param keys which of them are keys: calls with a key in common are carried out one after another unless all of them only read
- * @param rights on the session's cache, that its user must have
- * @param since the version of Redis that had it first; empty for our own
- * @param summary one line for people
- * @param subcommands of a command that only holds others; such a one is run itself when no word follows its name
- * @param handler what runs
+ * @param name the lower-case name; a subcommand has the form {@code client|id}
+ * @param arity the number of arguments including the name; {@code -n} means at least {@code n}
+ * @param keys the positions of the keys; pipelined commands that share a key run sequentially unless all only read
+ * @param permissions the permissions that the user needs on the cache
+ * @param since the Redis version that introduced the command; empty for Murmur's extensions
+ * @param summary a one-line description
+ * @param subcommands the subcommands of a container command, whose handler runs only if none is given
+ * @param handler the implementation
  */
 public record Command(
         String name,
         int arity,
         Set<Flag> flags,
-        KeyPlaces keys,
-        Set<Right> rights,
+        KeyPositions keys,
+        Set<Permission> permissions,
         String since,
         String summary,
         List<Command> subcommands,
         Handler handler) {
 
-    /** What clients are told of a command, in Redis' words. */
+    /** The command flags that {@code COMMAND} reports, named as in Redis. */
     public enum Flag {
         READONLY,
         WRITE,
@@ -44,7 +44,7 @@ public record Command(
         LOADING,
         STALE,
         NOSCRIPT,
-        /** May be said before the user is known. */
+        /** The command is allowed before authentication. */
         NO_AUTH,
         ALLOW_BUSY,
         SKIP_MONITOR,
@@ -52,83 +52,83 @@ public record Command(
         BLOCKING,
         MOVABLEKEYS;
 
-        /** As Redis writes it. */
+        /** Returns the flag's name in Redis. */
         public String text() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** What a command does. */
+    /** The implementation of a command. */
     @FunctionalInterface
     public interface Handler {
 
         /**
-         * Called on the connection's loop, and must not block. The request has as many words as {@link Command#arity} says, and the user
-         * the rights.
+         * Runs the command on the connection's event loop; must not block. The {@link Command#arity} and the
+         * permissions have already been checked.
          *
-         * @throws CommandRefusal is answered as it says, unless the call has been answered
+         * @throws CommandException to send an error reply, unless the command has already replied
          */
         void run(CommandCall call);
     }
 
-    /** One that reads keys. */
+    /** Defines a command that only reads keys. */
     public static Command reading(
-            String name, int arity, KeyPlaces keys, String since, String summary, Handler handler) {
-        return of(name, arity, EnumSet.of(Flag.READONLY), keys, EnumSet.of(Right.READ), since, summary, handler);
+            String name, int arity, KeyPositions keys, String since, String summary, Handler handler) {
+        return of(name, arity, EnumSet.of(Flag.READONLY), keys, EnumSet.of(Permission.READ), since, summary, handler);
     }
 
-    /** One that writes keys, and tells nothing of what they held. */
+    /** Defines a command that writes keys without revealing their values, so it needs only write permission. */
     public static Command writing(
-            String name, int arity, KeyPlaces keys, String since, String summary, Handler handler) {
-        return of(name, arity, EnumSet.of(Flag.WRITE), keys, EnumSet.of(Right.WRITE), since, summary, handler);
+            String name, int arity, KeyPositions keys, String since, String summary, Handler handler) {
+        return of(name, arity, EnumSet.of(Flag.WRITE), keys, EnumSet.of(Permission.WRITE), since, summary, handler);
     }
 
-    /** One that writes keys, and tells what they held. */
-    public static Command changing(
-            String name, int arity, KeyPlaces keys, String since, String summary, Handler handler) {
+    /** Defines a command that reads and writes keys, so it needs both permissions. */
+    public static Command readWrite(
+            String name, int arity, KeyPositions keys, String since, String summary, Handler handler) {
         return of(
                 name,
                 arity,
                 EnumSet.of(Flag.WRITE),
                 keys,
-                EnumSet.of(Right.READ, Right.WRITE),
+                EnumSet.of(Permission.READ, Permission.WRITE),
                 since,
                 summary,
                 handler);
     }
 
-    /** One that is about the connection or the node, not about keys. */
-    public static Command plain(String name, int arity, String since, String summary, Handler handler) {
-        return of(name, arity, EnumSet.noneOf(Flag.class), KeyPlaces.NONE, Set.of(), since, summary, handler);
+    /** Defines a connection or server command that does not access keys. */
+    public static Command keyless(String name, int arity, String since, String summary, Handler handler) {
+        return of(name, arity, EnumSet.noneOf(Flag.class), KeyPositions.NONE, Set.of(), since, summary, handler);
     }
 
     private static Command of(
             String name,
             int arity,
             Set<Flag> flags,
-            KeyPlaces keys,
-            Set<Right> rights,
+            KeyPositions keys,
+            Set<Permission> permissions,
             String since,
             String summary,
             Handler handler) {
-        return new Command(name, arity, flags, keys, rights, since, summary, List.of(), handler);
+        return new Command(name, arity, flags, keys, permissions, since, summary, List.of(), handler);
     }
 
-    /** One that holds others, each named {@code name|other}. */
-    public static Command holding(String name, String since, String summary, List<Command> subcommands) {
+    /** Defines a container command. Its subcommands are named {@code name|subcommand}. */
+    public static Command container(String name, String since, String summary, List<Command> subcommands) {
         return new Command(
                 name,
                 -2,
                 EnumSet.noneOf(Flag.class),
-                KeyPlaces.NONE,
+                KeyPositions.NONE,
                 Set.of(),
                 since,
                 summary,
                 List.copyOf(subcommands),
-                call -> call.refuse("ERR wrong number of arguments for '" + name + "' command"));
+                call -> call.fail("ERR wrong number of arguments for '" + name + "' command"));
     }
 
-    /** The subcommand that tells what others there are. */
+    /** Defines the {@code HELP} subcommand of a container command. */
     public static Command help(String name, String since, String... lines) {
         List<Reply> all = new ArrayList<>();
         all.add(new Reply.Simple(
@@ -136,39 +136,39 @@ public record Command(
         Arrays.stream(lines).map(Reply.Simple::new).forEach(all::add);
         all.add(new Reply.Simple("HELP"));
         all.add(new Reply.Simple("    Prints this help."));
-        Reply page = new Reply.Items(List.copyOf(all));
-        return plain(name + "|help", 2, since, "Tells which subcommands there are.", call -> call.answer(page));
+        Reply page = new Reply.Array(List.copyOf(all));
+        return keyless(name + "|help", 2, since, "Lists the subcommands.", call -> call.reply(page));
     }
 
-    /** The same, of one that holds others and does something itself as well. */
-    public Command bare(Handler alone) {
-        return new Command(name, -1, flags, keys, rights, since, summary, subcommands, alone);
+    /** Returns a copy of this container command that can also run without a subcommand. */
+    public Command withDefaultHandler(Handler defaultHandler) {
+        return new Command(name, -1, flags, keys, permissions, since, summary, subcommands, defaultHandler);
     }
 
-    /** The same with further flags. */
+    /** Returns a copy with additional flags. */
     public Command with(Flag... more) {
         Set<Flag> all = EnumSet.noneOf(Flag.class);
         all.addAll(flags);
         all.addAll(List.of(more));
-        return new Command(name, arity, all, keys, rights, since, summary, subcommands, handler);
+        return new Command(name, arity, all, keys, permissions, since, summary, subcommands, handler);
     }
 
     /** Returns a copy of this command whose handler is made by {@code wrapper} from this command. */
     public Command wrappedBy(Function<Command, Handler> wrapper) {
-        return new Command(name, arity, flags, keys, rights, since, summary, subcommands, wrapper.apply(this));
+        return new Command(name, arity, flags, keys, permissions, since, summary, subcommands, wrapper.apply(this));
     }
 
-    /** Whether it does nothing itself. */
-    public boolean holdsOthersAlone() {
+    /** Returns whether this is a container command that requires a subcommand. */
+    public boolean requiresSubcommand() {
         return !subcommands.isEmpty() && arity < -1;
     }
 
-    /** Whether a request of so many words has as many as it must. */
-    public boolean takes(int words) {
-        return arity >= 0 ? words == arity : words >= -arity;
+    /** Returns whether an argument count, including the command name, satisfies the arity. */
+    public boolean acceptsArgumentCount(int count) {
+        return arity >= 0 ? count == arity : count >= -arity;
     }
 
-    /** Whether it leaves all keys as they are. */
+    /** Returns whether the command never modifies keys. */
     public boolean isReadOnly() {
         return !flags.contains(Flag.WRITE);
     }

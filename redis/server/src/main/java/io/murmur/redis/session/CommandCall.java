@@ -1,7 +1,7 @@
 package io.murmur.redis.session;
 
 import io.murmur.model.CacheSettings;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.util.function.Consumer;
@@ -11,46 +11,48 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One command of one connection, on its way. It is answered exactly once, on the loop of its connection: at once or later. All its methods
- * are for that loop.
+ * One execution of a command on a connection. It must be completed with exactly one reply, synchronously or later.
+ * Confined to the connection's event loop.
  */
 public final class CommandCall {
 
-    /** The error of a command that {@link #isGivenUp}. */
-    public static final String GIVEN_UP =
-            "TIMEOUT the client has left while this node stood still; a part of the command may have been done";
+    /** The error text for a command that the client has abandoned; see {@link #isAbandoned}. */
+    public static final String ABANDONED_ERROR =
+            "TIMEOUT the client disconnected while this node was paused; the command may be partially applied";
 
     private static final Logger LOG = LoggerFactory.getLogger(CommandCall.class);
 
-    /** Some milliseconds, if it is about 10,000 short elements. */
-    private static final long SHORT_WORK_BYTES = 1 << 20;
+    /** Maximum input size that is processed on the event loop. About 10,000 small elements take a few milliseconds. */
+    private static final long MAX_INLINE_WORK_BYTES = 1 << 20;
 
     private final CommandRequest request;
     private final ClientSession session;
     private final Levels levels;
     private final CacheSettings cache;
-    private final @Nullable CommandCall whole;
+    private final @Nullable CommandCall parent;
     private final @Nullable StagingArea staged;
-    private @Nullable Consumer<Reply> then;
+    private @Nullable Consumer<Reply> callback;
     private boolean hasChanged;
-    private boolean isBeginning;
-    private long beganNanos;
+    private boolean isInHandler;
+    private long startNanos;
 
     /**
-     * @param levels those of the session, or those said for this command alone
-     * @param then told the answer
+     * Creates an execution on the session's selected cache.
+     *
+     * @param levels the session's consistency levels, or an override for this command
+     * @param callback receives the reply
      */
-    public CommandCall(CommandRequest request, ClientSession session, Levels levels, Consumer<Reply> then) {
-        this(request, session, levels, session.cache(), null, null, then);
+    public CommandCall(CommandRequest request, ClientSession session, Levels levels, Consumer<Reply> callback) {
+        this(request, session, levels, session.cache(), null, null, callback);
     }
 
-    public CommandCall(ResolvedCommand command, ClientSession session, Consumer<Reply> then) {
-        this(command.request(), session, command.levels(), command.cache(), null, null, then);
+    public CommandCall(ResolvedCommand command, ClientSession session, Consumer<Reply> callback) {
+        this(command.request(), session, command.levels(), command.cache(), null, null, callback);
     }
 
-    /** A command of a transaction or a script, which works on staged keys. */
-    CommandCall(ResolvedCommand command, ClientSession session, StagingArea staged, Consumer<Reply> then) {
-        this(command.request(), session, command.levels(), command.cache(), null, staged, then);
+    /** Creates an execution inside a transaction or script, which operates on staged keys. */
+    CommandCall(ResolvedCommand command, ClientSession session, StagingArea staged, Consumer<Reply> callback) {
+        this(command.request(), session, command.levels(), command.cache(), null, staged, callback);
     }
 
     private CommandCall(
@@ -58,16 +60,16 @@ public final class CommandCall {
             ClientSession session,
             Levels levels,
             CacheSettings cache,
-            @Nullable CommandCall whole,
+            @Nullable CommandCall parent,
             @Nullable StagingArea staged,
-            Consumer<Reply> then) {
+            Consumer<Reply> callback) {
         this.request = request;
         this.session = session;
         this.levels = levels;
         this.cache = cache;
-        this.whole = whole;
+        this.parent = parent;
         this.staged = staged;
-        this.then = then;
+        this.callback = callback;
     }
 
     public CommandRequest request() {
@@ -78,17 +80,17 @@ public final class CommandCall {
         return session;
     }
 
-    /** At which its keys are read and written. */
+    /** Returns the consistency levels for the command's reads and writes. */
     public Levels levels() {
         return levels;
     }
 
-    /** That of its keys. */
+    /** Returns the cache that stores the command's keys. */
     public CacheSettings cache() {
         return cache;
     }
 
-    /** Whether it is one of a transaction or a script. */
+    /** Returns whether the command runs inside a transaction or script. */
     public boolean isStaged() {
         return staged != null;
     }
@@ -98,136 +100,141 @@ public final class CommandCall {
         return staged;
     }
 
-    /** Runs this once the transaction or the script of which it is one has taken effect. */
-    public void afterwards(Runnable task) {
+    /** Runs a task after the enclosing transaction or script commits, or immediately if there is none. */
+    public void afterCommit(Runnable task) {
         if (staged != null) {
-            staged.afterwards(task);
+            staged.afterCommit(task);
         } else {
             task.run();
         }
     }
 
-    /** Its handler is about to run: whoever needs the time then need not look at the clock. */
-    public void begins(long nowNanos) {
-        isBeginning = true;
-        beganNanos = nowNanos;
+    /** Caches the current time before the handler runs, to save clock readings. */
+    public void beforeHandler(long nowNanos) {
+        isInHandler = true;
+        startNanos = nowNanos;
     }
 
-    /** Its handler has run. */
-    public void hasBegun() {
-        isBeginning = false;
+    /** Stops using the cached time after the handler has returned. */
+    public void afterHandler() {
+        isInHandler = false;
     }
 
-    /** The time by {@link System#nanoTime}: while its handler runs, that at which it began. */
+    /** Returns {@link System#nanoTime}, or the cached start time while the handler is running. */
     public long nanos() {
-        return isBeginning ? beganNanos : System.nanoTime();
+        return isInHandler ? startNanos : System.nanoTime();
     }
 
     /**
-     * The same for a step that is about to write.
+     * Returns {@link #nanos} for a step that is about to write.
      *
-     * @throws CommandRefusal when it {@link #isGivenUp}: the step would bury what its client has written since
+     * @throws CommandException if the client has abandoned the command, because the step could overwrite its newer
+     *     writes
      */
-    public long nanosOfWrite() {
+    public long nanosForWrite() {
         long now = nanos();
-        if (session.line().hasGivenUp(now)) {
-            throw new CommandRefusal(GIVEN_UP);
+        if (session.connection().isAbandoned(now)) {
+            throw new CommandException(ABANDONED_ERROR);
         }
         return now;
     }
 
-    /** Whether its client has left while this node stood still. */
-    public boolean isGivenUp() {
-        return session.line().hasGivenUp(nanos());
+    /** Returns whether the client disconnected while this node was paused. */
+    public boolean isAbandoned() {
+        return session.connection().isAbandoned(nanos());
     }
 
-    /** A part of it, done at the same levels; that a part has changed something is known of the whole. */
-    public CommandCall part(Consumer<Reply> partThen) {
-        return new CommandCall(request, session, levels, cache, this, staged, partThen);
+    /**
+     * Creates a child execution with a separate reply callback. A write by the child also marks this command as having
+     * changed data.
+     */
+    public CommandCall child(Consumer<Reply> onReply) {
+        return new CommandCall(request, session, levels, cache, this, staged, onReply);
     }
 
-    /** A part of it, about keys of this cache. */
-    public CommandCall part(CacheSettings ofKeys, Consumer<Reply> partThen) {
-        return new CommandCall(request, session, levels, ofKeys, this, staged, partThen);
+    /** Creates a child execution on another cache. */
+    public CommandCall child(CacheSettings childCache, Consumer<Reply> onReply) {
+        return new CommandCall(request, session, levels, childCache, this, staged, onReply);
     }
 
-    /** A part of it, about keys of this cache, at levels of its own. */
-    public CommandCall part(CacheSettings ofKeys, Levels ofPart, Consumer<Reply> partThen) {
-        return new CommandCall(request, session, ofPart, ofKeys, this, staged, partThen);
+    /** Creates a child execution on another cache, with different consistency levels. */
+    public CommandCall child(CacheSettings childCache, Levels childLevels, Consumer<Reply> onReply) {
+        return new CommandCall(request, session, childLevels, childCache, this, staged, onReply);
     }
 
-    /** Something done beside it, of which its client never hears, whatever becomes of it. */
-    public CommandCall aside() {
+    /** Creates a detached execution whose reply, including any error, is discarded. */
+    public CommandCall detached() {
         return new CommandCall(request, session, levels, cache, null, staged, ignored -> {});
     }
 
-    /** A key has been changed for it. */
-    public void changed() {
+    /** Records that the command has changed a key. */
+    public void markChanged() {
         hasChanged = true;
-        if (whole != null) {
-            whole.changed();
+        if (parent != null) {
+            parent.markChanged();
         }
     }
 
-    /** Whether anything has been changed for it: if it fails then, it may not be said that nothing was done. */
+    /** Returns whether the command has changed data. If so, an error must not claim that it had no effect. */
     public boolean hasChanged() {
-        return hasChanged || (whole != null && whole.hasChanged());
+        return hasChanged || (parent != null && parent.hasChanged());
     }
 
-    public boolean isAnswered() {
-        return then == null;
+    public boolean hasReplied() {
+        return callback == null;
     }
 
-    /** Answers. */
-    public void answer(Reply reply) {
-        Consumer<Reply> teller = then;
-        if (teller == null) {
-            throw new IllegalStateException("answered twice: " + request);
+    /** Completes the command with a reply. Must be called only once. */
+    public void reply(Reply reply) {
+        Consumer<Reply> onReply = callback;
+        if (onReply == null) {
+            throw new IllegalStateException("command already has a reply: " + request);
         }
-        then = null;
-        teller.accept(reply);
+        callback = null;
+        onReply.accept(reply);
     }
 
     /**
-     * Goes on with the command when what it has asked for is there. What is thrown then is the answer: it would else be lost in the loop, or
-     * in whoever told, and the connection would wait for ever.
+     * Runs the next step of the command, and converts any exception to an error reply. Wrap asynchronous callbacks in
+     * it; otherwise an exception would leave the client waiting forever.
      */
-    public void goOn(Runnable step) {
+    public void runStep(Runnable step) {
         try {
             step.run();
-        } catch (CommandRefusal e) {
-            answerIfNot(e.reply());
+        } catch (CommandException e) {
+            replyIfPending(e.reply());
         } catch (RuntimeException e) {
             LOG.error("{} failed unexpectedly", request, e);
-            answerIfNot(Reply.error("ERR internal error; the node's log says more"));
+            replyIfPending(Reply.error("ERR internal error; see the node's log"));
         }
     }
 
     /**
-     * Does work on so many bytes, and goes on with its result on the loop. What is long would hold up everybody else there, and is done on another thread; a
-     * transaction or a script is then done there as a whole.
+     * Runs a computation on {@code bytes} of input and passes on its result. Large inputs are processed on a worker
+     * thread, and the callback returns to the event loop. An enclosing transaction or script moves to the worker as a
+     * whole.
      *
-     * @throws CommandRefusal when too much long work waits already
+     * @throws CommandException if the worker queue is full
      */
-    public <R> void work(long bytes, Supplier<R> work, Consumer<R> with) {
-        if (bytes <= SHORT_WORK_BYTES) {
-            with.accept(work.get());
+    public <R> void compute(long bytes, Supplier<R> compute, Consumer<R> onResult) {
+        if (bytes <= MAX_INLINE_WORK_BYTES) {
+            onResult.accept(compute.get());
         } else if (staged == null) {
-            LongWork.of(this, work, with);
+            CommandWorkerPool.submit(this, compute, onResult);
         } else {
-            staged.expectLongWork();
-            with.accept(work.get());
+            staged.requireWorkerThread();
+            onResult.accept(compute.get());
         }
     }
 
-    private void answerIfNot(Reply reply) {
-        if (then != null) {
-            answer(reply);
+    private void replyIfPending(Reply reply) {
+        if (callback != null) {
+            reply(reply);
         }
     }
 
-    /** Answers that it failed; the text begins with a code, as {@code ERR}. */
-    public void refuse(String error) {
-        answer(new Reply.Failed(error));
+    /** Completes the command with an error. The text must start with a code, such as {@code ERR}. */
+    public void fail(String error) {
+        reply(new Reply.Failed(error));
     }
 }

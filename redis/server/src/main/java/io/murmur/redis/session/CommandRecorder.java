@@ -8,14 +8,14 @@ public interface CommandRecorder {
     /** Records nothing. */
     CommandRecorder NONE = new CommandRecorder() {
         @Override
-        public void add(ResolvedCommand command, boolean isOfScript, long tookNanos, Reply reply) {}
+        public void add(ResolvedCommand command, boolean isFromScript, long durationNanos, Reply reply) {}
 
         @Override
         public void publish() {}
     };
 
     /** Records a command that has run but may not have taken effect yet. */
-    void add(ResolvedCommand command, boolean isOfScript, long tookNanos, Reply reply);
+    void add(ResolvedCommand command, boolean isFromScript, long durationNanos, Reply reply);
 
     /** Reports the recorded commands after they have taken effect. Called on the connection's event loop. */
     void publish();

@@ -6,20 +6,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Option of a command that names a key with the word behind it, as {@code STORE target} does.
+ * A command option whose argument is a key, such as {@code STORE destination}.
  *
- * @param others options that may stand before it, in capital letters, and how many words belong to each: those are no options themselves
+ * @param others the command's other options in upper case, each with the number of arguments to skip after it
  */
 public record KeyOption(String name, Map<String, Integer> others) {
 
-    /** Returns the key that is named, by the last one when the option is there more than once; null when it is not. */
+    /** Returns the key after the last occurrence of the option, or null if the option is absent. */
     byte @Nullable [] key(CommandRequest request, int from) {
         byte[] key = null;
-        for (int place = from; place + 1 < request.size(); place++) {
-            if (request.is(place, name)) {
-                key = request.word(++place);
+        for (int index = from; index + 1 < request.size(); index++) {
+            if (request.is(index, name)) {
+                key = request.argument(++index);
             } else {
-                place += others.getOrDefault(request.clipped(place).toUpperCase(Locale.ROOT), 0);
+                index += others.getOrDefault(request.truncated(index).toUpperCase(Locale.ROOT), 0);
             }
         }
         return key;

@@ -4,13 +4,13 @@ import io.murmur.model.Level;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consistency levels at which keys are read and written.
+ * The consistency levels for reads and writes.
  *
- * @param read null for the cache's own
- * @param write null for the cache's own
+ * @param read null for the cache's default
+ * @param write null for the cache's default
  */
 public record Levels(@Nullable Level read, @Nullable Level write) {
 
-    /** As the cache says. */
-    public static final Levels OF_CACHE = new Levels(null, null);
+    /** Uses the cache's default levels. */
+    public static final Levels CACHE_DEFAULTS = new Levels(null, null);
 }

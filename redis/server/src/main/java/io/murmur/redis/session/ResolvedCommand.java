@@ -1,69 +1,77 @@
 package io.murmur.redis.session;
 
 import io.murmur.model.CacheSettings;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Command that is about to run, or to be queued for a transaction.
+ * A validated request that is ready to run or to be queued in a transaction.
  *
- * @param cache that of its keys
- * @param keys hashes of the keys that it is about
+ * @param cache the cache that stores the keys
+ * @param keyHashes the hashes of the keys
  */
-public record ResolvedCommand(Command command, CommandRequest request, Levels levels, CacheSettings cache, int[] keys) {
+public record ResolvedCommand(
+        Command command, CommandRequest request, Levels levels, CacheSettings cache, int[] keyHashes) {
 
-    /** Returns whether it runs while no other of its connection does. */
-    public boolean isAlone() {
-        return keys.length == 0 || !command.keys().areAll() || command.flags().contains(Command.Flag.BLOCKING);
-    }
-
-    /** Returns whether it ends the silence that a client has asked for: then it is answered. */
-    public boolean isReplyOn() {
-        return command.name().equals("reset") || (command.name().equals("client|reply") && request.is(2, "on"));
-    }
-
-    /** Returns the keys that it is about. */
-    public List<byte[]> keyWords() {
-        return command.keys().of(request);
-    }
-
-    /** Runs it as a part of another call. */
-    public void run(CommandCall whole, Consumer<Reply> then) {
-        CommandRecorder inner = whole.session().newRecorder();
-        long beganNanos = System.nanoTime();
-        CommandCall part = new CommandCall(this, whole.session(), reply -> {
-            inner.add(this, false, System.nanoTime() - beganNanos, reply);
-            inner.publish();
-            then.accept(reply);
-        });
-        part.goOn(() -> command.handler().run(part));
+    /** Returns whether the command must not run concurrently with other commands of its connection. */
+    public boolean isExclusive() {
+        return keyHashes.length == 0
+                || !command.keys().coversAllKeys()
+                || command.flags().contains(Command.Flag.BLOCKING);
     }
 
     /**
-     * Runs it on staged keys, and returns its answer.
-     *
-     * @param isOfScript whether a script asks for it, and not a transaction
+     * Returns whether the command turns replies back on, and therefore gets a reply even after
+     * {@code CLIENT REPLY OFF}.
      */
-    public Reply runOn(StagingArea staged, ClientSession session, boolean isOfScript) {
-        long beganNanos = System.nanoTime();
-        Reply reply = answerOn(staged, session);
-        staged.commandsOf(session).add(this, isOfScript, System.nanoTime() - beganNanos, reply);
+    public boolean enablesReplies() {
+        return command.name().equals("reset") || (command.name().equals("client|reply") && request.is(2, "on"));
+    }
+
+    /** Returns the command's key arguments. */
+    public List<byte[]> keyArguments() {
+        return command.keys().of(request);
+    }
+
+    /** Runs the command on behalf of an enclosing command, and records it in the statistics. */
+    public void run(CommandCall parent, Consumer<Reply> callback) {
+        CommandRecorder recorder = parent.session().newRecorder();
+        long startNanos = System.nanoTime();
+        CommandCall part = new CommandCall(this, parent.session(), reply -> {
+            recorder.add(this, false, System.nanoTime() - startNanos, reply);
+            recorder.publish();
+            callback.accept(reply);
+        });
+        part.runStep(() -> command.handler().run(part));
+    }
+
+    /**
+     * Runs the command on staged keys, records it for statistics and monitors, and returns its reply.
+     *
+     * @param isFromScript true inside a script, false inside a transaction
+     */
+    public Reply runOn(StagingArea staged, ClientSession session, boolean isFromScript) {
+        long startNanos = System.nanoTime();
+        Reply reply = runUnrecorded(staged, session);
+        staged.recorderFor(session).add(this, isFromScript, System.nanoTime() - startNanos, reply);
         return reply;
     }
 
-    /** The same, of which nobody else is told. */
-    public Reply answerOn(StagingArea staged, ClientSession session) {
-        Reply[] answer = {null};
-        CommandCall call = new CommandCall(this, session, staged, reply -> answer[0] = reply);
+    /** Runs the command on staged keys without recording it, and returns its reply. */
+    public Reply runUnrecorded(StagingArea staged, ClientSession session) {
+        Reply[] holder = {null};
+        CommandCall call = new CommandCall(this, session, staged, reply -> holder[0] = reply);
         try {
             command.handler().run(call);
-        } catch (CommandRefusal e) {
+        } catch (CommandException e) {
             return e.reply();
         }
-        Reply told = answer[0];
-        return told == null ? Reply.error("ERR " + command.name() + " is not done in a transaction or a script") : told;
+        Reply result = holder[0];
+        return result == null
+                ? Reply.error("ERR " + command.name() + " is not allowed in a transaction or a script")
+                : result;
     }
 }

@@ -4,14 +4,14 @@ package io.murmur.redis.session;
 public interface StagingArea {
 
     /** Runs {@code task} after the staged changes have been committed. */
-    void afterwards(Runnable task);
+    void afterCommit(Runnable task);
 
     /**
      * Declares that slow work follows. If the stage runs on a shard's event loop, this method throws, and the whole
      * transaction or script restarts on a worker thread.
      */
-    void expectLongWork();
+    void requireWorkerThread();
 
     /** Returns the recorder for the commands that {@code session} runs on this stage. */
-    CommandRecorder commandsOf(ClientSession session);
+    CommandRecorder recorderFor(ClientSession session);
 }

@@ -1,6 +1,6 @@
 package io.murmur.redis.session;
 
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
@@ -10,13 +10,13 @@ import java.util.Set;
 /** The channels and patterns that one connection subscribes to. Confined to the connection's event loop. */
 public final class Subscriptions {
 
-    /** How a connection listens. */
+    /** The type of a subscription. */
     public enum Kind {
-        /** To a channel. */
+        /** A subscription to one channel. */
         CHANNEL("subscribe", "message"),
-        /** To all channels that match a pattern. */
+        /** A subscription to all channels that match a pattern. */
         PATTERN("psubscribe", "pmessage"),
-        /** To a channel of SPUBLISH. */
+        /** A subscription to a shard channel ({@code SPUBLISH}). */
         SHARDED("ssubscribe", "smessage");
 
         private final String command;
@@ -27,7 +27,7 @@ public final class Subscriptions {
             this.message = message;
         }
 
-        /** The command that begins it. */
+        /** Returns the name of the command that creates such a subscription. */
         public String command() {
             return command;
         }
@@ -38,11 +38,11 @@ public final class Subscriptions {
         }
     }
 
-    /** Of all kinds together. */
-    private static final int MOST = 10_000;
+    /** Maximum number of subscriptions per connection, of all kinds combined. */
+    private static final int MAX_SUBSCRIPTIONS = 10_000;
 
-    /** What a connection of RESP2 may say while it listens: it could not tell other answers from messages. */
-    private static final Set<String> WHILE_LISTENING = Set.of(
+    /** The commands that a RESP2 subscriber may send. Other replies would be indistinguishable from messages. */
+    private static final Set<String> ALLOWED_WHILE_SUBSCRIBED = Set.of(
             "subscribe",
             "unsubscribe",
             "psubscribe",
@@ -55,30 +55,38 @@ public final class Subscriptions {
 
     private final Map<Kind, Set<String>> names = new EnumMap<>(Kind.class);
 
-    /** Of all kinds together: each command asks for it. */
+    /** The total number of subscriptions, cached because every command checks it. */
     private int size;
 
-    /** Returns those of a kind, in the order in which they were subscribed to. */
+    /** Returns the channels or patterns of one kind, in subscription order. */
     public Set<String> names(Kind kind) {
         return Collections.unmodifiableSet(names.getOrDefault(kind, Set.of()));
     }
 
-    /** Returns how many there are that answers tell of: those of channels and patterns together, or those of SSUBSCRIBE. */
+    /**
+     * Returns the count for a subscription reply. Channels and patterns are counted together, and shard channels
+     * separately.
+     */
     public int count(Kind kind) {
         return kind == Kind.SHARDED
                 ? names(kind).size()
                 : names(Kind.CHANNEL).size() + names(Kind.PATTERN).size();
     }
 
-    /** Returns whether there is any. */
-    public boolean areAny() {
+    /** Returns whether the connection has any subscription. */
+    public boolean isSubscribed() {
         return size > 0;
     }
 
-    /** @throws CommandRefusal when there are too many */
+    /**
+     * Adds a subscription.
+     *
+     * @throws CommandException if the connection has reached the subscription limit
+     */
     public void add(String name, Kind kind) {
-        if (size >= MOST) {
-            throw new CommandRefusal("ERR a connection listens to at most " + MOST + " channels and patterns");
+        if (size >= MAX_SUBSCRIPTIONS) {
+            throw new CommandException(
+                    "ERR a connection can subscribe to at most " + MAX_SUBSCRIPTIONS + " channels and patterns");
         }
         size += of(kind).add(name) ? 1 : 0;
     }
@@ -92,13 +100,13 @@ public final class Subscriptions {
     }
 
     /**
-     * Checks that a connection of RESP2 may run a command.
+     * Checks that a RESP2 connection may run a command.
      *
-     * @throws CommandRefusal when it listens, and could not tell the answer from messages
+     * @throws CommandException if the connection is subscribed and the command is not allowed in that state
      */
     public void check(Command command) {
-        if (areAny() && !WHILE_LISTENING.contains(command.name())) {
-            throw new CommandRefusal("ERR Can't execute '" + command.name()
+        if (isSubscribed() && !ALLOWED_WHILE_SUBSCRIBED.contains(command.name())) {
+            throw new CommandException("ERR Can't execute '" + command.name()
                     + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
         }
     }

@@ -3,7 +3,7 @@ package io.murmur.redis.session;
 import io.murmur.cluster.atomic.KeySnapshot;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,17 +13,20 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Commands that a connection has queued since MULTI, and keys that it watches. On the connection's loop. */
+/**
+ * The {@code MULTI} and {@code WATCH} state of a connection: queued commands and watched keys. Confined to the
+ * connection's event loop.
+ */
 public final class Transaction {
 
-    /** Keys that a connection may watch. */
-    private static final int MOST_WATCHED = 10_000;
+    /** Maximum number of watched keys per connection. */
+    private static final int MAX_WATCHED_KEYS = 10_000;
 
-    /** What is done at once between MULTI and EXEC. */
+    /** The commands that run immediately between {@code MULTI} and {@code EXEC}. */
     private static final Set<String> NOT_QUEUED = Set.of("multi", "exec", "discard", "watch", "quit", "reset");
 
-    /** What would change how the commands behind it are meant. */
-    private static final Set<String> REFUSED = Set.of(
+    /** The commands that are rejected in a transaction, because they would change the meaning of later commands. */
+    private static final Set<String> FORBIDDEN = Set.of(
             "hello",
             "auth",
             "murmur|cache",
@@ -39,93 +42,92 @@ public final class Transaction {
             "sunsubscribe",
             "monitor");
 
-    /** Bytes that all connections have queued. From any thread. */
-    public static final class Room {
+    /** Limits the total size of the commands queued by all connections. Thread-safe. */
+    public static final class QueueBudget {
         private final AtomicLong bytes = new AtomicLong();
-        private final long most;
+        private final long maxBytes;
 
-        public Room(long most) {
-            this.most = most;
+        public QueueBudget(long maxBytes) {
+            this.maxBytes = maxBytes;
         }
 
-        private boolean take(long more) {
-            if (bytes.addAndGet(more) <= most) {
+        private boolean tryReserve(long addedBytes) {
+            if (bytes.addAndGet(addedBytes) <= maxBytes) {
                 return true;
             }
-            bytes.addAndGet(-more);
+            bytes.addAndGet(-addedBytes);
             return false;
         }
     }
 
     private final Map<Key, KeySnapshot> watched = new LinkedHashMap<>();
     private List<ResolvedCommand> queued = new ArrayList<>();
-    private @Nullable CacheSettings cacheOfWatched;
+    private @Nullable CacheSettings watchedCache;
     private boolean isOpen;
-    private boolean isSpoiled;
-    private @Nullable Room room;
+    private boolean isAborted;
+    private @Nullable QueueBudget budget;
     private long bytes;
 
-    /** Whether MULTI has been said, and neither EXEC nor DISCARD. */
+    /** Returns whether the connection is between {@code MULTI} and {@code EXEC} or {@code DISCARD}. */
     public boolean isOpen() {
         return isOpen;
     }
 
-    /** MULTI. */
+    /** Starts a transaction, for {@code MULTI}. */
     public void open() {
         isOpen = true;
     }
 
-    /** Returns whether a command is queued, and not done. */
-    public boolean takes(Command command) {
+    /** Returns whether a command must be queued instead of run. */
+    public boolean shouldQueue(Command command) {
         return isOpen && !NOT_QUEUED.contains(command.name());
     }
 
-    /** Queues a command, or runs it. */
-    public void run(ResolvedCommand command, CommandCall call, Room ofAll) {
-        if (takes(command.command())) {
+    /** Queues a command if the transaction requires it, and otherwise runs it. */
+    public void run(ResolvedCommand command, CommandCall call, QueueBudget sharedBudget) {
+        if (shouldQueue(command.command())) {
             if (command.command().name().equals("select")) {
                 // The commands queued after it belong to the new database. EXEC runs it again, and reports any error.
-                CommandCall preview = call.aside();
-                preview.goOn(() -> command.command().handler().run(preview));
+                CommandCall preview = call.detached();
+                preview.runStep(() -> command.command().handler().run(preview));
             }
-            call.answer(queue(command, ofAll));
+            call.reply(queue(command, sharedBudget));
         } else {
             command.command().handler().run(call);
         }
     }
 
-    /** Queues a command, and returns what the client is told. */
-    Reply queue(ResolvedCommand command, Room ofAll) {
-        if (REFUSED.contains(command.command().name())) {
-            return refuse("ERR Command not allowed inside a transaction");
+    /** Queues a command, and returns {@code QUEUED} or an error reply. */
+    Reply queue(ResolvedCommand command, QueueBudget sharedBudget) {
+        if (FORBIDDEN.contains(command.command().name())) {
+            return reject("ERR Command not allowed inside a transaction");
         }
-        long more = command.request().bytes();
-        if (!ofAll.take(more)) {
-            return refuse(
-                    "TRYAGAIN overloaded: the transactions of all clients are too long together; nothing was done");
+        long addedBytes = command.request().bytes();
+        if (!sharedBudget.tryReserve(addedBytes)) {
+            return reject("TRYAGAIN overloaded: open transactions exceed this node's memory limit; command not queued");
         }
-        room = ofAll;
-        bytes += more;
+        budget = sharedBudget;
+        bytes += addedBytes;
         queued.add(command);
         return new Reply.Simple("QUEUED");
     }
 
-    private Reply refuse(String error) {
-        spoil();
+    private Reply reject(String error) {
+        abort();
         return Reply.error(error);
     }
 
-    /** A command was refused that was to be queued: EXEC will do nothing. */
-    public void spoil() {
-        isSpoiled = isOpen;
+    /** Marks an open transaction as aborted after a rejected command, so that {@code EXEC} fails. */
+    public void abort() {
+        isAborted = isOpen;
     }
 
-    /** Returns whether a command was refused. */
-    public boolean isSpoiled() {
-        return isSpoiled;
+    /** Returns whether a command was rejected since {@code MULTI}. */
+    public boolean isAborted() {
+        return isAborted;
     }
 
-    /** Returns how many commands are queued; -1 when MULTI was not said. */
+    /** Returns the number of queued commands, or -1 outside a transaction. */
     int size() {
         return isOpen ? queued.size() : -1;
     }
@@ -140,50 +142,50 @@ public final class Transaction {
         return bytes;
     }
 
-    /** Ends it, and returns the commands that were queued. The keys are watched no more. */
+    /** Ends the transaction, unwatches all keys, and returns the queued commands. */
     List<ResolvedCommand> end() {
         List<ResolvedCommand> all = queued;
         queued = new ArrayList<>();
         isOpen = false;
-        isSpoiled = false;
+        isAborted = false;
         watched.clear();
-        if (room != null) {
-            room.bytes.addAndGet(-bytes);
-            room = null;
+        if (budget != null) {
+            budget.bytes.addAndGet(-bytes);
+            budget = null;
             bytes = 0;
         }
         return all;
     }
 
     /**
-     * Watches a key from now on, unless it does so already.
+     * Watches a key, unless it is already watched.
      *
-     * @throws CommandRefusal when there are too many
+     * @throws CommandException if the connection has reached the limit of watched keys
      */
-    public void watch(CacheSettings cache, Key key, KeySnapshot seen) {
-        cacheOfWatched = cache;
-        if (watched.size() >= MOST_WATCHED) {
-            throw new CommandRefusal("ERR " + MOST_WATCHED + " keys are watched already, which is the most");
+    public void watch(CacheSettings cache, Key key, KeySnapshot snapshot) {
+        watchedCache = cache;
+        if (watched.size() >= MAX_WATCHED_KEYS) {
+            throw new CommandException("ERR a connection can watch at most " + MAX_WATCHED_KEYS + " keys");
         }
-        watched.putIfAbsent(key, seen);
+        watched.putIfAbsent(key, snapshot);
     }
 
-    /** Watches nothing any more. */
+    /** Unwatches all keys. */
     public void unwatch() {
         watched.clear();
     }
 
-    /** Returns the cache of the keys that were watched last; null when none ever were. */
-    public @Nullable CacheSettings cacheOfWatched() {
-        return cacheOfWatched;
+    /** Returns the cache of the most recently watched key, or null if no key was ever watched. */
+    public @Nullable CacheSettings watchedCache() {
+        return watchedCache;
     }
 
     /** Returns how many keys are watched. */
-    int watching() {
+    int watchedCount() {
         return watched.size();
     }
 
-    /** Returns what is watched. */
+    /** Returns the watched keys, each with its state at the time of {@code WATCH}. */
     public Map<Key, KeySnapshot> watched() {
         return new LinkedHashMap<>(watched);
     }

@@ -9,17 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** List that a key holds. */
-public final class ElementList extends HeldCollection {
+/** A decoded Redis list. */
+public final class ElementList extends RedisCollection {
 
-    private final List<Word> elements = new ArrayList<>();
+    private final List<BinaryString> elements = new ArrayList<>();
 
     /** Decodes a cell, or returns an empty collection if the cell is null. */
     public static ElementList of(Cell.@Nullable Live cell, long nowMillis) {
         ElementList list = new ElementList();
         WireReader in = content(cell, TaggedValue.Kind.LIST);
         while (in != null && in.remaining() > 0) {
-            list.elements.add(new Word(in.readBytes(Limits.VALUE_CEILING_BYTES)));
+            list.elements.add(new BinaryString(in.readBytes(Limits.VALUE_CEILING_BYTES)));
         }
         return list;
     }
@@ -39,23 +39,23 @@ public final class ElementList extends HeldCollection {
         elements.forEach(element -> out.writeBytes(element.bytes(), Limits.VALUE_CEILING_BYTES));
     }
 
-    /** Returns the elements, to read them. */
-    public List<Word> elements() {
+    /** Returns the elements. The caller must not modify the list. */
+    public List<BinaryString> elements() {
         return elements;
     }
 
-    /** Returns the elements, to change them. */
-    public List<Word> changing() {
-        changed();
+    /** Marks the list as changed and returns its elements for modification. */
+    public List<BinaryString> mutableElements() {
+        markChanged();
         return elements;
     }
 
-    public void push(Word element, boolean isLeft) {
-        changing().add(isLeft ? 0 : elements.size(), element);
+    public void push(BinaryString element, boolean isLeft) {
+        mutableElements().add(isLeft ? 0 : elements.size(), element);
     }
 
-    /** Takes the first or the last element away. There must be one. */
-    public Word pop(boolean isLeft) {
-        return changing().remove(isLeft ? 0 : elements.size() - 1);
+    /** Removes and returns the first or last element. The list must not be empty. */
+    public BinaryString pop(boolean isLeft) {
+        return mutableElements().remove(isLeft ? 0 : elements.size() - 1);
     }
 }

@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
  * <p>A cell normally expires with its key. If all fields of a hash or all members of a set have a TTL, the cell must
  * expire with the last of them, but {@code TTL} still reports the key's own time, and that time applies again when a
  * persistent field is added. So hashes and expiring sets begin with a flag that marks this case. If it is set, the
- * expiry times of the last part and of the key follow.
+ * expiry times of the last element and of the key follow.
  *
  * <p>All times are in milliseconds since the Unix epoch, or {@link Cell#NEVER}.
  *
@@ -21,36 +21,36 @@ import java.nio.ByteBuffer;
 public record ExpiringValue(byte[] bytes, long expiresAtMillis) {
 
     private static final int FLAG_OFFSET = TaggedValue.HEADER_BYTES;
-    private static final int LAST_PART_OFFSET = FLAG_OFFSET + 1;
-    private static final int KEY_OFFSET = LAST_PART_OFFSET + Long.BYTES;
+    private static final int LAST_ELEMENT_OFFSET = FLAG_OFFSET + 1;
+    private static final int KEY_OFFSET = LAST_ELEMENT_OFFSET + Long.BYTES;
 
     /** Combines an encoded value of any type with the expiry time of its key. */
     public static ExpiringValue of(byte[] value, long keyExpiresAtMillis) {
-        if (!allPartsExpire(value)) {
+        if (!allElementsExpire(value)) {
             return new ExpiringValue(value, keyExpiresAtMillis);
         }
         byte[] copy = value.clone();
         ByteBuffer buffer = ByteBuffer.wrap(copy).putLong(KEY_OFFSET, keyExpiresAtMillis);
-        return new ExpiringValue(copy, Math.min(keyExpiresAtMillis, buffer.getLong(LAST_PART_OFFSET)));
+        return new ExpiringValue(copy, Math.min(keyExpiresAtMillis, buffer.getLong(LAST_ELEMENT_OFFSET)));
     }
 
     /** Returns the expiry time of the key itself, regardless of its fields or members. */
     public static long keyExpiresAtMillis(Cell.Live cell) {
-        return allPartsExpire(cell.value())
+        return allElementsExpire(cell.value())
                 ? ByteBuffer.wrap(cell.value()).getLong(KEY_OFFSET)
                 : cell.expiresAtMillis();
     }
 
-    private static boolean allPartsExpire(byte[] value) {
+    private static boolean allElementsExpire(byte[] value) {
         TaggedValue.Kind kind = TaggedValue.kindOf(value);
         return (kind == TaggedValue.Kind.HASH || kind == TaggedValue.Kind.EXPIRING_SET) && value[FLAG_OFFSET] != 0;
     }
 
     /** Writes the flag and the times for a key without a TTL. */
-    static void writeHeader(WireWriter out, long lastPartExpiresAtMillis) {
-        out.writeByte(lastPartExpiresAtMillis == Cell.NEVER ? 0 : 1);
-        if (lastPartExpiresAtMillis != Cell.NEVER) {
-            out.writeLong(lastPartExpiresAtMillis);
+    static void writeHeader(WireWriter out, long lastElementExpiresAtMillis) {
+        out.writeByte(lastElementExpiresAtMillis == Cell.NEVER ? 0 : 1);
+        if (lastElementExpiresAtMillis != Cell.NEVER) {
+            out.writeLong(lastElementExpiresAtMillis);
             out.writeLong(Cell.NEVER);
         }
     }

@@ -7,17 +7,17 @@ import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Hash that a key holds: fields, each with a value and perhaps an expiry of its own. */
-public final class HashFields extends TimedParts<HashFields.Field> {
+/** A decoded Redis hash. Each field has a value and an optional expiry time. */
+public final class HashFields extends ExpiringElements<HashFields.Field> {
 
     /**
-     * What a field holds.
+     * The value and expiry time of a field.
      *
      * @param expiresAtMillis {@link Cell#NEVER} for no expiry
      */
     public record Field(byte[] value, long expiresAtMillis) {}
 
-    /** Decodes a cell, or returns an empty collection if the cell is null; fields that have expired are not there. */
+    /** Decodes a cell, omitting expired fields. Returns an empty hash if the cell is null. */
     public static HashFields of(Cell.@Nullable Live cell, long nowMillis) {
         HashFields hash = new HashFields();
         WireReader in = content(cell, TaggedValue.Kind.HASH);
@@ -26,14 +26,18 @@ public final class HashFields extends TimedParts<HashFields.Field> {
         }
         while (in != null && in.remaining() > 0) {
             boolean expires = in.readBoolean();
-            Word name = new Word(in.readBytes(Limits.VALUE_CEILING_BYTES));
+            BinaryString name = new BinaryString(in.readBytes(Limits.VALUE_CEILING_BYTES));
             byte[] value = in.readBytes(Limits.VALUE_CEILING_BYTES);
-            hash.read(name, new Field(value, expires ? in.readLong() : Cell.NEVER), nowMillis);
+            hash.addDecoded(name, new Field(value, expires ? in.readLong() : Cell.NEVER), nowMillis);
         }
         return hash;
     }
 
-    /** @throws io.murmur.redis.resp.CommandRefusal when a key holds something else */
+    /**
+     * Checks that a cell is null or stores a hash.
+     *
+     * @throws io.murmur.redis.resp.CommandException if the value has another type
+     */
     public static void checkKind(Cell.@Nullable Live cell) {
         content(cell, TaggedValue.Kind.HASH);
     }
@@ -46,7 +50,7 @@ public final class HashFields extends TimedParts<HashFields.Field> {
     @Override
     void write(WireWriter out) {
         ExpiringValue.writeHeader(out, lastExpiresAtMillis());
-        each((name, field) -> {
+        forEach((name, field) -> {
             boolean expires = field.expiresAtMillis != Cell.NEVER;
             out.writeByte(expires ? 1 : 0);
             out.writeBytes(name.bytes(), Limits.VALUE_CEILING_BYTES);
@@ -67,14 +71,14 @@ public final class HashFields extends TimedParts<HashFields.Field> {
         return new Field(field.value, millis);
     }
 
-    /** Returns the value of a field; null when it is not there. */
-    public byte @Nullable [] value(Word name) {
+    /** Returns the value of a field, or null if the field does not exist. */
+    public byte @Nullable [] value(BinaryString name) {
         Field field = get(name);
         return field == null ? null : field.value;
     }
 
     /** Sets a field, and returns whether it is new. */
-    public boolean put(Word name, byte[] value, long expiresAtMillis) {
+    public boolean put(BinaryString name, byte[] value, long expiresAtMillis) {
         return put(name, new Field(value, expiresAtMillis));
     }
 }

@@ -8,13 +8,13 @@ import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Set that a key holds: members, each of which may expire. Besides its name only that time is held of one. */
-public final class MemberSet extends TimedParts<Long> {
+/** A decoded Redis set. Each member has an optional expiry time. */
+public final class MemberSet extends ExpiringElements<Long> {
 
     /** One object for all members that never expire. */
     private static final Long NEVER = Cell.NEVER;
 
-    /** Decodes a cell, or returns an empty collection if the cell is null; members that have expired are not there. */
+    /** Decodes a cell, omitting expired members. Returns an empty set if the cell is null. */
     public static MemberSet of(Cell.@Nullable Live cell, long nowMillis) {
         MemberSet set = new MemberSet();
         boolean expires = cell != null && TaggedValue.kindOf(cell.value()) == Kind.EXPIRING_SET;
@@ -23,8 +23,8 @@ public final class MemberSet extends TimedParts<Long> {
             ExpiringValue.skipHeader(in);
         }
         while (in != null && in.remaining() > 0) {
-            Word member = new Word(in.readBytes(Limits.VALUE_CEILING_BYTES));
-            set.read(member, expires ? shared(in.readLong()) : NEVER, nowMillis);
+            BinaryString member = new BinaryString(in.readBytes(Limits.VALUE_CEILING_BYTES));
+            set.addDecoded(member, expires ? shared(in.readLong()) : NEVER, nowMillis);
         }
         return set;
     }
@@ -35,17 +35,17 @@ public final class MemberSet extends TimedParts<Long> {
 
     @Override
     Kind kind() {
-        return mayPartsExpire() ? Kind.EXPIRING_SET : Kind.SET;
+        return mayElementsExpire() ? Kind.EXPIRING_SET : Kind.SET;
     }
 
-    /** The time stands behind each member of a set of which any expires. */
+    /** Encodes the members. If any member expires, each member is followed by its expiry time. */
     @Override
     void write(WireWriter out) {
-        boolean expires = mayPartsExpire();
+        boolean expires = mayElementsExpire();
         if (expires) {
             ExpiringValue.writeHeader(out, lastExpiresAtMillis());
         }
-        each((member, expiresAtMillis) -> {
+        forEach((member, expiresAtMillis) -> {
             out.writeBytes(member.bytes(), Limits.VALUE_CEILING_BYTES);
             if (expires) {
                 out.writeLong(expiresAtMillis);
@@ -59,21 +59,21 @@ public final class MemberSet extends TimedParts<Long> {
     }
 
     @Override
-    Long expiringAt(Long former, long millis) {
+    Long expiringAt(Long previous, long millis) {
         return shared(millis);
     }
 
-    public boolean contains(Word member) {
+    public boolean contains(BinaryString member) {
         return get(member) != null;
     }
 
-    /** Adds a member, and returns whether it is new; one that is there stays as it is. */
-    public boolean add(Word member) {
+    /** Adds a member and returns whether it is new. An existing member keeps its expiry time. */
+    public boolean add(BinaryString member) {
         return !contains(member) && put(member, NEVER);
     }
 
-    /** Adds a member that expires at this time, whatever was said of it before. */
-    public void addUntil(Word member, long expiresAtMillis) {
+    /** Adds a member with the given expiry time, replacing any previous expiry time. */
+    public void addUntil(BinaryString member, long expiresAtMillis) {
         put(member, shared(expiresAtMillis));
     }
 }

@@ -14,16 +14,16 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Sorted set that a key holds: members with scores, in the order of scores, and of bytes where these are equal. */
-public final class ScoredMembers extends HeldCollection {
+/** A decoded Redis sorted set. Members are ordered by score, with ties broken lexicographically. */
+public final class ScoredMembers extends RedisCollection {
 
     /** A member and its score, which is a number or an infinity. */
-    public record Scored(Word member, double score) {}
+    public record Scored(BinaryString member, double score) {}
 
     private static final Comparator<Scored> ORDER =
             Comparator.comparingDouble(Scored::score).thenComparing(Scored::member);
 
-    private final Map<Word, Double> scores = new LinkedHashMap<>();
+    private final Map<BinaryString, Double> scores = new LinkedHashMap<>();
     private @Nullable List<Scored> sorted;
 
     /** Decodes a cell, or returns an empty collection if the cell is null. */
@@ -32,12 +32,12 @@ public final class ScoredMembers extends HeldCollection {
         WireReader in = content(cell, TaggedValue.Kind.SORTED_SET);
         while (in != null && in.remaining() > 0) {
             double score = Double.longBitsToDouble(in.readLong());
-            set.scores.put(new Word(in.readBytes(Limits.VALUE_CEILING_BYTES)), score);
+            set.scores.put(new BinaryString(in.readBytes(Limits.VALUE_CEILING_BYTES)), score);
         }
         return set;
     }
 
-    /** As {@link #of}; the members of a set have the score 1. */
+    /** Decodes either a sorted set or a plain set, whose members get the score 1. */
     public static ScoredMembers ofAnySet(Cell.@Nullable Live cell, long nowMillis) {
         if (cell == null || !ValueType.isSet(cell)) {
             return of(cell, nowMillis);
@@ -65,12 +65,12 @@ public final class ScoredMembers extends HeldCollection {
         });
     }
 
-    /** Returns all in order. */
+    /** Returns all members in ascending order. */
     public List<Scored> sorted() {
         List<Scored> all = sorted;
         if (all == null) {
             all = new ArrayList<>(scores.size());
-            for (Map.Entry<Word, Double> each : scores.entrySet()) {
+            for (Map.Entry<BinaryString, Double> each : scores.entrySet()) {
                 all.add(new Scored(each.getKey(), each.getValue()));
             }
             all.sort(ORDER);
@@ -79,33 +79,33 @@ public final class ScoredMembers extends HeldCollection {
         return all;
     }
 
-    /** Returns those for which this is so, in order. */
+    /** Returns the members that match the predicate, in ascending order. */
     public List<Scored> within(Predicate<Scored> range) {
         return sorted().stream().filter(range).toList();
     }
 
-    public @Nullable Double score(Word member) {
+    public @Nullable Double score(BinaryString member) {
         return scores.get(member);
     }
 
     /** Sets a member's score, and returns whether it is new. */
-    public boolean put(Word member, double score) {
-        // Redis forgets the sign of a zero.
-        Double former = scores.put(member, score + 0.0);
-        if (former == null || former != score) {
-            changed();
+    public boolean put(BinaryString member, double score) {
+        // Normalize -0.0 to 0.0, as Redis does.
+        Double previous = scores.put(member, score + 0.0);
+        if (previous == null || previous != score) {
+            markChanged();
             sorted = null;
         }
-        return former == null;
+        return previous == null;
     }
 
-    /** Removes a member, and returns whether it was there. */
-    public boolean remove(Word member) {
-        boolean was = scores.remove(member) != null;
-        if (was) {
-            changed();
+    /** Removes a member, and returns whether it existed. */
+    public boolean remove(BinaryString member) {
+        boolean existed = scores.remove(member) != null;
+        if (existed) {
+            markChanged();
             sorted = null;
         }
-        return was;
+        return existed;
     }
 }

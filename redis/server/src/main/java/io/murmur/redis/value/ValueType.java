@@ -4,24 +4,24 @@ import io.murmur.model.Cell;
 import io.murmur.model.TaggedValue;
 import org.jspecify.annotations.Nullable;
 
-/** Names that Redis has for what a key holds, and for how it would hold it. */
+/** Maps stored values to Redis' type and encoding names. */
 public final class ValueType {
 
-    /** As many parts as Redis keeps in one piece by default. */
-    private static final int FEW = 128;
+    /** Redis' default maximum number of elements in a listpack. */
+    private static final int MAX_LISTPACK_ENTRIES = 128;
 
-    /** And as many bytes, about. */
-    private static final int SHORT = 64 * FEW;
+    /** The approximate maximum size of a listpack, in bytes. */
+    private static final int MAX_LISTPACK_BYTES = 64 * MAX_LISTPACK_ENTRIES;
 
     private ValueType() {}
 
-    /** Whether it is a set, of whatever form. */
+    /** Returns whether the cell stores a set, with or without member expiry. */
     public static boolean isSet(Cell.Live found) {
         TaggedValue.Kind kind = TaggedValue.kindOf(found.value());
         return kind == TaggedValue.Kind.SET || kind == TaggedValue.Kind.EXPIRING_SET;
     }
 
-    /** As TYPE answers it. */
+    /** Returns the type name that TYPE reports. */
     public static String name(Cell.@Nullable Live found) {
         if (found == null) {
             return "none";
@@ -32,11 +32,11 @@ public final class ValueType {
             case SET, EXPIRING_SET -> "set";
             case SORTED_SET -> "zset";
             case LIST -> "list";
-            case LOCK, DECISION -> throw new IllegalStateException("no client sees one");
+            case LOCK, DECISION -> throw new IllegalStateException("unexpected internal transaction record");
         };
     }
 
-    /** As OBJECT ENCODING answers it; null for a string. */
+    /** Returns the name that OBJECT ENCODING reports for a collection, or null for a string. */
     public static @Nullable String encoding(Cell.Live found) {
         TaggedValue.Kind kind = TaggedValue.kindOf(found.value());
         return switch (kind) {
@@ -45,11 +45,11 @@ public final class ValueType {
             case SET, EXPIRING_SET -> isSmall(MemberSet.of(found, 0).size(), found) ? "listpack" : "hashtable";
             case SORTED_SET -> isSmall(ScoredMembers.of(found, 0).size(), found) ? "listpack" : "skiplist";
             case LIST -> isSmall(ElementList.of(found, 0).size(), found) ? "listpack" : "quicklist";
-            case LOCK, DECISION -> throw new IllegalStateException("no client sees one");
+            case LOCK, DECISION -> throw new IllegalStateException("unexpected internal transaction record");
         };
     }
 
     private static boolean isSmall(int size, Cell.Live found) {
-        return size <= FEW && found.value().length <= SHORT;
+        return size <= MAX_LISTPACK_ENTRIES && found.value().length <= MAX_LISTPACK_BYTES;
     }
 }

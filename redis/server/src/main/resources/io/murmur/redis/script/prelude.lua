@@ -1,6 +1,6 @@
--- What scripts find besides Lua's own libraries. Run once in each machine, with these functions of the host:
+-- Sets up the Redis scripting API and the sandbox. Runs once per interpreter, with these host functions as arguments:
 -- call(...), pcall(...), sha1hex(text), log(level, text), clock(), setresp(version), protect(table), failed_at(line).
--- Returns a table of functions (one that loads a library, one that calls a function of a library, and math.randomseed) and the error handler.
+-- Returns a table of functions (load_library, call_function and math.randomseed) and the error handler.
 local host_call, host_pcall, host_sha1hex, host_log, host_clock, host_setresp, host_protect, host_failed_at = ...
 local error, pairs, pcall, rawget, select = error, pairs, pcall, rawget, select
 local tonumber, tostring, type = tonumber, tostring, type
@@ -37,7 +37,7 @@ redis = {
 
 function redis.error_reply(text)
   if type(text) ~= 'string' then return {err = 'ERR wrong number or type of arguments'} end
-  -- The first word is the code, if there is more than one.
+  -- In a message of several words, the first word is the error code.
   local code = text:find(' ', 1, true) and '' or 'ERR '
   return {err = code .. text:gsub('^-', ''):gsub('[\r\n]', ' ')}
 end
@@ -64,7 +64,7 @@ function redis.setresp(version)
   host_setresp(version)
 end
 
--- Every write is replicated, whatever a script says of that.
+-- Compatibility stubs: writes are always replicated, and there is no debugger.
 function redis.set_repl() end
 function redis.replicate_commands() return true end
 function redis.breakpoint() return false end
@@ -75,7 +75,7 @@ os = {clock = host_clock}
 print, dofile, loadfile, newproxy, collectgarbage, module, require, package = nil
 getfenv, setfenv = nil
 
--- The table of global names is empty. What it is asked for is in another one, which is not always the same.
+-- The globals table is emptied. Lookups go to a second table, which is swapped while library code runs.
 
 local names, globals = {}, _G
 for name, value in pairs(globals) do names[name] = value end
@@ -95,8 +95,8 @@ local function run_with(other_names, text)
   if not isRight then error(failure, 0) end
 end
 
--- Libraries of functions. The text of a library runs anew for each call of one of its functions, so that no call leaves anything to the next.
--- While it runs there is nothing but this:
+-- Function libraries. A library's code runs again for every FCALL, so that no state carries over between calls.
+-- Its top-level code sees only the following globals.
 
 local function names_of_library(register_function)
   local api = {log = redis.log, register_function = register_function}
@@ -141,7 +141,7 @@ local function arguments_of(count, first, second)
   return {function_name = first, callback = second}
 end
 
-local registered -- functions of the library that is being loaded, in their order and by name
+local registered -- functions of the library that is being loaded, indexed by position and by name
 
 local while_loading = names_of_library(function(...)
   local arguments = arguments_of(select('#', ...), ...)
@@ -161,7 +161,7 @@ local function load_library(text)
   return registered
 end
 
-local wanted, wanted_number -- name of the function that is called; the library may have given a number
+local wanted, wanted_number -- name of the function to call; the library may have registered it as a number
 local callback
 
 local while_finding = names_of_library(function(name, value)
@@ -177,7 +177,7 @@ local function call_function(text, name, keys, arguments)
   return callback(keys, arguments)
 end
 
--- Nobody changes any of this, nor what texts have by ("a"):upper().
+-- Make all shared tables read-only, including the string metatable behind calls such as ("a"):upper().
 for _, value in pairs(names) do
   if type(value) == 'table' then host_protect(value) end
 end

@@ -13,17 +13,19 @@ class RedisTopologyTest {
     private static final NodeId B = new NodeId(0, 2);
     private static final NodeId C = new NodeId(0, 3);
 
-    private static RedisTopology.Place place(NodeId node, boolean isAlive) {
-        return new RedisTopology.Place(new Member(node, "n", "127.0.0.1", 7101, "region", "zone", 1), 6379, isAlive, 0);
+    private static RedisTopology.NodeEndpoint endpoint(NodeId node, boolean isAlive) {
+        return new RedisTopology.NodeEndpoint(
+                new Member(node, "n", "127.0.0.1", 7101, "region", "zone", 1), 6379, isAlive, 0);
     }
 
     @Test
-    void whoIsAliveAndNotReachedLeadsNobody() {
+    void marksUnreachableNodesAsDown() {
         RedisTopology known =
-                new RedisTopology(A, null, Map.of(A, place(A, true), B, place(B, true), C, place(C, false)));
+                new RedisTopology(A, null, Map.of(A, endpoint(A, true), B, endpoint(B, true), C, endpoint(C, false)));
 
-        RedisTopology reached = known.reaching(node -> !node.equals(B), node -> false);
+        RedisTopology reached = known.withReachability(node -> !node.equals(B), node -> false);
 
-        assertThat(reached.places()).isEqualTo(Map.of(A, place(A, true), B, place(B, false), C, place(C, false)));
+        assertThat(reached.endpoints())
+                .isEqualTo(Map.of(A, endpoint(A, true), B, endpoint(B, false), C, endpoint(C, false)));
     }
 }

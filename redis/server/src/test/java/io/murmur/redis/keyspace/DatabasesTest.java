@@ -11,8 +11,8 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.Levels;
-import io.murmur.redis.session.NoLine;
-import io.murmur.security.Right;
+import io.murmur.redis.session.StubConnection;
+import io.murmur.security.Permission;
 import io.murmur.security.SecretHash;
 import io.murmur.security.User;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -30,7 +30,7 @@ class DatabasesTest {
     private static final CacheSettings FIRST = PARENT.withName("shop.db1");
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final ClientSession session = new ClientSession(1, channel.eventLoop(), FIRST, new NoLine());
+    private final ClientSession session = new ClientSession(1, channel.eventLoop(), FIRST, new StubConnection());
     private final List<Reply> replies = new ArrayList<>();
     private final Databases databases = new Databases(
             Caches.of(Map.of("shop", PARENT, "shop.db1", FIRST)),
@@ -38,7 +38,7 @@ class DatabasesTest {
             (selected, key) -> selected);
 
     private CommandCall call() {
-        return new CommandCall(new CommandRequest(new byte[][] {{'x'}}), session, Levels.OF_CACHE, replies::add);
+        return new CommandCall(new CommandRequest(new byte[][] {{'x'}}), session, Levels.CACHE_DEFAULTS, replies::add);
     }
 
     @Test
@@ -50,8 +50,8 @@ class DatabasesTest {
     }
 
     @Test
-    void rightsOnOneDatabaseDoNotReachTheOthers() {
-        session.is(new User("una", SecretHash.OfToken.of("token"), Map.of("shop.db1", Set.of(Right.ADMIN))));
+    void permissionsApplyOnlyToTheirDatabase() {
+        session.setUser(new User("una", SecretHash.OfToken.of("token"), Map.of("shop.db1", Set.of(Permission.ADMIN))));
 
         assertThatThrownBy(() -> databases.allWritable(call())).hasMessageStartingWith("NOPERM");
         assertThatThrownBy(() -> databases.destination(call(), 2, new byte[1])).hasMessageStartingWith("NOPERM");
@@ -59,9 +59,9 @@ class DatabasesTest {
 
     @Test
     void commandFailsWhenItsDatabaseCannotBeCreated() {
-        session.use(databases.get(FIRST, 2));
+        session.selectCache(databases.get(FIRST, 2));
 
-        new CallKeyspace(new HeldKeyspace(), databases).clear(call(), () -> replies.add(Reply.OK));
+        new CallKeyspace(new InMemoryKeyspace(), databases).clear(call(), () -> replies.add(Reply.OK));
         channel.runPendingTasks();
 
         assertThat(replies).singleElement().asString().contains("CLUSTERDOWN", "shop.db2", "no majority");

@@ -9,17 +9,17 @@ class AclLogTest {
     private long wallMillis = 1_000_000;
     private final AclLog log = new AclLog(() -> wallMillis);
 
-    private void refuse(String command, String user) {
+    private void deny(String command, String user) {
         log.add("command", "toplevel", command, user, "id=" + wallMillis);
     }
 
     @Test
-    void theSameWithinAMinuteIsOneEntry() {
-        refuse("set", "rita");
-        refuse("get", "rita");
+    void mergesRepeatedDenialsWithinOneMinute() {
+        deny("set", "rita");
+        deny("get", "rita");
         wallMillis += 59_999;
-        refuse("set", "rita");
-        refuse("set", "walter");
+        deny("set", "rita");
+        deny("set", "walter");
 
         assertThat(log.latest(10))
                 .containsExactly(
@@ -31,29 +31,29 @@ class AclLogTest {
                                 1, 1, "command", "toplevel", "get", "rita", 1_000_000, 1_000_000, "id=1000000"));
 
         wallMillis += 60_000;
-        refuse("set", "rita");
+        deny("set", "rita");
         assertThat(log.latest(10)).hasSize(4);
     }
 
     @Test
-    void theEldestGoWhenThereAreTooMany() {
+    void dropsOldestEntriesWhenFull() {
         log.maxLength(2);
-        refuse("a", "rita");
-        refuse("b", "rita");
-        refuse("c", "rita");
+        deny("a", "rita");
+        deny("b", "rita");
+        deny("c", "rita");
         assertThat(log.latest(10)).extracting(AclLog.Entry::object).containsExactly("c", "b");
 
         log.maxLength(1);
         assertThat(log.latest(10)).extracting(AclLog.Entry::object).containsExactly("c");
 
         log.maxLength(0);
-        refuse("d", "rita");
+        deny("d", "rita");
         assertThat(log.latest(10)).isEmpty();
     }
 
     @Test
-    void aStrangersNameIsCutOff() {
-        refuse("set", "x".repeat(10_000));
+    void truncatesLongUserName() {
+        deny("set", "x".repeat(10_000));
 
         assertThat(log.latest(1).get(0).user()).hasSize(128);
     }

@@ -8,10 +8,10 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
-import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.session.Levels;
-import io.murmur.redis.session.NoLine;
 import io.murmur.redis.session.ResolvedCommand;
+import io.murmur.redis.session.StubConnection;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ class MonitorsTest {
     private final List<Reply> seen = new ArrayList<>();
     private boolean isKilled;
     private final ClientSession session =
-            new ClientSession(1, channel.eventLoop(), CacheSettings.named("test"), new NoLine() {
+            new ClientSession(1, channel.eventLoop(), CacheSettings.named("test"), new StubConnection() {
                 @Override
                 public void push(Reply message) {
                     seen.add(message);
@@ -39,16 +39,16 @@ class MonitorsTest {
             });
 
     private static ResolvedCommand set(String value) {
-        Command set = Command.writing("set", 3, KeyPlaces.ONE, "", "", call -> {});
+        Command set = Command.writing("set", 3, KeyPositions.ONE, "", "", call -> {});
         CommandRequest request = CommandRequest.of("SET", "key", value);
-        return new ResolvedCommand(set, request, Levels.OF_CACHE, CacheSettings.named("test"), new int[0]);
+        return new ResolvedCommand(set, request, Levels.CACHE_DEFAULTS, CacheSettings.named("test"), new int[0]);
     }
 
     @Test
-    void whatIsShownComesInOrderAndManyLinesInSeveralTurns() {
+    void deliversLargeBacklogInOrder() {
         monitors.add(session);
         for (int i = 0; i < 2500; i++) {
-            monitors.show(set("value-" + i), "here");
+            monitors.publish(set("value-" + i), "here");
         }
         channel.runPendingTasks();
 
@@ -57,35 +57,35 @@ class MonitorsTest {
     }
 
     @Test
-    void whoeverIsNotShownLinesAsQuicklyAsTheyComeIsCutOff() {
+    void disconnectsMonitorThatFallsBehind() {
         monitors.add(session);
         String value = "x".repeat(60_000);
         for (int i = 0; i < 500; i++) {
-            monitors.show(set(value), "here");
+            monitors.publish(set(value), "here");
         }
         assertThat(isKilled).isFalse();
         for (int i = 0; i < 100; i++) {
-            monitors.show(set(value), "here");
+            monitors.publish(set(value), "here");
         }
         assertThat(isKilled).isTrue();
     }
 
     @Test
-    void whoeverIsResetIsShownNothingMore() {
+    void resetStopsMonitoring() {
         monitors.add(session);
         monitors.add(session);
         session.reset();
 
-        assertThat(monitors.areAny()).isFalse();
+        assertThat(monitors.hasMonitors()).isFalse();
     }
 
     @Test
-    void veryLongCommandsAreCutOff() {
-        List<byte[]> words =
+    void truncatesVeryLongCommands() {
+        List<byte[]> arguments =
                 new ArrayList<>(Collections.nCopies(5, "x".repeat(30_000).getBytes(ISO_8859_1)));
-        words.add("last".getBytes(ISO_8859_1));
+        arguments.add("last".getBytes(ISO_8859_1));
 
-        assertThat(MonitorLine.of(Instant.ofEpochSecond(7, 8_000), 0, "here", words))
+        assertThat(MonitorLine.of(Instant.ofEpochSecond(7, 8_000), 0, "here", arguments))
                 .startsWith("7.000008 [0 here] \"xxx")
                 .hasSizeLessThan(66_000)
                 .matches(".*x\\.\\.\\. \\(\\d{5} more bytes\\)\" \"\\.\\.\\. \\(3 more arguments\\)\"");

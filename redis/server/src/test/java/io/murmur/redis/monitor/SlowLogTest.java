@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.redis.session.ClientSession;
-import io.murmur.redis.session.NoLine;
+import io.murmur.redis.session.StubConnection;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.Collections;
 import java.util.List;
@@ -15,21 +15,27 @@ class SlowLogTest {
 
     private final SlowLog log = new SlowLog();
     private final ClientSession session =
-            new ClientSession(1, new EmbeddedChannel().eventLoop(), CacheSettings.named("test"), new NoLine());
+            new ClientSession(1, new EmbeddedChannel().eventLoop(), CacheSettings.named("test"), new StubConnection());
 
-    private void add(String... words) {
-        log.add(5, 7, List.of(words).stream().map(word -> word.getBytes(UTF_8)).toList(), session);
+    private void add(String... arguments) {
+        log.add(
+                5,
+                7,
+                List.of(arguments).stream()
+                        .map(argument -> argument.getBytes(UTF_8))
+                        .toList(),
+                session);
     }
 
     private List<String> newest() {
-        return log.latest(1).get(0).words().stream()
-                .map(word -> new String(word, UTF_8))
+        return log.latest(1).get(0).arguments().stream()
+                .map(argument -> new String(argument, UTF_8))
                 .toList();
     }
 
     @Test
-    void anEntryTellsWhoAskedForWhatAndWhen() {
-        session.call("shop");
+    void entryRecordsClientCommandAndTime() {
+        session.setName("shop");
         add("get", "a");
         add("get", "b");
 
@@ -43,7 +49,7 @@ class SlowLogTest {
     }
 
     @Test
-    void ofLongCommandsTheBeginningIsKept() {
+    void truncatesLongCommands() {
         add(Collections.nCopies(32, "x").toArray(String[]::new));
         assertThat(newest()).hasSize(32).containsOnly("x");
         add(Collections.nCopies(33, "x").toArray(String[]::new));
@@ -53,7 +59,7 @@ class SlowLogTest {
     }
 
     @Test
-    void howLongItGetsIsBoundedByNumberAndByBytes() {
+    void limitsEntryCountAndTotalSize() {
         log.maxLength(3);
         for (int i = 0; i < 5; i++) {
             add("get", "key-" + i);

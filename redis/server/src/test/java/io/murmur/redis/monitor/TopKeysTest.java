@@ -15,10 +15,8 @@ class TopKeysTest {
         keys.add(key.getBytes(UTF_8), amount);
     }
 
-    private List<String> greatest(int most) {
-        return keys.greatest(most).stream()
-                .map(sum -> new String(sum.key(), UTF_8))
-                .toList();
+    private List<String> top(int limit) {
+        return keys.top(limit).stream().map(sum -> new String(sum.key(), UTF_8)).toList();
     }
 
     @Test
@@ -28,12 +26,12 @@ class TopKeysTest {
         add("a", 3);
         add("nothing", 0);
 
-        assertThat(greatest(10)).containsExactly("a", "b");
-        assertThat(keys.greatest(1).get(0).sum()).isEqualTo(6);
+        assertThat(top(10)).containsExactly("a", "b");
+        assertThat(keys.top(1).get(0).sum()).isEqualTo(6);
     }
 
     @Test
-    void thoseThatStandOutAreFoundAmongAMillionOthers() {
+    void findsHotKeysAmongAMillion() {
         Random random = new Random(1);
         for (int i = 0; i < 1_000_000; i++) {
             add("key-" + random.nextInt(1_000_000), 1);
@@ -43,7 +41,7 @@ class TopKeysTest {
                 add("warm", 1);
             }
         }
-        assertThat(greatest(2)).containsExactly("hot", "warm");
-        assertThat(keys.greatest(1).get(0).sum()).isBetween(19_000L, 20_000L);
+        assertThat(top(2)).containsExactly("hot", "warm");
+        assertThat(keys.top(1).get(0).sum()).isBetween(19_000L, 20_000L);
     }
 }

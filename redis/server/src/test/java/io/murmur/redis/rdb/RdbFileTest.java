@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A dump file that Redis 7.0.15 has written: of all types, with a stream and its groups, a library of functions, and two databases. */
+/**
+ * Reads RDB files written by Redis and Valkey. The Redis 7.0.15 file contains all data types, a stream with consumer
+ * groups, a function library and two databases.
+ */
 final class RdbFileTest {
 
     private static byte[] file(String name) throws IOException {
@@ -25,25 +28,25 @@ final class RdbFileTest {
         }
     }
 
-    private static Map<String, Long> read(byte[] file, Map<String, Long> left)
+    private static Map<String, Long> read(byte[] file, Map<String, Long> skipped)
             throws IOException, InterruptedException {
         Map<String, Long> keys = new TreeMap<>();
         RdbFile dump = new RdbFile(new ByteArrayInputStream(file), 1 << 20);
-        dump.each(
+        dump.forEach(
                 (database, key, value, expiresAtMillis) -> keys.put(
                         database + " " + new String(key, UTF_8) + " "
                                 + value.getClass().getSimpleName(),
                         expiresAtMillis),
-                (database, key, why) -> left.put(new String(key, UTF_8) + ": " + why, database));
-        left.putAll(dump.left());
+                (database, key, why) -> skipped.put(new String(key, UTF_8) + ": " + why, database));
+        skipped.putAll(dump.skippedCounts());
         return keys;
     }
 
     @Test
     void everyKeyIsRead() throws Exception {
         long never = RedisValue.Field.NEVER;
-        Map<String, Long> left = new TreeMap<>();
-        assertThat(read(file("redis-7.0.15"), left))
+        Map<String, Long> skipped = new TreeMap<>();
+        assertThat(read(file("redis-7.0.15"), skipped))
                 .isEqualTo(Map.of(
                         "0 behind Text", never,
                         "0 hash Fields", never,
@@ -53,22 +56,22 @@ final class RdbFileTest {
                         "0 text Text", 4_102_444_800_000L,
                         "0 zset SortedMembers", never,
                         "3 other Text", never));
-        assertThat(left).isEqualTo(Map.of("streams", 1L, "libraries of functions", 1L));
+        assertThat(skipped).isEqualTo(Map.of("streams", 1L, "function libraries", 1L));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"redis-7.0.15", "redis-8.8.0"})
-    void aDamagedFileIsRefused(String name) throws Exception {
+    void rejectsCorruptOrTruncatedFile(String name) throws Exception {
         byte[] file = file(name);
-        for (int at = 0; at < file.length; at++) {
+        for (int index = 0; index < file.length; index++) {
             byte[] damaged = file.clone();
-            damaged[at] ^= 1;
+            damaged[index] ^= 1;
             assertThatThrownBy(() -> read(damaged, new TreeMap<>()))
-                    .as("byte " + at)
+                    .as("byte " + index)
                     .isInstanceOf(DumpException.class);
-            byte[] cut = Arrays.copyOf(file, at);
+            byte[] cut = Arrays.copyOf(file, index);
             assertThatThrownBy(() -> read(cut, new TreeMap<>()))
-                    .as("cut at " + at)
+                    .as("cut at " + index)
                     .isInstanceOf(DumpException.class);
         }
     }
@@ -76,16 +79,16 @@ final class RdbFileTest {
     /** One stream is empty; the other has a consumer group, an entry released by XNACK and an idempotent producer. */
     @Test
     void skipsStreamsArraysAndVectorSetsOfRedis88() throws Exception {
-        Map<String, Long> left = new TreeMap<>();
-        assertThat(read(file("redis-8.8.0"), left)).containsOnlyKeys("0 hash Fields", "1 text Text");
-        assertThat(left).isEqualTo(Map.of("streams", 2L, "arrays", 2L, "values of modules", 1L));
+        Map<String, Long> skipped = new TreeMap<>();
+        assertThat(read(file("redis-8.8.0"), skipped)).containsOnlyKeys("0 hash Fields", "1 text Text");
+        assertThat(skipped).isEqualTo(Map.of("streams", 2L, "arrays", 2L, "module values", 1L));
     }
 
     @Test
     void skipsStreamsOfValkey91() throws Exception {
-        Map<String, Long> left = new TreeMap<>();
-        assertThat(read(file("valkey-9.1.0"), left)).containsOnlyKeys("0 hash Fields", "1 text Text");
-        assertThat(left).isEqualTo(Map.of("streams", 1L));
+        Map<String, Long> skipped = new TreeMap<>();
+        assertThat(read(file("valkey-9.1.0"), skipped)).containsOnlyKeys("0 hash Fields", "1 text Text");
+        assertThat(skipped).isEqualTo(Map.of("streams", 1L));
     }
 
     @Test

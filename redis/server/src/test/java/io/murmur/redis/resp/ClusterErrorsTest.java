@@ -7,7 +7,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.Levels;
-import io.murmur.redis.session.NoLine;
+import io.murmur.redis.session.StubConnection;
 import io.netty.channel.DefaultEventLoop;
 import org.junit.jupiter.api.Test;
 
@@ -16,24 +16,25 @@ class ClusterErrorsTest {
     private static final Failure OVERLOADED = new Failure.Overloaded("here");
 
     @Test
-    void clientsAreToldToTryAgainOnlyWhenNothingWasDone() {
+    void usesRetryableCodeOnlyIfCommandHadNoEffect() {
         assertThat(ClusterErrors.of(OVERLOADED, false)).isEqualTo("TRYAGAIN " + OVERLOADED.message());
         assertThat(ClusterErrors.of(OVERLOADED, true))
-                .isEqualTo("PARTIAL " + OVERLOADED.message() + "; a part of it was done");
+                .isEqualTo("PARTIAL " + OVERLOADED.message() + "; the command was partially applied");
         assertThat(ClusterErrors.of(new Failure.Unavailable(1, 2), false)).startsWith("CLUSTERDOWN ");
         assertThat(ClusterErrors.of(new Failure.Unavailable(1, 2), true)).startsWith("PARTIAL ");
     }
 
     @Test
-    void whatAPartHasChangedIsKnownOfTheWholeAndOfTheOtherParts() {
-        ClientSession session = new ClientSession(1, new DefaultEventLoop(), CacheSettings.named("test"), new NoLine());
-        CommandCall whole =
-                new CommandCall(new CommandRequest(new byte[] {'a'}), session, Levels.OF_CACHE, reply -> {});
-        CommandCall one = whole.part(reply -> {});
-        CommandCall other = whole.part(reply -> {});
-        assertThat(other.hasChanged()).isFalse();
-        one.changed();
-        assertThat(whole.hasChanged()).isTrue();
-        assertThat(other.hasChanged()).isTrue();
+    void changedFlagPropagatesToParentAndSiblings() {
+        ClientSession session =
+                new ClientSession(1, new DefaultEventLoop(), CacheSettings.named("test"), new StubConnection());
+        CommandCall parent =
+                new CommandCall(new CommandRequest(new byte[] {'a'}), session, Levels.CACHE_DEFAULTS, reply -> {});
+        CommandCall child = parent.child(reply -> {});
+        CommandCall sibling = parent.child(reply -> {});
+        assertThat(sibling.hasChanged()).isFalse();
+        child.markChanged();
+        assertThat(parent.hasChanged()).isTrue();
+        assertThat(sibling.hasChanged()).isTrue();
     }
 }

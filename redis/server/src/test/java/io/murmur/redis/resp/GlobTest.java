@@ -53,24 +53,24 @@ final class GlobTest {
                 "a**, a, true",
                 "?, é, true"
             })
-    void patternsMatchAsRedisHasThem(String pattern, String key, boolean expected) {
+    void matchesLikeRedis(String pattern, String key, boolean expected) {
         assertEquals(expected, matches(pattern, key));
     }
 
     @Test
-    void aHardPatternTakesNoMoreStepsThanPatternTimesKey() {
+    void avoidsExponentialBacktracking() {
         String pattern = "a*".repeat(200) + "b";
 
         assertTimeoutPreemptively(Duration.ofSeconds(10), () -> assertFalse(matches(pattern, "a".repeat(10_000))));
     }
 
     @Test
-    void aLongPatternIsRefused() {
-        assertEquals("[\"0\", []]", new CommandLine().say("SCAN 0 COUNT 10000 MATCH " + "a".repeat(1024)));
+    void rejectsOversizedPattern() {
+        assertEquals("[\"0\", []]", new CommandLine().execute("SCAN 0 COUNT 10000 MATCH " + "a".repeat(1024)));
         for (String line : new String[] {"KEYS ", "SCAN 0 MATCH "}) {
             assertEquals(
-                    "(error) ERR a pattern of 1025 bytes; at most 1024 are allowed",
-                    new CommandLine().say(line + "a".repeat(1025)));
+                    "(error) ERR pattern too long: 1025 bytes; at most 1024 are allowed",
+                    new CommandLine().execute(line + "a".repeat(1025)));
         }
     }
 }

@@ -31,27 +31,27 @@ class RequestDecoderTest {
     }
 
     private static String text(CommandRequest request) {
-        List<String> words = new ArrayList<>();
-        for (int place = 0; place < request.size(); place++) {
-            words.add(new String(request.word(place), ISO_8859_1));
+        List<String> arguments = new ArrayList<>();
+        for (int index = 0; index < request.size(); index++) {
+            arguments.add(new String(request.argument(index), ISO_8859_1));
         }
-        return String.join("|", words);
+        return String.join("|", arguments);
     }
 
-    private static String frame(byte[]... words) {
-        StringBuilder frame = new StringBuilder("*" + words.length + "\r\n");
-        for (byte[] word : words) {
+    private static String frame(byte[]... arguments) {
+        StringBuilder frame = new StringBuilder("*" + arguments.length + "\r\n");
+        for (byte[] argument : arguments) {
             frame.append('$')
-                    .append(word.length)
+                    .append(argument.length)
                     .append("\r\n")
-                    .append(new String(word, ISO_8859_1))
+                    .append(new String(argument, ISO_8859_1))
                     .append("\r\n");
         }
         return frame.toString();
     }
 
     @Test
-    void aPipelineIsDecodedInItsOrder() throws Exception {
+    void decodesPipelineInOrder() throws Exception {
         assertThat(
                         decode(
                                 "*2\r\n$3\r\nGET\r\n$1\r\na\r\n*1\r\n$4\r\nPING\r\n*3\r\n$3\r\nset\r\n$0\r\n\r\n$2\r\n\r\n\r\n"))
@@ -65,7 +65,7 @@ class RequestDecoderTest {
     }
 
     @Test
-    void whatPeopleTypeIsSplitAsRedisSplitsIt() throws Exception {
+    void splitsInlineCommandsLikeRedis() throws Exception {
         assertThat(decode("set  a\tb\r\n")).containsExactly("set|a|b");
         assertThat(decode("set \"a b\" 'c d'\n")).containsExactly("set|a b|c d");
         assertThat(decode("set \"\\x41\\n\\\"\\q\" 'it\\'s \\n'\n")).containsExactly("set|A\n\"q|it's \\n");
@@ -87,12 +87,12 @@ class RequestDecoderTest {
                 "*3|$3|SET|$1|x|$2000000000; invalid bulk length",
                 "*3|$3|SET|$1|x|$1048577; invalid bulk length",
                 "*3|$3|SET|$1|x|$blabla; invalid bulk length",
-                "*1|$1|ab; expected CRLF behind a bulk",
+                "*1|$1|ab; expected CRLF after a bulk string",
                 "set \"\"\"test-key\"\"\" test-value; unbalanced quotes in request",
                 "set \"a; unbalanced quotes in request",
                 "set 'a'b; unbalanced quotes in request"
             })
-    void whatIsNoRespIsNamedInRedisWords(String sent, String error) {
+    void rejectsMalformedInputWithRedisErrorText(String sent, String error) {
         assertThatThrownBy(() -> decode(sent.replace("|", "\r\n") + "\r\n"))
                 .isInstanceOf(ProtocolException.class)
                 .hasMessage(error);
@@ -100,14 +100,14 @@ class RequestDecoderTest {
 
     @ParameterizedTest
     @CsvSource({"'', too big inline request", "*, too big mbulk count string", "'*1|$', too big bulk count string"})
-    void aLineWithoutAnEndIsRefused(String begun, String error) throws Exception {
-        assertThat(decode(begun.replace("|", "\r\n") + "\0".repeat(60_000))).isEmpty();
+    void rejectsOversizedUnterminatedLine(String prefix, String error) throws Exception {
+        assertThat(decode(prefix.replace("|", "\r\n") + "\0".repeat(60_000))).isEmpty();
         assertThatThrownBy(() -> decode("x".repeat(10_000))).hasMessage(error);
     }
 
     @Test
-    void strangersHaveFewWordsAndShortOnes() throws Exception {
-        decoder.goBy(RequestDecoder.Bounds.OF_STRANGERS);
+    void limitsUnauthenticatedRequests() throws Exception {
+        decoder.setBounds(RequestDecoder.Bounds.UNAUTHENTICATED);
 
         assertThat(decode("*3\r\n$4\r\nAUTH\r\n$1\r\na\r\n$1\r\nb\r\n")).hasSize(1);
         assertThatThrownBy(() -> decode("*11\r\n")).hasMessage("unauthenticated multibulk length");
@@ -116,17 +116,17 @@ class RequestDecoderTest {
     }
 
     @Test
-    void aRequestIsBoundedAsAWhole() {
-        byte[] word = new byte[1 << 20];
-        assertThatThrownBy(() -> decode(frame(word, word, word, word, word)))
+    void limitsTotalRequestSize() {
+        byte[] argument = new byte[1 << 20];
+        assertThatThrownBy(() -> decode(frame(argument, argument, argument, argument, argument)))
                 .hasMessageContaining("more than 4194304 bytes");
     }
 
     @Test
-    void whatIsAnnouncedCostsNothingUntilItComes() throws Exception {
+    void doesNotPreallocateAnnouncedLength() throws Exception {
         List<RequestDecoder> decoders = new ArrayList<>();
         RequestDecoder.Bounds bounds = new RequestDecoder.Bounds(1 << 20, 512 << 20, 1 << 30);
-        // Each would be half a gigabyte, and all of them more than there is.
+        // Allocating the announced 512 MiB in every decoder would exhaust the heap.
         for (int i = 0; i < 200; i++) {
             RequestDecoder each = new RequestDecoder(bounds, bytes -> true);
             ByteBuf announced = Unpooled.copiedBuffer("*1000000\r\n$536870912\r\nx", ISO_8859_1);
@@ -137,7 +137,7 @@ class RequestDecoderTest {
     }
 
     @Test
-    void aLongWordIsWholeWhateverItsPiecesAre() throws Exception {
+    void reassemblesFragmentedLargeArgument() throws Exception {
         Random random = new Random(1);
         byte[] value = new byte[700_001];
         random.nextBytes(value);
@@ -154,19 +154,19 @@ class RequestDecoderTest {
     }
 
     @Test
-    void whereAStreamIsCutMakesNoDifference() throws Exception {
+    void decodesInputSplitAtAnyOffset() throws Exception {
         for (int seed = 0; seed < 300; seed++) {
             Random random = new Random(seed);
             StringBuilder stream = new StringBuilder();
             List<String> expected = new ArrayList<>();
             for (int i = 0; i < 5; i++) {
-                byte[][] words = new byte[1 + random.nextInt(4)][];
-                for (int w = 0; w < words.length; w++) {
-                    words[w] = new byte[random.nextInt(20)];
-                    random.nextBytes(words[w]);
+                byte[][] arguments = new byte[1 + random.nextInt(4)][];
+                for (int w = 0; w < arguments.length; w++) {
+                    arguments[w] = new byte[random.nextInt(20)];
+                    random.nextBytes(arguments[w]);
                 }
-                expected.add(text(new CommandRequest(words)));
-                stream.append(frame(words)).append(random.nextInt(3) == 0 ? "\r\n" : "");
+                expected.add(text(new CommandRequest(arguments)));
+                stream.append(frame(arguments)).append(random.nextInt(3) == 0 ? "\r\n" : "");
             }
             RequestDecoder each = new RequestDecoder(BOUNDS, bytes -> true);
             ByteBuf buffer = Unpooled.buffer();
@@ -186,9 +186,9 @@ class RequestDecoderTest {
         }
     }
 
-    /** Broken frames end in a named error, or in a request, and never otherwise. */
+    /** Corrupt input may be decoded or cause a protocol error, but must never cause another exception. */
     @Test
-    void noBytesDoHarm() {
+    void fuzzedInputCausesOnlyProtocolErrors() {
         String alphabet = "*$\r\n0123456789-:+\"'\\x \0aGET";
         int errors = 0;
         for (int seed = 0; seed < 20_000; seed++) {

@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 
 class RequestQueueTest {
 
-    private final List<String> told = new ArrayList<>();
+    private final List<String> prefetched = new ArrayList<>();
     private final RequestQueue queue = new RequestQueue(
             new RequestDecoder(new RequestDecoder.Bounds(10, 1 << 20, 1 << 20), bytes -> true),
-            keys -> told.add(String.join(
+            keys -> prefetched.add(String.join(
                     " ", keys.stream().map(key -> new String(key, ISO_8859_1)).toList())));
 
     private static ByteBuf lines(String... lines) {
@@ -26,52 +26,52 @@ class RequestQueueTest {
 
     private String next(ByteBuf in) throws ProtocolException {
         CommandRequest request = Objects.requireNonNull(queue.next(in));
-        List<String> words = new ArrayList<>();
-        for (int place = 0; place < request.size(); place++) {
-            words.add(request.text(place));
+        List<String> arguments = new ArrayList<>();
+        for (int index = 0; index < request.size(); index++) {
+            arguments.add(request.text(index));
         }
-        return String.join(" ", words);
+        return String.join(" ", arguments);
     }
 
     @Test
-    void theKeysOfReadsInARowAreToldBeforeTheFirstOfThem() throws ProtocolException {
+    void prefetchesKeysOfConsecutiveGets() throws ProtocolException {
         ByteBuf in = lines("get a", "GET b", "get c");
 
         assertThat(next(in)).isEqualTo("get a");
-        assertThat(told).containsExactly("a b c");
+        assertThat(prefetched).containsExactly("a b c");
         assertThat(next(in)).isEqualTo("GET b");
         assertThat(next(in)).isEqualTo("get c");
         assertThat(queue.next(in)).isNull();
-        assertThat(told).hasSize(1);
+        assertThat(prefetched).hasSize(1);
     }
 
     @Test
-    void aLoneReadIsNotWorthTelling() throws ProtocolException {
+    void doesNotPrefetchSingleGet() throws ProtocolException {
         ByteBuf in = lines("get a", "set b c");
 
         assertThat(next(in)).isEqualTo("get a");
         assertThat(next(in)).isEqualTo("set b c");
-        assertThat(told).isEmpty();
+        assertThat(prefetched).isEmpty();
     }
 
     @Test
-    void whatIsNoSuchReadIsTheLastDecodedBeforeItsTurn() throws ProtocolException {
+    void lookAheadStopsAfterOtherCommand() throws ProtocolException {
         for (String other : List.of("auth a b", "mget a b", "get", "get a b", "get " + "k".repeat(1025), "set b c")) {
-            told.clear();
+            prefetched.clear();
             ByteBuf in = lines("get a", "get b", other, "get d");
 
             assertThat(next(in)).isEqualTo("get a");
-            // How the rest is to be read may depend on it.
+            // The other command could change how the remaining input is decoded.
             assertThat(in.toString(ISO_8859_1)).isEqualTo("get d\n");
             assertThat(next(in)).isEqualTo("get b");
             assertThat(next(in)).isEqualTo(other);
             assertThat(next(in)).isEqualTo("get d");
-            assertThat(told).containsExactly("a b");
+            assertThat(prefetched).containsExactly("a b");
         }
     }
 
     @Test
-    void noMoreThanSoManyAreDecodedBeforeTheirTurn() throws ProtocolException {
+    void limitsLookAhead() throws ProtocolException {
         ByteBuf in =
                 lines(Collections.nCopies(RequestQueue.MAX_KEYS + 2, "get a").toArray(new String[0]));
 
@@ -80,41 +80,42 @@ class RequestQueueTest {
             assertThat(in.toString(ISO_8859_1)).isEqualTo("get a\nget a\n");
         }
         assertThat(next(in)).isEqualTo("get a");
-        assertThat(told).containsExactly("a ".repeat(RequestQueue.MAX_KEYS).strip(), "a a");
+        assertThat(prefetched)
+                .containsExactly("a ".repeat(RequestQueue.MAX_KEYS).strip(), "a a");
     }
 
     @Test
-    void whatIsMalformedIsSaidInItsTurn() throws ProtocolException {
+    void reportsProtocolErrorAfterEarlierRequests() throws ProtocolException {
         ByteBuf in = lines("get a", "get b", "*1\r\n!\r");
 
         assertThat(next(in)).isEqualTo("get a");
-        assertThat(queue.areAhead()).isTrue();
+        assertThat(queue.hasQueued()).isTrue();
         assertThat(next(in)).isEqualTo("get b");
-        assertThat(queue.areAhead()).isTrue();
+        assertThat(queue.hasQueued()).isTrue();
         assertThatThrownBy(() -> queue.next(in)).isInstanceOf(ProtocolException.class);
-        assertThat(told).containsExactly("a b");
+        assertThat(prefetched).containsExactly("a b");
     }
 
     @Test
-    void halfARequestWaitsForItsOtherHalf() throws ProtocolException {
+    void partialRequestWaitsForMoreInput() throws ProtocolException {
         ByteBuf in = lines("get a", "get b", "*2\r\n$3\r\nget\r\n$3\r\nab\r");
         in.writerIndex(in.writerIndex() - 2);
 
         assertThat(next(in)).isEqualTo("get a");
         assertThat(next(in)).isEqualTo("get b");
-        assertThat(queue.areAhead()).isFalse();
+        assertThat(queue.hasQueued()).isFalse();
         assertThat(queue.next(in)).isNull();
         assertThat(next(Unpooled.copiedBuffer("c\r\n", ISO_8859_1))).isEqualTo("get abc");
     }
 
     @Test
-    void whatIsForgottenDoesNotCome() throws ProtocolException {
+    void clearDiscardsQueuedRequests() throws ProtocolException {
         ByteBuf in = lines("get a", "get b", "*1\r\n!\r");
         next(in);
 
         queue.clear();
 
-        assertThat(queue.areAhead()).isFalse();
+        assertThat(queue.hasQueued()).isFalse();
         assertThat(queue.next(null)).isNull();
     }
 }

@@ -27,40 +27,40 @@ final class FunctionCommandsTest {
 
     private final CommandLine commands = new CommandLine();
 
-    private String say(String... words) {
-        return CommandLine.text(commands.answer(CommandRequest.of(words)));
+    private String run(String... arguments) {
+        return CommandLine.text(commands.send(CommandRequest.of(arguments)));
     }
 
     @Test
-    void functionsOfALibraryAreCalledWithKeysAndArguments() {
-        assertEquals("\"shelf\"", say("FUNCTION", "LOAD", SHELF));
-        assertEquals("OK", say("FCALL", "put", "1", "k", "value"));
-        assertEquals("\"value\"", say("FCALL_RO", "LOOK", "1", "k"));
+    void callsFunctionWithKeysAndArguments() {
+        assertEquals("\"shelf\"", run("FUNCTION", "LOAD", SHELF));
+        assertEquals("OK", run("FCALL", "put", "1", "k", "value"));
+        assertEquals("\"value\"", run("FCALL_RO", "LOOK", "1", "k"));
         assertEquals(
                 "(error) ERR Can not execute a script with write flag using *_ro command.",
-                say("FCALL_RO", "put", "1", "k", "value"));
+                run("FCALL_RO", "put", "1", "k", "value"));
         assertEquals(
                 "[[\"library_name\", \"shelf\", \"engine\", \"LUA\", \"functions\", ["
                         + "[\"name\", \"put\", \"description\", nil, \"flags\", []], "
                         + "[\"name\", \"look\", \"description\", \"Looks.\", \"flags\", [no-writes]]]]]",
-                say("FUNCTION", "LIST"));
+                run("FUNCTION", "LIST"));
     }
 
     @Test
-    void aLibraryThatIsLoadedByOneNodeIsThereAtAnother() {
+    void libraryChangesAreVisibleOnOtherNodes() {
         CommandLine other = new CommandLine(commands.keyspace);
-        assertEquals("(error) ERR Function not found", other.say("FCALL look 1 k"));
-        say("FUNCTION", "LOAD", SHELF);
-        assertEquals("nil", other.say("FCALL look 1 k"));
-        say("FUNCTION", "LOAD", "REPLACE", SHELF.replace("'GET'", "'STRLEN'"));
-        assertEquals("0", other.say("FCALL look 1 k"));
-        say("FUNCTION", "DELETE", "shelf");
-        assertEquals("(error) ERR Function not found", other.say("FCALL look 1 k"));
+        assertEquals("(error) ERR Function not found", other.execute("FCALL look 1 k"));
+        run("FUNCTION", "LOAD", SHELF);
+        assertEquals("nil", other.execute("FCALL look 1 k"));
+        run("FUNCTION", "LOAD", "REPLACE", SHELF.replace("'GET'", "'STRLEN'"));
+        assertEquals("0", other.execute("FCALL look 1 k"));
+        run("FUNCTION", "DELETE", "shelf");
+        assertEquals("(error) ERR Function not found", other.execute("FCALL look 1 k"));
     }
 
     @Test
-    void noCallLeavesAnythingToTheNext() {
-        say("FUNCTION", "LOAD", """
+    void functionCallsShareNoState() {
+        run("FUNCTION", "LOAD", """
                 #!lua name=counter
                 local calls, seen = 0, {}
                 redis.register_function('count', function(keys)
@@ -69,79 +69,79 @@ final class FunctionCommandsTest {
                   return {calls, #seen}
                 end)
                 """);
-        assertEquals("[1, 1]", say("FCALL", "count", "1", "k"));
-        assertEquals("[1, 1]", say("FCALL", "count", "1", "k"));
+        assertEquals("[1, 1]", run("FCALL", "count", "1", "k"));
+        assertEquals("[1, 1]", run("FCALL", "count", "1", "k"));
     }
 
     @Test
-    void scriptsFindTheirNamesAfterALibraryHasFailed() {
+    void restoresGlobalsAfterFailedLibraryLoad() {
         assertEquals(
                 "(error) ERR Error registering functions: ERR user_function:2: Script attempted to access nonexistent"
                         + " global variable 'math'",
-                say("FUNCTION", "LOAD", "#!lua name=wrong\nreturn math.pi"));
-        assertEquals("3", say("EVAL", "return math.pi", "0"));
-        assertEquals("1", say("EVAL", "return #KEYS", "1", "k"));
-        say("FUNCTION", "LOAD", "#!lua name=keys\nredis.register_function('keys', function() return KEYS end)");
+                run("FUNCTION", "LOAD", "#!lua name=wrong\nreturn math.pi"));
+        assertEquals("3", run("EVAL", "return math.pi", "0"));
+        assertEquals("1", run("EVAL", "return #KEYS", "1", "k"));
+        run("FUNCTION", "LOAD", "#!lua name=keys\nredis.register_function('keys', function() return KEYS end)");
         assertEquals(
                 "(error) ERR user_function:2: Script attempted to access nonexistent global variable 'KEYS' script: keys,"
                         + " on @user_function:2.",
-                say("FCALL", "keys", "1", "k"));
+                run("FCALL", "keys", "1", "k"));
     }
 
     @Test
-    void aLibraryWhoseTextDoesNotEndIsNotLoaded() {
+    void rejectsLibraryWithInfiniteLoop() {
         assertEquals(
                 "(error) ERR Error registering functions: ERR FUNCTION LOAD timeout",
-                say("FUNCTION", "LOAD", "#!lua name=endless\nwhile true do end"));
-        assertEquals("[]", say("FUNCTION", "LIST"));
+                run("FUNCTION", "LOAD", "#!lua name=endless\nwhile true do end"));
+        assertEquals("[]", run("FUNCTION", "LIST"));
     }
 
     // ---- payloads
 
     private byte[] dump() {
-        return ((Reply.Bulk) commands.answer(CommandRequest.of("FUNCTION", "DUMP"))).bytes();
+        return ((Reply.Bulk) commands.send(CommandRequest.of("FUNCTION", "DUMP"))).bytes();
     }
 
     private String restore(byte[] payload) {
-        return CommandLine.text(commands.answer(
+        return CommandLine.text(commands.send(
                 new CommandRequest("FUNCTION".getBytes(US_ASCII), "RESTORE".getBytes(US_ASCII), payload)));
     }
 
     @Test
-    void whatIsDumpedCanBeRestored() {
-        say("FUNCTION", "LOAD", SHELF);
+    void dumpAndRestoreRoundTrip() {
+        run("FUNCTION", "LOAD", SHELF);
         byte[] payload = dump();
-        String all = say("FUNCTION", "LIST", "WITHCODE");
+        String all = run("FUNCTION", "LIST", "WITHCODE");
         assertEquals("(error) ERR Library shelf already exists", restore(payload));
-        say("FUNCTION", "FLUSH");
+        run("FUNCTION", "FLUSH");
         assertEquals("OK", restore(payload));
-        assertEquals(all, say("FUNCTION", "LIST", "WITHCODE"));
+        assertEquals(all, run("FUNCTION", "LIST", "WITHCODE"));
         assertArrayEquals(payload, dump());
     }
 
-    /** Made by Redis 7.0.15, which compresses it. */
-    private static final String OF_REDIS =
+    /** A compressed {@code FUNCTION DUMP} payload from Redis 7.0.15. */
+    private static final String REDIS_PAYLOAD =
             "f5c3406a40d31f23216c7561206e616d653d74687265650a72656469732e72656769737465725f1166756e6374696f6e"
                     + "28276669727374272c20e0001108292072657475726e20a01a0420656e6429e0113f057365636f6e64e00d40a01be016"
                     + "410374686972e00e40801a403f01290a0a00f6775e3b4d6bea59";
 
     @Test
-    void whatRedisHasDumpedCanBeRestored() {
-        assertEquals("OK", restore(HexFormat.of().parseHex(OF_REDIS)));
-        assertEquals("[3, 4]", say("EVAL", "return {3, 4}", "0"));
-        assertEquals("\"third\"", say("FCALL", "third", "0"));
+    void restoresPayloadFromRedis() {
+        assertEquals("OK", restore(HexFormat.of().parseHex(REDIS_PAYLOAD)));
+        assertEquals("[3, 4]", run("EVAL", "return {3, 4}", "0"));
+        assertEquals("\"third\"", run("FCALL", "third", "0"));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 20, -9, -1})
-    void aDamagedPayloadIsRefused(int place) {
-        byte[] payload = HexFormat.of().parseHex(OF_REDIS);
-        payload[place < 0 ? payload.length + place : place]++;
+    void rejectsCorruptPayload(int index) {
+        byte[] payload = HexFormat.of().parseHex(REDIS_PAYLOAD);
+        payload[index < 0 ? payload.length + index : index]++;
         assertEquals("(error) ERR DUMP payload version or checksum are wrong", restore(payload));
     }
 
     @Test
-    void aPayloadWithoutAnEndIsRefused() {
+    void rejectsTruncatedPayload() {
         for (String payload : List.of("", "00", "f5")) {
             assertEquals(
                     "(error) ERR DUMP payload version or checksum are wrong",

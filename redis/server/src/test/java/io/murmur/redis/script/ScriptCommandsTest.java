@@ -19,12 +19,12 @@ final class ScriptCommandsTest {
 
     private final CommandLine commands = new CommandLine();
 
-    private String eval(String script, String... words) {
-        String[] all = new String[words.length + 2];
+    private String eval(String script, String... arguments) {
+        String[] all = new String[arguments.length + 2];
         all[0] = "EVAL";
         all[1] = script;
-        System.arraycopy(words, 0, all, 2, words.length);
-        return CommandLine.text(commands.answer(CommandRequest.of(all)));
+        System.arraycopy(arguments, 0, all, 2, arguments.length);
+        return CommandLine.text(commands.send(CommandRequest.of(all)));
     }
 
     @ParameterizedTest
@@ -49,12 +49,12 @@ final class ScriptCommandsTest {
             return {double = 0.5}                           | "0.5"
             return {map = {a = 1}}                          | ["a", 1]
             """)
-    void whatAScriptReturnsIsTheAnswer(String script, String answer) {
-        assertEquals(answer, eval(script, "0"));
+    void convertsReturnValueToReply(String script, String expected) {
+        assertEquals(expected, eval(script, "0"));
     }
 
     @Test
-    void aScriptThatExhaustsTheStackGetsAnErrorAndTheNextOneRuns() throws Exception {
+    void recoversFromStackOverflow() throws Exception {
         assertEquals("1", eval("return 1", "0"));
         FutureTask<String> nested =
                 new FutureTask<>(() -> eval("local function f() return select(2, pcall(f)) .. '' end error(f())", "0"));
@@ -65,18 +65,18 @@ final class ScriptCommandsTest {
     }
 
     @Test
-    void aScriptIsShownAsItWasWritten() {
+    void scriptShowReturnsOriginalSource() {
         String text = "#!lua flags=no-writes\nreturn 1";
-        String sha1 = CommandLine.text(commands.answer(CommandRequest.of("SCRIPT", "LOAD", text)));
-        Reply shown = commands.answer(CommandRequest.of("SCRIPT", "SHOW", sha1.replace("\"", "")));
+        String sha1 = CommandLine.text(commands.send(CommandRequest.of("SCRIPT", "LOAD", text)));
+        Reply shown = commands.send(CommandRequest.of("SCRIPT", "SHOW", sha1.replace("\"", "")));
         assertArrayEquals(text.getBytes(UTF_8), ((Reply.Bulk) shown).bytes());
-        assertEquals("(error) NOSCRIPT No matching script.", commands.say("SCRIPT SHOW 0"));
+        assertEquals("(error) NOSCRIPT No matching script.", commands.execute("SCRIPT SHOW 0"));
     }
 
     @Test
-    void itWorksOnItsKeysAndArguments() {
+    void passesKeysAndArgumentsToScript() {
         assertEquals("[OK, \"b\"]", eval("return {redis.call('SET', KEYS[1], ARGV[2]), ARGV[2]}", "1", "k", "a", "b"));
-        assertEquals("\"b\"", commands.say("GET k"));
+        assertEquals("\"b\"", commands.execute("GET k"));
         assertEquals("[\"2\", \"0.1\"]", eval("""
                 redis.call('SET', KEYS[1], 4 / 2)
                 redis.call('SET', KEYS[2], 0.1)
@@ -85,32 +85,32 @@ final class ScriptCommandsTest {
     }
 
     @Test
-    void itBeginsWithTheKeysThatItHasUsedBefore() {
+    void preloadsOnlyKeysUsedByEarlierRuns() {
         String adding = "for i = 1, ARGV[1] do redis.call('INCR', KEYS[i]) end return #KEYS";
         assertEquals("3", eval(adding, "3", "{a}1", "{a}2", "{a}3", "1"));
-        assertEquals(3, commands.keyspace.begunWith());
+        assertEquals(3, commands.keyspace.initialKeyCount());
         eval(adding, "3", "{a}1", "{a}2", "{a}3", "1");
-        assertEquals(1, commands.keyspace.begunWith());
+        assertEquals(1, commands.keyspace.initialKeyCount());
 
         eval(adding, "3", "{a}1", "{a}2", "{a}3", "2");
-        assertEquals("[\"3\", \"1\", nil]", commands.say("MGET {a}1 {a}2 {a}3"));
+        assertEquals("[\"3\", \"1\", nil]", commands.execute("MGET {a}1 {a}2 {a}3"));
         eval(adding, "3", "{a}1", "{a}2", "{a}3", "1");
-        assertEquals(2, commands.keyspace.begunWith());
+        assertEquals(2, commands.keyspace.initialKeyCount());
     }
 
     @Test
-    void whatItHasDoneBeforeItFailsStaysAsInRedis() {
-        commands.say("SET k 1");
+    void commitsWritesMadeBeforeScriptError() {
+        commands.execute("SET k 1");
         String sha1 = "3ec4e2fc1fa5d3ec01b1e3fbc4fe5b1ec9ae6fd6";
         String failed = eval("redis.call('SET', KEYS[1], 2) return redis.call('INCR', KEYS[1], 'x')", "1", "k");
         assertEquals(
                 "(error) ERR Wrong number of args calling Redis command from script script: ",
                 failed.substring(0, failed.length() - sha1.length() - ", on @user_script:1.".length()));
-        assertEquals("\"2\"", commands.say("GET k"));
+        assertEquals("\"2\"", commands.execute("GET k"));
     }
 
     @Test
-    void anErrorThatNobodyCatchesIsTheAnswer() {
+    void uncaughtErrorBecomesErrorReply() {
         assertEquals(
                 "(error) ERR user_script:1: attempt to index local 'a' (a nil value) script: ",
                 eval("local a return a.b", "0").split("[0-9a-f]{40}")[0]);
@@ -129,7 +129,7 @@ final class ScriptCommandsTest {
     }
 
     @Test
-    void noneLeavesAnythingToTheNext() {
+    void scriptsShareNoState() {
         for (String change : List.of(
                 "getmetatable('').__index = function() return 1 end",
                 "getmetatable(_G).__index = {}",
@@ -142,30 +142,30 @@ final class ScriptCommandsTest {
     }
 
     @Test
-    void anErrorsFirstWordIsItsCode() {
+    void usesFirstWordAsErrorCode() {
         assertEquals("(error) MY_CODE text", eval("return redis.error_reply('MY_CODE text')", "0"));
         assertEquals("(error) ERR text", eval("return redis.error_reply('text')", "0"));
     }
 
     @Test
-    void itIsKnownByItsDigest() {
+    void storesScriptsBySha1() {
         assertEquals(
                 "(error) NOSCRIPT No matching script. Please use EVAL.",
-                commands.say("EVALSHA e0e1f9fabfc9d4800c877a703b823ac0578ff8db 0"));
-        assertEquals("\"e0e1f9fabfc9d4800c877a703b823ac0578ff8db\"", commands.say("SCRIPT LOAD \"return 1\""));
-        assertEquals("1", commands.say("EVALSHA E0E1F9FABFC9D4800C877A703B823AC0578FF8DB 0"));
+                commands.execute("EVALSHA e0e1f9fabfc9d4800c877a703b823ac0578ff8db 0"));
+        assertEquals("\"e0e1f9fabfc9d4800c877a703b823ac0578ff8db\"", commands.execute("SCRIPT LOAD \"return 1\""));
+        assertEquals("1", commands.execute("EVALSHA E0E1F9FABFC9D4800C877A703B823AC0578FF8DB 0"));
         CommandLine other = new CommandLine(commands.keyspace);
-        assertEquals("1", other.say("EVALSHA e0e1f9fabfc9d4800c877a703b823ac0578ff8db 0"));
-        assertEquals("[1, 0]", commands.say("SCRIPT EXISTS e0e1f9fabfc9d4800c877a703b823ac0578ff8db 00"));
-        assertEquals("OK", commands.say("SCRIPT FLUSH"));
-        assertEquals("[0]", commands.say("SCRIPT EXISTS e0e1f9fabfc9d4800c877a703b823ac0578ff8db"));
+        assertEquals("1", other.execute("EVALSHA e0e1f9fabfc9d4800c877a703b823ac0578ff8db 0"));
+        assertEquals("[1, 0]", commands.execute("SCRIPT EXISTS e0e1f9fabfc9d4800c877a703b823ac0578ff8db 00"));
+        assertEquals("OK", commands.execute("SCRIPT FLUSH"));
+        assertEquals("[0]", commands.execute("SCRIPT EXISTS e0e1f9fabfc9d4800c877a703b823ac0578ff8db"));
     }
 
     @Test
-    void oneThatOnlyReadsMayNotWrite() {
+    void rejectsWriteFromReadOnlyScript() {
         assertEquals(
                 "(error) ERR Write commands are not allowed from read-only scripts. script: ",
-                CommandLine.text(commands.answer(
+                CommandLine.text(commands.send(
                                 CommandRequest.of("EVAL_RO", "return redis.call('SET', KEYS[1], 1)", "1", "k")))
                         .split("[0-9a-f]{40}")[0]);
         assertEquals(
@@ -175,9 +175,9 @@ final class ScriptCommandsTest {
     }
 
     @Test
-    void oneWithoutEndIsEnded() {
+    void infiniteLoopTimesOut() {
         assertEquals(
-                "(error) ERR the script ran for longer than 5000 ms, which is the most; let it do less at a time",
+                "(error) ERR the script exceeded the time limit of 5000 ms; split it into smaller steps",
                 eval("while true do end", "0"));
         assertEquals("1", eval("return 1", "0"));
     }
@@ -193,13 +193,13 @@ final class ScriptCommandsTest {
     })
     void formatsNumericArgumentsAsRedisDoes(String number, String stored) {
         eval("redis.call('SET', KEYS[1], " + number + ")", "1", "k");
-        assertEquals('"' + stored + '"', commands.say("GET k"));
+        assertEquals('"' + stored + '"', commands.execute("GET k"));
     }
 
     @Test
     void blockingCommandsReturnImmediately() {
         String pop = "return redis.call('BLPOP', KEYS[1], 0)";
-        commands.say("RPUSH k a");
+        commands.execute("RPUSH k a");
         assertEquals("[\"k\", \"a\"]", eval(pop, "1", "k"));
         assertEquals("nil", eval(pop, "1", "k"));
     }

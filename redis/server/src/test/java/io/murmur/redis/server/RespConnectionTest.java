@@ -13,13 +13,13 @@ import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Channels;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.KeyPositions;
 import io.murmur.security.SecretHash;
 import io.murmur.security.Security;
 import io.murmur.security.SecuritySettings;
@@ -56,46 +56,48 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands that end when the test says so. */
+/**
+ * Tests pipelining, backpressure and shutdown of a connection, using stub commands that the test completes explicitly.
+ */
 class RespConnectionTest {
 
-    private static final byte[] LONG = new byte[100_000];
-    private static final byte[] SHORT = new byte[1000];
+    private static final byte[] LARGE_VALUE = new byte[100_000];
+    private static final byte[] SMALL_VALUE = new byte[1000];
 
-    private final Map<String, CommandCall> begun = new LinkedHashMap<>();
-    private final List<Integer> expected = new ArrayList<>();
+    private final Map<String, CommandCall> started = new LinkedHashMap<>();
+    private final List<Integer> prefetchSizes = new ArrayList<>();
     private @Nullable String notReady;
 
-    private final List<Command> listed = List.of(
-            Command.plain("hello", -1, "", "", call -> call.answer(Reply.OK)),
-            Command.plain("ping", 1, "", "", call -> call.answer(new Reply.Simple("PONG"))),
-            Command.reading("get", 2, KeyPlaces.ONE, "", "", this::begin),
-            Command.writing("set", -2, KeyPlaces.ONE, "", "", this::begin),
-            Command.reading("mget", -2, KeyPlaces.ALL, "", "", this::begin),
-            Command.writing("del", -2, KeyPlaces.ALL, "", "", this::begin),
-            Command.plain("all", 1, "", "", this::begin),
-            Command.reading("long", 2, KeyPlaces.ONE, "", "", call -> call.answer(new Reply.Bulk(LONG))),
-            Command.reading("short", 2, KeyPlaces.ONE, "", "", call -> call.answer(new Reply.Bulk(SHORT))),
-            Command.plain("fail", 1, "", "", call -> {
+    private final List<Command> stubCommands = List.of(
+            Command.keyless("hello", -1, "", "", call -> call.reply(Reply.OK)),
+            Command.keyless("ping", 1, "", "", call -> call.reply(new Reply.Simple("PONG"))),
+            Command.reading("get", 2, KeyPositions.ONE, "", "", this::start),
+            Command.writing("set", -2, KeyPositions.ONE, "", "", this::start),
+            Command.reading("mget", -2, KeyPositions.ALL, "", "", this::start),
+            Command.writing("del", -2, KeyPositions.ALL, "", "", this::start),
+            Command.keyless("all", 1, "", "", this::start),
+            Command.reading("long", 2, KeyPositions.ONE, "", "", call -> call.reply(new Reply.Bulk(LARGE_VALUE))),
+            Command.reading("short", 2, KeyPositions.ONE, "", "", call -> call.reply(new Reply.Bulk(SMALL_VALUE))),
+            Command.keyless("fail", 1, "", "", call -> {
                 throw new IllegalStateException("on purpose");
             }),
-            Command.holding(
-                    "client", "", "", List.of(Command.plain("client|reply", 3, "", "", RespConnectionTest::reply))),
-            Command.plain("quit", 1, "", "", call -> {
-                call.session().line().closeBehindAnswers();
-                call.answer(Reply.OK);
+            Command.container(
+                    "client", "", "", List.of(Command.keyless("client|reply", 3, "", "", RespConnectionTest::reply))),
+            Command.keyless("quit", 1, "", "", call -> {
+                call.session().connection().closeAfterReplies();
+                call.reply(Reply.OK);
             }));
 
-    /** Where clients go that are sent away: there is no other node. */
-    private static final List<String> NOWHERE = Collections.nCopies(Slots.COUNT, "");
+    /** The redirect targets of a cluster with no other node. */
+    private static final List<String> NO_REDIRECT_TARGETS = Collections.nCopies(Slots.COUNT, "");
 
-    /** Whether clients have closed their side, with what they had said before still unread. */
-    private boolean haveLeft;
+    /** Simulates clients that have half-closed their connections while their requests are still unread. */
+    private boolean hasClientDisconnected;
 
-    /** Only the test says when there was one. */
-    private final Pauses pauses = pausesFrom(Duration.ofDays(1));
+    /** The threshold is so high that only simulated pauses are detected. */
+    private final ProcessPauseDetector pauses = pauseDetector(Duration.ofDays(1));
 
-    private final ByteBudget room = new ByteBudget(1 << 20, Duration.ofSeconds(1), () -> false);
+    private final ByteBudget budget = new ByteBudget(1 << 20, Duration.ofSeconds(1), () -> false);
     private final ClientBuffers buffers = new ClientBuffers(20 << 20, System::nanoTime, line -> {});
     private final RespServer server = server(1000, null);
     private final EmbeddedChannel channel = new EmbeddedChannel();
@@ -105,15 +107,15 @@ class RespConnectionTest {
         channel.pipeline().fireChannelActive();
     }
 
-    private Pauses pausesFrom(Duration least) {
-        return new Pauses(least, System.nanoTime(), (client, sinceNanos) -> haveLeft);
+    private ProcessPauseDetector pauseDetector(Duration threshold) {
+        return new ProcessPauseDetector(threshold, System.nanoTime(), (client, sinceNanos) -> hasClientDisconnected);
     }
 
     private RespServer server(int maxConnections, @Nullable Security security) {
         return server(maxConnections, security, pauses);
     }
 
-    private RespServer server(int maxConnections, @Nullable Security security, Pauses ofServer) {
+    private RespServer server(int maxConnections, @Nullable Security security, ProcessPauseDetector detector) {
         Commands commands = new Commands(List.of(new CommandGroup() {
             @Override
             public CommandFamily family() {
@@ -122,11 +124,11 @@ class RespConnectionTest {
 
             @Override
             public List<Command> commands() {
-                return listed;
+                return stubCommands;
             }
         }));
         RespServer.Host host = new RespServer.Host() {
-            private final Channels channels = new Channels(said -> {});
+            private final Channels channels = new Channels(message -> {});
 
             @Override
             public Channels channels() {
@@ -140,16 +142,16 @@ class RespConnectionTest {
                     public void listen(Listener listener) {}
 
                     @Override
-                    public void track(String cache, Runnable then) {
-                        then.run();
+                    public void track(String cache, Runnable callback) {
+                        callback.run();
                     }
 
                     @Override
                     public void stopIf(BooleanSupplier isIdle) {}
 
                     @Override
-                    public void written(List<Write> writes, Runnable then) {
-                        then.run();
+                    public void written(List<Write> writes, Runnable callback) {
+                        callback.run();
                     }
                 };
             }
@@ -170,12 +172,12 @@ class RespConnectionTest {
             }
 
             @Override
-            public void expect(ClientSession session, List<byte[]> keys) {
-                expected.add(keys.size());
+            public void prefetch(ClientSession session, List<byte[]> keys) {
+                prefetchSizes.add(keys.size());
             }
         };
         return new RespServer(
-                host, commands, new Statistics(commands), security, () -> maxConnections, room, buffers, ofServer);
+                host, commands, new Statistics(commands), security, () -> maxConnections, budget, buffers, detector);
     }
 
     private static Security openSecurity(Path folder) throws Exception {
@@ -185,109 +187,110 @@ class RespConnectionTest {
                 .subject("CN=ca")
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
-        X509Bundle own =
+        X509Bundle nodeCertificate =
                 certificates.subject("CN=a").addSanIpAddress("127.0.0.1").buildIssuedBy(root);
         Path trust = Files.writeString(folder.resolve("ca.pem"), root.getCertificatePEM());
-        String password = SecretHash.OfPassword.make("secret", 1000).text();
+        String password = SecretHash.OfPassword.create("secret", 1000).text();
         String users = "- name: alice\n  password: " + password + "\n  rights: { \"*\": [read, write] }\n";
         SecuritySettings files = new SecuritySettings(
-                Files.writeString(folder.resolve("a.pem"), own.getCertificatePEM()),
-                Files.writeString(folder.resolve("a.key"), own.getPrivateKeyPEM()),
+                Files.writeString(folder.resolve("a.pem"), nodeCertificate.getCertificatePEM()),
+                Files.writeString(folder.resolve("a.key"), nodeCertificate.getPrivateKeyPEM()),
                 trust,
                 trust,
                 Files.writeString(folder.resolve("users.yaml"), users));
         return Security.open(files, "a", new SystemClock());
     }
 
-    private void begin(CommandCall call) {
+    private void start(CommandCall call) {
         CommandRequest request = call.request();
-        List<String> words = new ArrayList<>();
-        for (int place = 0; place < request.size(); place++) {
-            words.add(request.text(place));
+        List<String> arguments = new ArrayList<>();
+        for (int index = 0; index < request.size(); index++) {
+            arguments.add(request.text(index));
         }
-        begun.put(String.join(" ", words), call);
+        started.put(String.join(" ", arguments), call);
     }
 
     private static void reply(CommandCall call) {
         if (call.request().is(2, "skip")) {
-            call.session().skipNext();
-            call.answer(Reply.SILENCE);
+            call.session().skipNextReply();
+            call.reply(Reply.NO_REPLY);
         } else {
             boolean isOn = call.request().is(2, "on");
-            call.session().want(isOn ? ClientSession.Answers.ALL : ClientSession.Answers.NONE);
-            call.answer(isOn ? Reply.OK : Reply.SILENCE);
+            call.session().setReplyMode(isOn ? ClientSession.ReplyMode.ALL : ClientSession.ReplyMode.NONE);
+            call.reply(isOn ? Reply.OK : Reply.NO_REPLY);
         }
     }
 
-    /** Lines as one would type them. */
+    /** Sends inline commands. */
     private void send(String... lines) {
         channel.writeInbound(Unpooled.copiedBuffer(String.join("\n", lines) + "\n", ISO_8859_1));
     }
 
-    private void end(String command) {
-        CommandCall call = begun.remove(command);
+    private void complete(String command) {
+        CommandCall call = started.remove(command);
         if (call == null) {
-            throw new AssertionError(command + " has not begun, but " + begun.keySet());
+            throw new AssertionError(command + " has not started; in flight: " + started.keySet());
         }
-        call.answer(Reply.bulk(command));
+        call.reply(Reply.bulk(command));
         channel.runPendingTasks();
     }
 
-    /** What has left since, with a bar for each end of line. */
-    private String answers() {
-        return answersOf(channel);
+    /** Returns the output since the previous call, with each CRLF replaced by {@code |}. */
+    private String replies() {
+        return repliesOf(channel);
     }
 
-    private static String answersOf(EmbeddedChannel asked) {
+    private static String repliesOf(EmbeddedChannel client) {
         StringBuilder all = new StringBuilder();
-        for (ByteBuf buffer = asked.readOutbound(); buffer != null; buffer = asked.readOutbound()) {
+        for (ByteBuf buffer = client.readOutbound(); buffer != null; buffer = client.readOutbound()) {
             all.append(buffer.toString(ISO_8859_1));
             buffer.release();
         }
         return all.toString().replace("\r\n", "|");
     }
 
-    /** Lettuce asks for the map when all of its connections stand. */
+    /** Lettuce requests the slot map only after all its connections are established. */
     @Test
-    void aServerThatStopsWaitsForWhoeverIsYetToAskWhereOthersRoute() {
-        Redirects.Way way = channel.pipeline().get(RespConnection.class).way();
+    void drainWaitsForNewConnectionsIfClusterClientsExist() {
+        Redirects.ClientRouting routing =
+                channel.pipeline().get(RespConnection.class).routing();
         send("ping");
         EmbeddedChannel late = new EmbeddedChannel();
         late.pipeline().addLast(server.connection(late));
         late.pipeline().fireChannelActive();
         long now = System.nanoTime();
         long since = Duration.ofSeconds(3).toNanos();
-        assertThat(server.areStillComing(now, since)).isFalse();
+        assertThat(server.areRedirectsPending(now, since)).isFalse();
 
         BitSet slots = new BitSet();
         slots.set(0, Slots.COUNT / 3);
-        server.redirects().lead(slots, Collections.nCopies(Slots.COUNT, "another:6379"));
+        server.redirects().addSlotMap(slots, Collections.nCopies(Slots.COUNT, "another:6379"));
         IntStream.range(0, 100_000)
                 .mapToObj(number -> ("key-" + number).getBytes(StandardCharsets.UTF_8))
                 .filter(key -> slots.get(Slots.of(key)))
                 .limit(1000)
-                .forEach(way::redirect);
+                .forEach(routing::redirect);
 
-        assertThat(way.isRouted()).isTrue();
-        assertThat(server.areStillComing(now, since)).isTrue();
+        assertThat(routing.isClusterAware()).isTrue();
+        assertThat(server.areRedirectsPending(now, since)).isTrue();
         late.writeInbound(Unpooled.copiedBuffer("ping\r\n", StandardCharsets.UTF_8));
-        assertThat(server.areStillComing(now, since)).isFalse();
+        assertThat(server.areRedirectsPending(now, since)).isFalse();
     }
 
     @Test
-    void answersLeaveInTheOrderOfCommandsWhicheverEndsFirst() {
+    void sendsRepliesInRequestOrder() {
         send("get a", "get b", "get c");
-        assertThat(begun.keySet()).containsExactly("get a", "get b", "get c");
+        assertThat(started.keySet()).containsExactly("get a", "get b", "get c");
 
-        end("get c");
-        end("get b");
-        assertThat(answers()).isEmpty();
-        end("get a");
-        assertThat(answers()).isEqualTo("$5|get a|$5|get b|$5|get c|");
+        complete("get c");
+        complete("get b");
+        assertThat(replies()).isEmpty();
+        complete("get a");
+        assertThat(replies()).isEqualTo("$5|get a|$5|get b|$5|get c|");
     }
 
     @Test
-    void whatIsAnsweredInOneTurnLeavesInOneWrite() {
+    void coalescesRepliesIntoOneWrite() {
         send("ping", "ping", "ping");
 
         ByteBuf first = channel.readOutbound();
@@ -297,269 +300,269 @@ class RespConnectionTest {
     }
 
     @Test
-    void callsOfOnePipelineAreCountedEachByItsCommand() {
+    void countsPipelinedCommandsByName() {
         List<String> lines = new ArrayList<>(Collections.nCopies(100, "short a"));
         lines.addAll(List.of("fail", "short b", "get c"));
         send(lines.toArray(new String[0]));
-        end("get c");
+        complete("get c");
 
         assertThat(server.statistics().commands()).containsOnlyKeys("fail", "get", "short");
-        assertThat(ran("short")).isEqualTo("101 calls, 0 failed");
-        assertThat(ran("fail")).isEqualTo("1 calls, 1 failed");
-        assertThat(ran("get")).isEqualTo("1 calls, 0 failed");
+        assertThat(statisticsOf("short")).isEqualTo("101 calls, 0 failed");
+        assertThat(statisticsOf("fail")).isEqualTo("1 calls, 1 failed");
+        assertThat(statisticsOf("get")).isEqualTo("1 calls, 0 failed");
     }
 
     @Test
-    void readsThatWereDecodedBeforeTheirTurnBeginWhenTheWriteBeforeThemHasEnded() {
+    void prefetchedReadsWaitForEarlierWrite() {
         send("set a", "get b", "get a", "get c", "set c", "get d", "ping");
-        assertThat(begun.keySet()).containsExactly("set a", "get b");
-        assertThat(expected).containsExactly(3);
+        assertThat(started.keySet()).containsExactly("set a", "get b");
+        assertThat(prefetchSizes).containsExactly(3);
 
-        end("set a");
-        assertThat(begun.keySet()).containsExactly("get b", "get a", "get c");
-        end("get c");
-        assertThat(begun.keySet()).containsExactly("get b", "get a", "set c", "get d");
-        end("get b");
-        end("get a");
-        end("set c");
-        end("get d");
-        assertThat(answers()).isEqualTo("$5|set a|$5|get b|$5|get a|$5|get c|$5|set c|$5|get d|+PONG|");
+        complete("set a");
+        assertThat(started.keySet()).containsExactly("get b", "get a", "get c");
+        complete("get c");
+        assertThat(started.keySet()).containsExactly("get b", "get a", "set c", "get d");
+        complete("get b");
+        complete("get a");
+        complete("set c");
+        complete("get d");
+        assertThat(replies()).isEqualTo("$5|set a|$5|get b|$5|get a|$5|get c|$5|set c|$5|get d|+PONG|");
     }
 
     @Test
-    void asLongAsAnythingDecodedWaitsNothingIsRead() {
+    void stopsReadingWhileDecodedRequestsWait() {
         send("set a", "get b", "get a", "get c");
-        assertThat(begun.keySet()).containsExactly("set a", "get b");
+        assertThat(started.keySet()).containsExactly("set a", "get b");
         assertThat(channel.config().isAutoRead()).isFalse();
 
-        end("set a");
-        assertThat(begun.keySet()).containsExactly("get b", "get a", "get c");
+        complete("set a");
+        assertThat(started.keySet()).containsExactly("get b", "get a", "get c");
         assertThat(channel.config().isAutoRead()).isTrue();
     }
 
     @Test
-    void whatIsMalformedBehindReadsIsSaidBehindTheirAnswers() {
+    void sendsProtocolErrorAfterPrefetchedReads() {
         send("set a", "get b", "get a", "*1\r\n!\r");
-        end("set a");
-        end("get b");
-        end("get a");
+        complete("set a");
+        complete("get b");
+        complete("get a");
 
-        assertThat(answers()).isEqualTo("$5|set a|$5|get b|$5|get a|-ERR Protocol error: expected '$', got '!'|");
+        assertThat(replies()).isEqualTo("$5|set a|$5|get b|$5|get a|-ERR Protocol error: expected '$', got '!'|");
         assertThat(channel.isOpen()).isFalse();
     }
 
     @Test
-    void aStrangersKeysAreNotLookedAt(@TempDir Path folder) throws Exception {
+    void doesNotPrefetchForUnauthenticatedClient(@TempDir Path folder) throws Exception {
         try (Security security = openSecurity(folder)) {
-            EmbeddedChannel stranger = new EmbeddedChannel();
-            RespConnection connection = server(10, security).connection(stranger);
-            stranger.pipeline().addLast(connection);
-            stranger.pipeline().fireChannelActive();
+            EmbeddedChannel client = new EmbeddedChannel();
+            RespConnection connection = server(10, security).connection(client);
+            client.pipeline().addLast(connection);
+            client.pipeline().fireChannelActive();
 
-            stranger.writeInbound(Unpooled.copiedBuffer("get a\nget b\n", ISO_8859_1));
-            assertThat(expected).isEmpty();
-            connection.known(security.users().named("alice"));
-            stranger.writeInbound(Unpooled.copiedBuffer("get a\nget b\n", ISO_8859_1));
-            assertThat(expected).containsExactly(2);
+            client.writeInbound(Unpooled.copiedBuffer("get a\nget b\n", ISO_8859_1));
+            assertThat(prefetchSizes).isEmpty();
+            connection.setUser(security.users().named("alice"));
+            client.writeInbound(Unpooled.copiedBuffer("get a\nget b\n", ISO_8859_1));
+            assertThat(prefetchSizes).containsExactly(2);
         }
     }
 
     @Test
-    void readsBehindTheConnectionsEndDoNotBegin() {
+    void dropsQueuedReadsAfterClose() {
         send("set a", "get a", "get b", "get c");
         channel.close();
-        end("set a");
+        complete("set a");
 
-        assertThat(begun.keySet()).isEmpty();
+        assertThat(started.keySet()).isEmpty();
     }
 
-    private String ran(String command) {
-        Statistics.OfCommand counts =
+    private String statisticsOf(String command) {
+        Statistics.CommandStats counts =
                 Objects.requireNonNull(server.statistics().commands().get(command));
         return counts.calls() + " calls, " + counts.failed() + " failed";
     }
 
     @Test
-    void aReadWaitsForTheWriteOfItsKeyAndOthersDoNot() {
+    void readWaitsOnlyForWriteOfSameKey() {
         send("set a", "get b", "get a", "get c");
-        assertThat(begun.keySet()).containsExactly("set a", "get b");
+        assertThat(started.keySet()).containsExactly("set a", "get b");
 
-        end("set a");
-        assertThat(begun.keySet()).containsExactly("get b", "get a", "get c");
+        complete("set a");
+        assertThat(started.keySet()).containsExactly("get b", "get a", "get c");
     }
 
     @Test
-    void aWriteWaitsForWhateverHasAKeyInCommonWithIt() {
+    void writeWaitsForAnyCommandOnSameKey() {
         send("mget x a", "set a");
-        assertThat(begun.keySet()).containsExactly("mget x a");
-        end("mget x a");
+        assertThat(started.keySet()).containsExactly("mget x a");
+        complete("mget x a");
         send("set a 2");
-        assertThat(begun.keySet()).containsExactly("set a");
-        end("set a");
-        assertThat(begun.keySet()).containsExactly("set a 2");
+        assertThat(started.keySet()).containsExactly("set a");
+        complete("set a");
+        assertThat(started.keySet()).containsExactly("set a 2");
     }
 
     @Test
-    void whatHasTooManyKeysToCompareWaitsAsIfItHadOneInCommon() {
-        String many = "del" + " a".repeat(KeysUnderWay.MOST);
+    void assumesConflictWhenTooManyKeysAreInFlight() {
+        String many = "del" + " a".repeat(InFlightKeys.MAX_KEYS);
         send(many, "del c", "del d");
-        assertThat(begun.keySet()).containsExactly(many, "del c");
-        end(many);
-        assertThat(begun.keySet()).containsExactly("del c", "del d");
+        assertThat(started.keySet()).containsExactly(many, "del c");
+        complete(many);
+        assertThat(started.keySet()).containsExactly("del c", "del d");
     }
 
     @Test
-    void aKeyIsWaitedForUntilTheLastReadOfItHasEnded() {
+    void writeWaitsForAllReadsOfSameKey() {
         send("get a", "GET a", "set b 1", "set a 1");
-        end("GET a");
-        assertThat(begun.keySet()).containsExactly("get a", "set b 1");
-        end("get a");
-        assertThat(begun.keySet()).containsExactly("set b 1", "set a 1");
+        complete("GET a");
+        assertThat(started.keySet()).containsExactly("get a", "set b 1");
+        complete("get a");
+        assertThat(started.keySet()).containsExactly("set b 1", "set a 1");
     }
 
     @Test
-    void aCommandWithoutKeysIsAlone() {
+    void keylessCommandRunsExclusively() {
         send("get a", "all", "get b");
-        assertThat(begun.keySet()).containsExactly("get a");
-        end("get a");
-        assertThat(begun.keySet()).containsExactly("all");
-        end("all");
-        assertThat(begun.keySet()).containsExactly("get b");
+        assertThat(started.keySet()).containsExactly("get a");
+        complete("get a");
+        assertThat(started.keySet()).containsExactly("all");
+        complete("all");
+        assertThat(started.keySet()).containsExactly("get b");
     }
 
     @Test
-    void whoSendsWhatIsNoRespHearsSoBehindItsAnswersAndIsClosed() {
+    void protocolErrorClosesConnectionAfterPendingReplies() {
         send("get a", "*1\r\n$-5\r", "get b");
-        assertThat(begun.keySet()).containsExactly("get a");
+        assertThat(started.keySet()).containsExactly("get a");
         assertThat(channel.isOpen()).isTrue();
 
-        end("get a");
-        assertThat(answers()).isEqualTo("$5|get a|-ERR Protocol error: invalid bulk length|");
+        complete("get a");
+        assertThat(replies()).isEqualTo("$5|get a|-ERR Protocol error: invalid bulk length|");
         assertThat(channel.isOpen()).isFalse();
-        assertThat(server.statistics().allMalformed()).isEqualTo(1);
+        assertThat(server.statistics().protocolErrors()).isEqualTo(1);
     }
 
     @Test
-    void behindQuitNothingIsObeyed() {
+    void ignoresCommandsAfterQuit() {
         send("quit", "get a");
-        assertThat(answers()).isEqualTo("+OK|");
-        assertThat(begun).isEmpty();
+        assertThat(replies()).isEqualTo("+OK|");
+        assertThat(started).isEmpty();
         assertThat(channel.isOpen()).isFalse();
     }
 
     @Test
-    void unknownCommandsAndWrongNumbersOfWordsAreAnsweredInTheirPlace() {
+    void sendsErrorsInRequestOrder() {
         send("get a", "what 1 2", "get", "client what", "fail", "ping");
-        end("get a");
-        assertThat(answers())
+        complete("get a");
+        assertThat(replies())
                 .isEqualTo("$5|get a|"
                         + "-ERR unknown command 'what', with args beginning with: '1' '2' |"
                         + "-ERR wrong number of arguments for 'get' command|"
                         + "-ERR unknown subcommand 'what'. Try CLIENT HELP.|"
-                        + "-ERR internal error; the node's log says more|"
+                        + "-ERR internal error; see the node's log|"
                         + "+PONG|");
     }
 
     @Test
-    void whoWantsNoAnswersGetsNone() {
+    void clientReplyOffAndSkipSuppressReplies() {
         send("client reply skip", "ping", "ping");
-        assertThat(answers()).isEqualTo("+PONG|");
+        assertThat(replies()).isEqualTo("+PONG|");
         send("client reply off", "ping", "what", "client reply skip", "ping");
-        assertThat(answers()).isEmpty();
+        assertThat(replies()).isEmpty();
         send("client reply on", "ping");
-        assertThat(answers()).isEqualTo("+OK|+PONG|");
+        assertThat(replies()).isEqualTo("+OK|+PONG|");
     }
 
     @Test
-    void aSkippedAnswerIsSkippedHoweverLateItComes() {
+    void clientReplySkipSuppressesAsynchronousReply() {
         send("client reply skip", "get a", "get b");
-        end("get a");
-        end("get b");
-        assertThat(answers()).isEqualTo("$5|get b|");
+        complete("get a");
+        complete("get b");
+        assertThat(replies()).isEqualTo("$5|get b|");
     }
 
     @Test
-    void keysAreServedWhenThereIsARing() {
+    void rejectsKeyCommandsUntilNodeIsReady() {
         notReady = "no ring yet";
         send("ping", "get a");
-        assertThat(answers()).isEqualTo("+PONG|-LOADING no ring yet|");
+        assertThat(replies()).isEqualTo("+PONG|-LOADING no ring yet|");
     }
 
     @Test
-    void aBrowserIsNotAnswered() {
+    void closesConnectionOnHttpRequest() {
         send("POST / HTTP/1.1", "Host: localhost", "get a");
-        assertThat(begun).isEmpty();
+        assertThat(started).isEmpty();
         assertThat(channel.isOpen()).isFalse();
     }
 
     @Test
-    void aPipelineHasBoundsHoweverLongItIs() {
+    void limitsCommandsInFlight() {
         String[] gets = new String[5000];
         for (int i = 0; i < gets.length; i++) {
             gets[i] = "get key-" + i;
         }
         send(gets);
-        // Before the first answers have shown how small they are.
-        assertThat(begun).hasSize(16);
+        // The limit is 16 until the first replies lower the estimated reply size.
+        assertThat(started).hasSize(16);
         assertThat(channel.config().isAutoRead()).isFalse();
 
-        int most = 0;
+        int maxInFlight = 0;
         for (String get : gets) {
-            end(get);
-            most = Math.max(most, begun.size());
+            complete(get);
+            maxInFlight = Math.max(maxInFlight, started.size());
         }
-        assertThat(most).isGreaterThan(500).isLessThanOrEqualTo(1024);
-        assertThat(begun).isEmpty();
+        assertThat(maxInFlight).isGreaterThan(500).isLessThanOrEqualTo(1024);
+        assertThat(started).isEmpty();
         assertThat(channel.config().isAutoRead()).isTrue();
-        assertThat(answers()).startsWith("$9|get key-0|").endsWith("$12|get key-4999|");
+        assertThat(replies()).startsWith("$9|get key-0|").endsWith("$12|get key-4999|");
     }
 
     @Test
-    void longRequestsAreFewAtATime() {
-        // Answers have shown to be small, so that their sizes allow hundreds at a time.
+    void limitsRequestBytesInFlight() {
+        // Small replies lower the size estimate, so that it allows hundreds of commands in flight.
         for (int i = 0; i < 100; i++) {
             send("ping");
         }
-        answers();
+        replies();
         String value = "v".repeat(60_000);
         for (int i = 0; i < 400; i++) {
             send("set " + i + " " + value);
         }
-        assertThat(begun.size()).isBetween(200, 280);
+        assertThat(started.size()).isBetween(200, 280);
         assertThat(channel.config().isAutoRead()).isFalse();
 
         for (int i = 0; i < 400; i++) {
-            CommandCall call = Objects.requireNonNull(begun.remove("set " + i + " " + value));
-            call.answer(Reply.OK);
+            CommandCall call = Objects.requireNonNull(started.remove("set " + i + " " + value));
+            call.reply(Reply.OK);
             channel.runPendingTasks();
         }
-        assertThat(answers()).isEqualTo("+OK|".repeat(400));
+        assertThat(replies()).isEqualTo("+OK|".repeat(400));
         assertThat(channel.config().isAutoRead()).isTrue();
     }
 
     @Test
-    void whileLongAnswersWaitForAnEarlierOneNothingBegins() {
+    void startsNoCommandWhileBufferedRepliesExceedLimit() {
         for (int i = 0; i < 100; i++) {
             send("ping");
         }
-        answers();
+        replies();
         send("get a");
         send("long b\n".repeat(1000).split("\n"));
-        // 160 of 100,000 bytes are the bound; all answers but the first are there.
+        // About 160 replies of 100,000 bytes reach the limit while they wait for the first command.
         send("get c");
-        assertThat(begun.keySet()).containsExactly("get a");
+        assertThat(started.keySet()).containsExactly("get a");
         assertThat(channel.config().isAutoRead()).isFalse();
 
-        end("get a");
-        answers();
+        complete("get a");
+        replies();
         channel.runPendingTasks();
-        assertThat(begun.keySet()).containsExactly("get c");
+        assertThat(started.keySet()).containsExactly("get c");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"long a", "short a"})
     void appliesBackpressureWhenTheOutputBufferFills(String command) {
-        // What is flushed stays in the channel's buffer, since nothing takes it from there.
+        // Flushes are suppressed, so the replies stay in the channel's output buffer.
         EmbeddedChannel slow = new EmbeddedChannel();
         slow.freezeTime();
         slow.config().setWriteBufferWaterMark(new WriteBufferWaterMark(100_000, 250_000));
@@ -580,7 +583,7 @@ class RespConnectionTest {
 
     /** Connects a client that reads nothing until {@link #readAll} is called. */
     private EmbeddedChannel stalledClient() {
-        EmbeddedChannel client = another();
+        EmbeddedChannel client = connect();
         client.freezeTime();
         client.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
             @Override
@@ -592,17 +595,17 @@ class RespConnectionTest {
     private static String readAll(EmbeddedChannel client) {
         client.pipeline().removeFirst();
         client.flushOutbound();
-        return answersOf(client);
+        return repliesOf(client);
     }
 
     @Test
     void buffersThePipelineOfAClientThatSendsEverythingBeforeItReads() {
         EmbeddedChannel client = stalledClient();
-        say(client, "short a\n".repeat(200));
+        write(client, "short a\n".repeat(200));
         advance(client, 1);
         for (String part : List.of("pi", "ng\n*1\r\n$4\r", "\nping\r\n", "ping\n")) {
             assertThat(client.config().isAutoRead()).isTrue();
-            say(client, part);
+            write(client, part);
         }
 
         assertThat(readAll(client)).isEqualTo(("$1000|" + "\0".repeat(1000) + "|").repeat(200) + "+PONG|".repeat(3));
@@ -612,9 +615,9 @@ class RespConnectionTest {
     @Test
     void closesWithAnErrorWhenThePipelineExceedsTheLimit() {
         EmbeddedChannel client = stalledClient();
-        say(client, "long a\n");
+        write(client, "long a\n");
         advance(client, 1);
-        say(client, "set a 1\n".repeat(1_400_000));
+        write(client, "set a 1\n".repeat(1_400_000));
         assertThat(client.config().isAutoRead()).isFalse();
         assertThat(buffers.usedBytes()).isGreaterThan(10 << 20);
 
@@ -627,7 +630,7 @@ class RespConnectionTest {
                 .isTrue();
         assertThat(readAll(client)).startsWith("$100000|").contains("|-ERR pipeline too long: 10485760 bytes");
         assertThat(client.isOpen()).isFalse();
-        assertThat(begun).isEmpty();
+        assertThat(started).isEmpty();
         assertThat(buffers.usedBytes()).isZero();
     }
 
@@ -646,37 +649,38 @@ class RespConnectionTest {
 
         assertThat(clients).filteredOn(EmbeddedChannel::isOpen).hasSizeBetween(5, 8);
         send("long a");
-        assertThat(answers()).startsWith("$100000|");
+        assertThat(replies()).startsWith("$100000|");
         clients.forEach(EmbeddedChannel::close);
     }
 
     @Test
     void rejectsAReplyThatExceedsTheBuffersWithoutDisconnectingAnyone() {
         EmbeddedChannel other = stalledClient();
-        say(other, "long a\n");
+        write(other, "long a\n");
         send("mget a b");
 
-        begun.values().forEach(call -> call.answer(new Reply.Items(Collections.nCopies(250, new Reply.Bulk(LONG)))));
+        started.values()
+                .forEach(call -> call.reply(new Reply.Array(Collections.nCopies(250, new Reply.Bulk(LARGE_VALUE)))));
         channel.runPendingTasks();
 
         assertThat(List.of(channel, other)).allMatch(EmbeddedChannel::isOpen);
-        assertThat(answers()).startsWith("-ERR the reply exceeds 10485760 bytes");
+        assertThat(replies()).startsWith("-ERR the reply exceeds 10485760 bytes");
         other.close();
     }
 
     @Test
-    void disconnectsClientsWhoseUnreadRepliesBlockTheLongRepliesOfOthers() {
+    void disconnectsSlowReaderThatBlocksLargeReplies() {
         List<EmbeddedChannel> clients =
                 IntStream.range(0, 21).mapToObj(i -> stalledClient()).toList();
-        clients.forEach(client -> say(client, "long a\n"));
+        clients.forEach(client -> write(client, "long a\n"));
         send("long a");
-        assertThat(answers()).startsWith("-TRYAGAIN");
+        assertThat(replies()).startsWith("-TRYAGAIN");
 
         clients.forEach(client -> advance(client, 10));
 
         assertThat(clients).filteredOn(EmbeddedChannel::isOpen).hasSize(20);
         send("long a");
-        assertThat(answers()).startsWith("$100000|");
+        assertThat(replies()).startsWith("$100000|");
         clients.forEach(EmbeddedChannel::close);
     }
 
@@ -685,16 +689,16 @@ class RespConnectionTest {
         CompletableFuture<String> ready = new CompletableFuture<>();
         channel.pipeline().get(RespConnection.class).pauseUntil(ready);
         send("ping");
-        assertThat(answers()).isEmpty();
+        assertThat(replies()).isEmpty();
 
         ready.complete("");
         channel.runPendingTasks();
-        assertThat(answers()).isEqualTo("+PONG|");
+        assertThat(replies()).isEqualTo("+PONG|");
     }
 
     @Test
-    void whoComesWhileTheNodeStopsFindsNobody() {
-        server.drain(NOWHERE);
+    void closesNewConnectionDuringShutdown() {
+        server.drain(NO_REDIRECT_TARGETS);
         EmbeddedChannel late = new EmbeddedChannel();
         late.pipeline().addLast(server.connection(late));
         late.pipeline().fireChannelActive();
@@ -703,64 +707,65 @@ class RespConnectionTest {
         assertThat(late.isOpen()).isFalse();
     }
 
-    /** Whoever has only said who it is may be about to ask for the map. */
+    /** A client that has sent only its handshake may be about to request the slot map. */
     @Test
-    void whoHasJustComeIsYetToAsk() {
+    void connectionCountsAsNewUntilFirstCommandOrTimeout() {
         RespConnection connection = channel.pipeline().get(RespConnection.class);
         long now = System.nanoTime();
 
-        assertThat(connection.isYetToAsk(now)).isTrue();
+        assertThat(connection.isAwaitingFirstCommand(now)).isTrue();
         send("hello 3");
-        assertThat(connection.isYetToAsk(now)).isTrue();
-        assertThat(connection.isYetToAsk(now + Duration.ofSeconds(13).toNanos()))
+        assertThat(connection.isAwaitingFirstCommand(now)).isTrue();
+        assertThat(connection.isAwaitingFirstCommand(
+                        now + Duration.ofSeconds(13).toNanos()))
                 .isFalse();
         send("ping");
-        assertThat(connection.isYetToAsk(now)).isFalse();
+        assertThat(connection.isAwaitingFirstCommand(now)).isFalse();
     }
 
     @Test
-    void whatHasBeenReadIsDoneAndAnsweredBeforeTheNodeStops() {
+    void drainCompletesReceivedCommands() {
         send("set a 1", "set a 2", "get a", "set b");
         channel.writeInbound(Unpooled.copiedBuffer("set c", ISO_8859_1));
-        server.drain(NOWHERE);
+        server.drain(NO_REDIRECT_TARGETS);
         channel.runPendingTasks();
 
         assertThat(channel.config().isAutoRead()).isFalse();
-        assertThat(server.isAnswering()).isTrue();
-        end("set a 1");
-        end("set a 2");
-        end("get a");
+        assertThat(server.hasPendingReplies()).isTrue();
+        complete("set a 1");
+        complete("set a 2");
+        complete("get a");
         assertThat(channel.isOpen()).isTrue();
-        end("set b");
-        assertThat(begun).isEmpty();
-        assertThat(answers()).isEqualTo("$7|set a 1|$7|set a 2|$5|get a|$5|set b|");
+        complete("set b");
+        assertThat(started).isEmpty();
+        assertThat(replies()).isEqualTo("$7|set a 1|$7|set a 2|$5|get a|$5|set b|");
         assertThat(channel.isOpen()).isFalse();
-        assertThat(server.isAnswering()).isFalse();
+        assertThat(server.hasPendingReplies()).isFalse();
     }
 
     @Test
-    void aNodeThatStopsClosesRightBehindItsLastAnswer() {
+    void drainClosesConnectionAfterLastReply() {
         send("set a 1");
-        server.drain(NOWHERE);
+        server.drain(NO_REDIRECT_TARGETS);
         channel.runPendingTasks();
         assertThat(channel.isOpen()).isTrue();
-        end("set a 1");
+        complete("set a 1");
 
-        assertThat(answers()).isEqualTo("$7|set a 1|");
+        assertThat(replies()).isEqualTo("$7|set a 1|");
         assertThat(channel.isOpen()).isFalse();
     }
 
     @Test
-    void aNodeThatStopsDoesNotBeginMoreForEver() {
+    void drainStartsNoCommandAfterTimeout() {
         channel.freezeTime();
         send("set a 1", "set a 2");
-        server.drain(NOWHERE);
+        server.drain(NO_REDIRECT_TARGETS);
         channel.runPendingTasks();
         advance(channel, 6);
 
-        end("set a 1");
-        assertThat(begun).isEmpty();
-        assertThat(answers()).isEqualTo("$7|set a 1|");
+        complete("set a 1");
+        assertThat(started).isEmpty();
+        assertThat(replies()).isEqualTo("$7|set a 1|");
         assertThat(channel.isOpen()).isFalse();
     }
 
@@ -771,181 +776,181 @@ class RespConnectionTest {
     }
 
     private void pause(int untilDays) {
-        pauses.lastEnd(System.nanoTime() + Duration.ofDays(untilDays).toNanos());
+        pauses.lastPauseEnd(System.nanoTime() + Duration.ofDays(untilDays).toNanos());
     }
 
     @Test
-    void whatAClientHasSentThatGaveUpWhileThisProcessStoodStillIsNotBegun() {
+    void dropsCommandsOfClientThatDisconnectedDuringPause() {
         send("get a");
         pause();
-        haveLeft = true;
+        hasClientDisconnected = true;
         send("set a 1", "set b 1", "ping");
-        end("get a");
+        complete("get a");
 
-        assertThat(begun).isEmpty();
-        assertThat(answers()).isEqualTo("$5|get a|");
+        assertThat(started).isEmpty();
+        assertThat(replies()).isEqualTo("$5|get a|");
         assertThat(channel.isOpen()).isFalse();
     }
 
     @Test
-    void whatHadWaitedForAnotherCommandBeforeThePauseIsNotBegunEither() {
+    void dropsCommandsQueuedBeforePauseIfClientDisconnected() {
         send("set a 1", "set a 2", "set b 1");
         pause();
-        haveLeft = true;
-        end("set a 1");
+        hasClientDisconnected = true;
+        complete("set a 1");
 
-        assertThat(begun).isEmpty();
+        assertThat(started).isEmpty();
         assertThat(channel.isOpen()).isFalse();
     }
 
     @Test
-    void aLaterStepOfACommandDoesNotWriteForAClientThatGaveUpMeanwhile() {
+    void abandonedCommandCannotWrite() {
         send("set a 1");
-        CommandCall call = Objects.requireNonNull(begun.get("set a 1"));
+        CommandCall call = Objects.requireNonNull(started.get("set a 1"));
         pause();
-        assertThatCode(call::nanosOfWrite).doesNotThrowAnyException();
+        assertThatCode(call::nanosForWrite).doesNotThrowAnyException();
 
         pause(4);
-        haveLeft = true;
+        hasClientDisconnected = true;
 
-        assertThatThrownBy(call::nanosOfWrite).isInstanceOf(CommandRefusal.class);
-        assertThatThrownBy(call::nanosOfWrite).isInstanceOf(CommandRefusal.class);
+        assertThatThrownBy(call::nanosForWrite).isInstanceOf(CommandException.class);
+        assertThatThrownBy(call::nanosForWrite).isInstanceOf(CommandException.class);
     }
 
     @Test
-    void aConnectionThatWasMadeDuringThePauseIsLookedAtAsWell() {
+    void detectsAbandonedConnectionOpenedDuringPause() {
         pause();
-        haveLeft = true;
-        EmbeddedChannel late = another();
-        say(late, "set a 1\n");
+        hasClientDisconnected = true;
+        EmbeddedChannel late = connect();
+        write(late, "set a 1\n");
 
-        assertThat(begun).isEmpty();
+        assertThat(started).isEmpty();
         assertThat(late.isOpen()).isFalse();
     }
 
     @Test
-    void whoeverStillWaitsAfterAPauseIsAnswered() {
+    void servesClientStillConnectedAfterPause() {
         pause();
         send("set a 1", "set b 1");
-        // From here on it may close its side as soon as it has said all.
-        haveLeft = true;
+        // The client was still connected after the pause, so a later half-close does not abandon its commands.
+        hasClientDisconnected = true;
         send("set c 1");
-        end("set a 1");
-        end("set b 1");
-        end("set c 1");
+        complete("set a 1");
+        complete("set b 1");
+        complete("set c 1");
 
-        assertThat(answers()).isEqualTo("$7|set a 1|$7|set b 1|$7|set c 1|");
+        assertThat(replies()).isEqualTo("$7|set a 1|$7|set b 1|$7|set c 1|");
     }
 
-    private static void closeItsSide(EmbeddedChannel client) {
+    private static void halfClose(EmbeddedChannel client) {
         client.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
     }
 
     @Test
-    void whoeverClosesItsSideRightBehindItsLastCommandIsAnswered() {
+    void repliesAfterImmediateHalfClose() {
         send("ping");
-        haveLeft = true;
+        hasClientDisconnected = true;
         send("set a 1", "set a 2");
-        closeItsSide(channel);
-        end("set a 1");
+        halfClose(channel);
+        complete("set a 1");
         assertThat(channel.isOpen()).isTrue();
-        end("set a 2");
+        complete("set a 2");
 
-        assertThat(answers()).isEqualTo("+PONG|$7|set a 1|$7|set a 2|");
+        assertThat(replies()).isEqualTo("+PONG|$7|set a 1|$7|set a 2|");
         assertThat(channel.isOpen()).isFalse();
     }
 
     @Test
-    void whoeverClosesItsSideAfterWaitingInVainHasGivenUp() {
+    void dropsQueuedCommandsAfterLateHalfClose() {
         EmbeddedChannel client = new EmbeddedChannel();
-        client.pipeline().addLast(server(10, null, pausesFrom(Duration.ZERO)).connection(client));
+        client.pipeline().addLast(server(10, null, pauseDetector(Duration.ZERO)).connection(client));
         client.pipeline().fireChannelActive();
-        say(client, "set a 1\nset a 2\n");
-        closeItsSide(client);
-        end("set a 1");
+        write(client, "set a 1\nset a 2\n");
+        halfClose(client);
+        complete("set a 1");
 
-        assertThat(begun).isEmpty();
+        assertThat(started).isEmpty();
         assertThat(client.isOpen()).isFalse();
     }
 
-    // ---- room for long requests
+    // ---- memory budget for large requests
 
     private static String set(String key, int length) {
         return "*3\r\n$3\r\nSET\r\n$1\r\n" + key + "\r\n$" + length + "\r\n" + "x".repeat(length) + "\r\n";
     }
 
-    private EmbeddedChannel another() {
+    private EmbeddedChannel connect() {
         EmbeddedChannel other = new EmbeddedChannel();
         other.pipeline().addLast(server.connection(other));
         other.pipeline().fireChannelActive();
         return other;
     }
 
-    private static void say(EmbeddedChannel to, String text) {
+    private static void write(EmbeddedChannel to, String text) {
         to.writeInbound(Unpooled.copiedBuffer(text, ISO_8859_1));
         to.runPendingTasks();
     }
 
     @Test
-    void aLongRequestWaitsUntilThereIsRoomAndShortOnesDoNot() {
-        say(channel, set("a", 700_000));
+    void onlyLargeRequestsWaitForMemory() {
+        write(channel, set("a", 700_000));
         String second = set("b", 700_000);
-        EmbeddedChannel other = another();
-        say(other, second.substring(0, 100_000));
+        EmbeddedChannel other = connect();
+        write(other, second.substring(0, 100_000));
         assertThat(other.config().isAutoRead()).isFalse();
-        assertThat(room.takenBytes()).isEqualTo(700_000);
+        assertThat(budget.reservedBytes()).isEqualTo(700_000);
 
-        EmbeddedChannel small = another();
-        say(small, "get s\n");
-        assertThat(begun).containsKey("get s");
+        EmbeddedChannel small = connect();
+        write(small, "get s\n");
+        assertThat(started).containsKey("get s");
 
-        end(begun.keySet().iterator().next());
+        complete(started.keySet().iterator().next());
         other.runPendingTasks();
         assertThat(other.config().isAutoRead()).isTrue();
-        assertThat(room.takenBytes()).isEqualTo(700_000);
-        say(other, second.substring(100_000));
-        assertThat(begun).hasSize(2);
-        // Whoever leaves while its call is under way has its room until that has ended.
+        assertThat(budget.reservedBytes()).isEqualTo(700_000);
+        write(other, second.substring(100_000));
+        assertThat(started).hasSize(2);
+        // After a disconnect, the memory stays reserved until the command in flight completes.
         other.close();
-        assertThat(room.takenBytes()).isEqualTo(700_000);
-        end(begun.keySet().stream()
+        assertThat(budget.reservedBytes()).isEqualTo(700_000);
+        complete(started.keySet().stream()
                 .filter(each -> each.startsWith("SET"))
                 .findFirst()
                 .orElseThrow());
-        assertThat(room.takenBytes()).isZero();
+        assertThat(budget.reservedBytes()).isZero();
     }
 
     @Test
-    void aLongRequestForWhichThereIsNoRoomInTimeIsRefusedAndCostsNothingElse() {
-        say(channel, set("a", 700_000));
-        EmbeddedChannel other = another();
+    void rejectsLargeRequestWhenWaitForMemoryTimesOut() {
+        write(channel, set("a", 700_000));
+        EmbeddedChannel other = connect();
         other.freezeTime();
         String second = set("b", 700_000);
-        say(other, second.substring(0, 100_000));
+        write(other, second.substring(0, 100_000));
         advance(other, 2);
         assertThat(other.config().isAutoRead()).isTrue();
-        say(other, second.substring(100_000) + "ping\n");
+        write(other, second.substring(100_000) + "ping\n");
 
-        assertThat(answersOf(other)).startsWith("-TRYAGAIN overloaded").endsWith("|+PONG|");
-        assertThat(begun).hasSize(1);
+        assertThat(repliesOf(other)).startsWith("-TRYAGAIN overloaded").endsWith("|+PONG|");
+        assertThat(started).hasSize(1);
         other.close();
-        assertThat(room.takenBytes()).isEqualTo(700_000);
+        assertThat(budget.reservedBytes()).isEqualTo(700_000);
     }
 
     @Test
-    void whoLeavesInTheMiddleOfALongRequestLeavesItsRoom() {
-        say(channel, set("a", 700_000).substring(0, 300_000));
-        assertThat(room.takenBytes()).isEqualTo(700_000);
-        EmbeddedChannel other = another();
-        say(other, set("b", 700_000).substring(0, 300_000));
+    void releasesMemoryOnDisconnectDuringLargeRequest() {
+        write(channel, set("a", 700_000).substring(0, 300_000));
+        assertThat(budget.reservedBytes()).isEqualTo(700_000);
+        EmbeddedChannel other = connect();
+        write(other, set("b", 700_000).substring(0, 300_000));
 
         other.close();
         channel.close();
-        assertThat(room.takenBytes()).isZero();
+        assertThat(budget.reservedBytes()).isZero();
     }
 
     @Test
-    void oneConnectionTooManyIsRefused() {
+    void rejectsConnectionOverLimit() {
         RespServer small = server(1, null);
         EmbeddedChannel first = new EmbeddedChannel();
         first.pipeline().addLast(small.connection(first));
@@ -954,9 +959,9 @@ class RespConnectionTest {
         second.pipeline().addLast(small.connection(second));
         second.pipeline().fireChannelActive();
 
-        ByteBuf refusal = second.readOutbound();
-        assertThat(refusal.toString(ISO_8859_1)).isEqualTo("-ERR max number of clients reached\r\n");
-        refusal.release();
+        ByteBuf error = second.readOutbound();
+        assertThat(error.toString(ISO_8859_1)).isEqualTo("-ERR max number of clients reached\r\n");
+        error.release();
         assertThat(second.isOpen()).isFalse();
         assertThat(small.count()).isEqualTo(1);
         first.close();
@@ -964,23 +969,23 @@ class RespConnectionTest {
     }
 
     @Test
-    void aStrangerHasSoLongToSayWhoItIsAndSoHasWhoBecomesOne(@TempDir Path folder) throws Exception {
+    void logoutRestartsAuthenticationTimeout(@TempDir Path folder) throws Exception {
         try (Security security = openSecurity(folder)) {
-            EmbeddedChannel stranger = new EmbeddedChannel();
-            stranger.freezeTime();
-            RespConnection connection = server(10, security).connection(stranger);
-            stranger.pipeline().addLast(connection);
-            stranger.pipeline().fireChannelActive();
+            EmbeddedChannel client = new EmbeddedChannel();
+            client.freezeTime();
+            RespConnection connection = server(10, security).connection(client);
+            client.pipeline().addLast(connection);
+            client.pipeline().fireChannelActive();
 
-            advance(stranger, 9);
-            connection.known(security.users().named("alice"));
-            connection.known(null);
-            // Nor does it gain by repeating it.
-            advance(stranger, 9);
-            connection.known(null);
-            assertThat(stranger.isOpen()).isTrue();
-            advance(stranger, 1);
-            assertThat(stranger.isOpen()).isFalse();
+            advance(client, 9);
+            connection.setUser(security.users().named("alice"));
+            connection.setUser(null);
+            // Logging out again does not extend the timeout.
+            advance(client, 9);
+            connection.setUser(null);
+            assertThat(client.isOpen()).isTrue();
+            advance(client, 1);
+            assertThat(client.isOpen()).isFalse();
         }
     }
 
@@ -990,11 +995,11 @@ class RespConnectionTest {
     }
 
     @Test
-    void whatEndsBehindTheConnectionsEndIsLost() {
+    void discardsReplyAfterClose() {
         send("get a");
         channel.close();
-        end("get a");
-        assertThat(answers()).isEmpty();
+        complete("get a");
+        assertThat(replies()).isEmpty();
         assertThat(server.count()).isZero();
     }
 }

@@ -3,7 +3,7 @@ package io.murmur.redis.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.CacheSettings;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.netty.channel.DefaultEventLoop;
@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 
 class CommandCallTest {
 
-    private final BlockingQueue<Reply> answers = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
     private final EventLoop loop = new DefaultEventLoop();
     private final CommandCall call = new CommandCall(
             new CommandRequest(new byte[] {'a'}),
-            new ClientSession(1, loop, CacheSettings.named("test"), new NoLine()),
-            Levels.OF_CACHE,
-            answers::add);
+            new ClientSession(1, loop, CacheSettings.named("test"), new StubConnection()),
+            Levels.CACHE_DEFAULTS,
+            replies::add);
 
     @AfterEach
     void stop() {
@@ -31,49 +31,49 @@ class CommandCallTest {
     }
 
     @Test
-    void whatIsThrownOnTheWayIsTheAnswer() {
-        call.goOn(() -> {
-            throw new CommandRefusal("ERR no");
+    void commandExceptionBecomesErrorReply() {
+        call.runStep(() -> {
+            throw new CommandException("ERR no");
         });
-        assertThat(answers).containsExactly(Reply.error("ERR no"));
+        assertThat(replies).containsExactly(Reply.error("ERR no"));
     }
 
     @Test
-    void whatFailsUnexpectedlyIsAnswered() {
-        call.goOn(() -> {
+    void unexpectedExceptionBecomesInternalError() {
+        call.runStep(() -> {
             throw new IllegalStateException("oops");
         });
-        assertThat(answers).containsExactly(Reply.error("ERR internal error; the node's log says more"));
+        assertThat(replies).containsExactly(Reply.error("ERR internal error; see the node's log"));
     }
 
     @Test
-    void whatIsThrownBehindTheAnswerDoesNotAnswerAgain() {
-        call.goOn(() -> {
-            call.answer(Reply.OK);
+    void exceptionAfterReplySendsNoSecondReply() {
+        call.runStep(() -> {
+            call.reply(Reply.OK);
             throw new IllegalStateException("oops");
         });
-        assertThat(answers).containsExactly(Reply.OK);
+        assertThat(replies).containsExactly(Reply.OK);
     }
 
     @Test
-    void longWorkIsDoneBesideTheLoopThatGoesOnWithIt() throws InterruptedException {
-        call.work(
+    void largeComputationRunsOnWorkerAndResumesOnEventLoop() throws InterruptedException {
+        call.compute(
                 2 << 20,
                 loop::inEventLoop,
-                wasOnLoop -> call.answer(
-                        new Reply.Items(List.of(new Reply.Truth(wasOnLoop), new Reply.Truth(loop.inEventLoop())))));
-        assertThat(answers.poll(10, TimeUnit.SECONDS))
-                .isEqualTo(new Reply.Items(List.of(new Reply.Truth(false), new Reply.Truth(true))));
+                wasOnLoop -> call.reply(
+                        new Reply.Array(List.of(new Reply.Bool(wasOnLoop), new Reply.Bool(loop.inEventLoop())))));
+        assertThat(replies.poll(10, TimeUnit.SECONDS))
+                .isEqualTo(new Reply.Array(List.of(new Reply.Bool(false), new Reply.Bool(true))));
     }
 
     @Test
-    void whatLongWorkThrowsIsTheAnswer() throws InterruptedException {
-        call.work(
+    void workerExceptionBecomesErrorReply() throws InterruptedException {
+        call.compute(
                 2 << 20,
                 () -> {
-                    throw new CommandRefusal("ERR no");
+                    throw new CommandException("ERR no");
                 },
-                ignored -> call.answer(Reply.OK));
-        assertThat(answers.poll(10, TimeUnit.SECONDS)).isEqualTo(Reply.error("ERR no"));
+                ignored -> call.reply(Reply.OK));
+        assertThat(replies.poll(10, TimeUnit.SECONDS)).isEqualTo(Reply.error("ERR no"));
     }
 }

@@ -4,21 +4,23 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.util.function.Consumer;
 
-/** What a connection does with commands between MULTI and EXEC. */
+/** Lets tests queue commands between {@code MULTI} and {@code EXEC} as a real connection does. */
 public final class QueuedCommands {
 
-    private static final Transaction.Room ROOM = new Transaction.Room(Long.MAX_VALUE);
+    private static final Transaction.QueueBudget UNLIMITED_BUDGET = new Transaction.QueueBudget(Long.MAX_VALUE);
 
     private QueuedCommands() {}
 
-    /** Queues a command if it is to be, and returns whether it was. */
-    public static boolean take(ClientSession session, Command command, CommandRequest request, Consumer<Reply> then) {
+    /** Queues a command if the session's transaction requires it. Returns false if the caller must run the command. */
+    public static boolean tryQueue(
+            ClientSession session, Command command, CommandRequest request, Consumer<Reply> callback) {
         Transaction transaction = session.transaction();
-        if (!transaction.takes(command)) {
+        if (!transaction.shouldQueue(command)) {
             return false;
         }
-        ResolvedCommand resolved = new ResolvedCommand(command, request, Levels.OF_CACHE, session.cache(), new int[0]);
-        then.accept(transaction.queue(resolved, ROOM));
+        ResolvedCommand resolved =
+                new ResolvedCommand(command, request, Levels.CACHE_DEFAULTS, session.cache(), new int[0]);
+        callback.accept(transaction.queue(resolved, UNLIMITED_BUDGET));
         return true;
     }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class SubscriptionsTest {
 
     @Test
-    void aNameCountsOnceForEachKindHoweverOftenItIsAddedOrRemoved() {
+    void addAndRemoveAreIdempotentPerKind() {
         Subscriptions subscriptions = new Subscriptions();
         subscriptions.add("news", Kind.CHANNEL);
         subscriptions.add("news", Kind.CHANNEL);
@@ -17,9 +17,9 @@ class SubscriptionsTest {
         subscriptions.remove("news", Kind.PATTERN);
         subscriptions.remove("news", Kind.PATTERN);
         subscriptions.remove("news", Kind.SHARDED);
-        assertThat(subscriptions.areAny()).isTrue();
+        assertThat(subscriptions.isSubscribed()).isTrue();
 
         subscriptions.remove("news", Kind.CHANNEL);
-        assertThat(subscriptions.areAny()).isFalse();
+        assertThat(subscriptions.isSubscribed()).isFalse();
     }
 }

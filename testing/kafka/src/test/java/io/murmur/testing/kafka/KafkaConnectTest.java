@@ -41,7 +41,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The archive of the connectors in a worker that has none of Murmur's classes, between a broker, a node, and PostgreSQL with Debezium. The connectors use the settings in docs/kafka.md. */
+/**
+ * Tests the packaged connector plugin end to end with a Kafka broker, a node, PostgreSQL and Debezium. The Connect
+ * worker has no Murmur classes on its class path. The connectors use the settings in docs/guides/kafka.md.
+ */
 @Tag("kafka")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -52,7 +55,7 @@ class KafkaConnectTest {
     private static final Predicate<String> NOT_MURMUR =
             Pattern.compile("classes|murmur-.*|netty-.*").asMatchPredicate().negate();
 
-    private final Programs programs = new Programs();
+    private final ChildProcesses programs = new ChildProcesses();
     private final List<String> workerCommand =
             new ArrayList<>(List.of("org.apache.kafka.connect.cli.ConnectStandalone"));
     private Path folder;
@@ -129,7 +132,7 @@ class KafkaConnectTest {
 
     private static List<String> examples(String language) throws IOException {
         return Pattern.compile("(?s)```" + language + "\n(.*?)```")
-                .matcher(Files.readString(Path.of("../../docs/kafka.md")))
+                .matcher(Files.readString(Path.of("../../docs/guides/kafka.md")))
                 .results()
                 .map(block -> block.group(1))
                 .toList();
@@ -198,14 +201,15 @@ class KafkaConnectTest {
         return client.cache(name, Codec.string(), Codec.string()).blocking();
     }
 
-    private ConditionFactory soon() {
+    private ConditionFactory eventually() {
         return await().pollInSameThread()
                 .atMost(Duration.ofMinutes(2))
                 .failFast("the worker has ended", () -> !worker.isAlive());
     }
 
     private void awaitProduct(int id, String json) {
-        soon().untilAsserted(
+        eventually()
+                .untilAsserted(
                         () -> assertThat(cache("products").get("product:" + id).orElse("gone"))
                                 .isEqualTo(json.replace('\'', '"')));
     }
@@ -219,7 +223,7 @@ class KafkaConnectTest {
         database.execute("UPDATE products SET colour = NULL WHERE id = 1; UPDATE products SET id = 3 WHERE id = 2");
         awaitProduct(1, "{'id':1,'name':'pen','colour':null}");
         awaitProduct(2, "gone");
-        soon().until(() -> cache("pages").get("product:3").isEmpty());
+        eventually().until(() -> cache("pages").get("product:3").isEmpty());
         assertThat(cache("pages").get("product:9")).isPresent();
 
         // An unchanged large column is available from the old row.
@@ -228,7 +232,7 @@ class KafkaConnectTest {
         database.execute("UPDATE products SET colour = 'blue' WHERE id = 1");
         awaitProduct(1, "{'id':1,'name':'" + "x".repeat(9000) + "','colour':'blue'}");
 
-        // Too long for the cache.
+        // A row that exceeds the maximum value size is invalidated and sent to the dead letter queue.
         database.execute("UPDATE products SET name = 'nib' WHERE id = 3");
         awaitProduct(3, "{'id':3,'name':'nib','colour':'red'}");
         database.execute(
@@ -308,12 +312,12 @@ class KafkaConnectTest {
     }
 
     private void awaitKeys(String cache, String... keys) {
-        soon().untilAsserted(() -> assertThat(cache(cache).keys()).containsExactlyInAnyOrder(keys));
+        eventually().untilAsserted(() -> assertThat(cache(cache).keys()).containsExactlyInAnyOrder(keys));
     }
 
     private void awaitFailure(String connector, String message) {
         URI status = URI.create(WORKER + "/connectors/" + connector + "/status");
-        soon().ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
+        eventually().ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
             try (InputStream response = status.toURL().openStream()) {
                 assertThat(Codec.string().decode(response.readAllBytes())).contains("FAILED", message);
             }
@@ -323,14 +327,14 @@ class KafkaConnectTest {
     /** Runs last, because the sinks replay records after the restart. */
     @Test
     @Order(Integer.MAX_VALUE)
-    void aTopicGetsEveryChangeThoughTheWorkerIsKilled() throws Exception {
+    void sourceDeliversEveryChangeDespiteWorkerCrash() throws Exception {
         awaitTopic("sessions", last -> assertThat(last).isEqualTo(Map.of("early", "1")));
         Map<String, String> expected = new HashMap<>(Map.of("early", "tombstone", "short", "tombstone"));
         for (int i = 0; i < 600; i++) {
             cache("sessions").put("key-" + i % 500, "value-" + i);
             expected.put("key-" + i % 500, "value-" + i);
             if (i == 300) {
-                Programs.kill(worker);
+                ChildProcesses.kill(worker);
             }
         }
         cache("sessions").delete("early");
@@ -349,7 +353,7 @@ class KafkaConnectTest {
                 new StringDeserializer(),
                 new StringDeserializer())) {
             reader.assign(List.of(new TopicPartition(topic, 0)));
-            soon().untilAsserted(() -> {
+            eventually().untilAsserted(() -> {
                 reader.poll(Duration.ofMillis(200))
                         .forEach(record ->
                                 last.put(record.key(), Objects.requireNonNullElse(record.value(), "tombstone")));

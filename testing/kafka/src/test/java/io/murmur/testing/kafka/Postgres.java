@@ -19,16 +19,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** PostgreSQL server of a test, from the programs that {@code pg_config} names. */
+/** Runs a temporary PostgreSQL server, using the binaries that {@code pg_config} points to. */
 final class Postgres implements AutoCloseable {
 
     static final int PORT = 7632;
     static final String URL = "jdbc:postgresql://127.0.0.1:" + PORT + "/postgres?user=postgres";
-    /** It refuses to run as root. */
+    /** PostgreSQL does not run as root, so it is then started as {@code nobody}. */
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
     private final Path folder = Files.createTempDirectory("postgres");
-    private final String programs = new String(
+    private final String binDirectory = new String(
                     new ProcessBuilder("pg_config", "--bindir")
                             .start()
                             .getInputStream()
@@ -49,10 +49,10 @@ final class Postgres implements AutoCloseable {
 
     private void run(String program, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(IS_ROOT ? List.of("setpriv", "--reuid=nobody") : List.of());
-        command.addAll(List.of(programs + "/" + program, "-D", folder.toString()));
+        command.addAll(List.of(binDirectory + "/" + program, "-D", folder.toString()));
         command.addAll(List.of(arguments));
-        assertThat(Programs.start("postgres", command).onExit().join().exitValue())
-                .as("%s: %s", command, Files.readString(Programs.log("postgres")))
+        assertThat(ChildProcesses.start("postgres", command).onExit().join().exitValue())
+                .as("%s: %s", command, Files.readString(ChildProcesses.log("postgres")))
                 .isZero();
     }
 
@@ -61,7 +61,7 @@ final class Postgres implements AutoCloseable {
         isRunning = true;
     }
 
-    /** Ends it as a crash would. */
+    /** Stops the server immediately, as in a crash. */
     void stop() throws IOException {
         isRunning = false;
         run("pg_ctl", "stop", "--mode=immediate");
@@ -74,7 +74,7 @@ final class Postgres implements AutoCloseable {
         }
     }
 
-    /** Returns the second column of a query by its first. */
+    /** Runs a query and returns a map from its first column to its second. */
     Map<String, String> rows(String sql) throws SQLException {
         Map<String, String> rows = new HashMap<>();
         try (Connection database = DriverManager.getConnection(URL);

@@ -20,45 +20,45 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What an application may expect of its Redis client, whichever that is. Each test has keys of its own. */
+/** Contract tests that every Redis client library must pass. Each test uses its own keys. */
 @Tag("redis")
 @ExtendWith(SharedServers.class)
 abstract class ClientContract {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(30);
     private static final int CONNECTIONS = 8;
     private static final int INCREMENTS = 50;
     private static final int KEYS = 300;
 
     final Servers servers;
 
-    /** In front of this test's keys. */
+    /** The unique key prefix of this test. */
     final String prefix = UUID.randomUUID() + ":";
 
     ClientContract(Servers servers) {
         this.servers = servers;
     }
 
-    /** A client that begins with this server. */
-    abstract Client connect(Endpoint server);
+    /** Creates a client with the given server as its seed. */
+    abstract RedisClientAdapter connect(Endpoint server);
 
-    /** Whether a client shows such an error when a server dies, whatever the others do. */
-    boolean isItsOwn(Throwable error) {
+    /** Returns whether the library raises this error whenever a server dies, regardless of the remaining servers. */
+    boolean isUnavoidableClientError(Throwable error) {
         return false;
     }
 
-    /** Where it may begin. */
+    /** Returns the servers that the client can use as seeds. */
     List<Endpoint> endpoints() {
         return servers.endpoints();
     }
 
-    private Client connect() {
+    private RedisClientAdapter connect() {
         return connect(endpoints().get(0));
     }
 
     @Test
-    void whatWasSetIsGot() {
-        try (Client client = connect()) {
+    void readsBackWrittenValues() {
+        try (RedisClientAdapter client = connect()) {
             String key = prefix + "string";
             assertThat(client.get(key)).isNull();
             client.set(key, "one");
@@ -77,8 +77,8 @@ abstract class ClientContract {
     }
 
     @Test
-    void absentAndPresentAreConditions() {
-        try (Client client = connect()) {
+    void supportsConditionalSet() {
+        try (RedisClientAdapter client = connect()) {
             String key = prefix + "conditional";
             assertThat(client.setIfPresent(key, "x")).isFalse();
             assertThat(client.get(key)).isNull();
@@ -90,34 +90,34 @@ abstract class ClientContract {
     }
 
     @Test
-    void whatHasALifeIsGoneAfterIt() {
-        try (Client client = connect()) {
+    void expiresKeysAfterTtl() {
+        try (RedisClientAdapter client = connect()) {
             String key = prefix + "mortal";
             client.set(key, "v", Duration.ofSeconds(100));
             assertThat(client.get(key)).isEqualTo("v");
-            assertThat(client.millisLeft(key)).isBetween(90_000L, 100_000L);
+            assertThat(client.ttlMillis(key)).isBetween(90_000L, 100_000L);
             long start = System.nanoTime();
             client.set(key, "v", Duration.ofMillis(700));
-            long left = client.millisLeft(key);
-            // On a busy machine it may be gone already (-2), but it is never without an end (-1).
-            assertThat(left)
+            long ttl = client.ttlMillis(key);
+            // On a busy machine the key may already have expired (-2), but it must never lack a TTL (-1).
+            assertThat(ttl)
                     .isBetween(600 - Duration.ofNanos(System.nanoTime() - start).toMillis(), 700L)
                     .isNotEqualTo(-1L);
-            Await.until("it has expired", PATIENCE, () -> client.get(key) == null);
-            assertThat(client.millisLeft(key)).isEqualTo(-2);
+            Await.until("the value has expired", WAIT_TIMEOUT, () -> client.get(key) == null);
+            assertThat(client.ttlMillis(key)).isEqualTo(-2);
             client.set(key, "w");
-            assertThat(client.millisLeft(key)).isEqualTo(-1);
+            assertThat(client.ttlMillis(key)).isEqualTo(-1);
             assertThat(client.expire(key, Duration.ofSeconds(100))).isTrue();
-            assertThat(client.millisLeft(key)).isBetween(90_000L, 100_000L);
+            assertThat(client.ttlMillis(key)).isBetween(90_000L, 100_000L);
             assertThat(client.persist(key)).isTrue();
             assertThat(client.persist(key)).isFalse();
-            assertThat(client.millisLeft(key)).isEqualTo(-1);
+            assertThat(client.ttlMillis(key)).isEqualTo(-1);
             assertThat(client.expire(prefix + "nobody", Duration.ofSeconds(1))).isFalse();
         }
     }
 
     @Test
-    void noIncrementOfManyConnectionsIsLost() {
+    void concurrentIncrementsAreNotLost() {
         String key = prefix + "sum";
         List<CompletableFuture<Set<Long>>> results = new ArrayList<>();
         try (ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS)) {
@@ -128,26 +128,26 @@ abstract class ClientContract {
         }
         Set<Long> seen = new TreeSet<>();
         results.forEach(result -> seen.addAll(result.join()));
-        // Each answer once, without a gap: not only the sum is exact, each increment has a place of its own.
+        // Every increment must return a distinct value, without gaps.
         assertThat(seen).hasSize(CONNECTIONS * INCREMENTS).endsWith((long) CONNECTIONS * INCREMENTS);
-        try (Client client = connect()) {
+        try (RedisClientAdapter client = connect()) {
             assertThat(client.get(key)).isEqualTo(String.valueOf(CONNECTIONS * INCREMENTS));
         }
     }
 
     private Set<Long> increments(Endpoint server, String key) {
-        Set<Long> answers = new TreeSet<>();
-        try (Client client = connect(server)) {
+        Set<Long> replies = new TreeSet<>();
+        try (RedisClientAdapter client = connect(server)) {
             for (int i = 0; i < INCREMENTS; i++) {
-                answers.add(client.increment(key));
+                replies.add(client.increment(key));
             }
         }
-        return answers;
+        return replies;
     }
 
     @Test
-    void manyKeysOfAllSlotsAreSetGotFoundAndDeleted() {
-        try (Client client = connect()) {
+    void supportsMultiKeyCommandsAcrossSlots() {
+        try (RedisClientAdapter client = connect()) {
             Map<String, String> values = new LinkedHashMap<>();
             for (int i = 0; i < KEYS; i++) {
                 values.put(prefix + i, "value " + i);
@@ -165,8 +165,8 @@ abstract class ClientContract {
     }
 
     @Test
-    void errorsAreWordedAsRedisWordsThem() {
-        try (Client client = connect()) {
+    void errorMessagesMatchRedis() {
+        try (RedisClientAdapter client = connect()) {
             String key = prefix + "word";
             client.set(key, "abc");
             assertThat(errorOf(() -> client.increment(key))).isEqualTo("ERR value is not an integer or out of range");
@@ -176,12 +176,12 @@ abstract class ClientContract {
                     .isEqualTo("ERR wrong number of arguments for 'getrange' command");
             assertThat(errorOf(() -> client.command("NOSUCH", key)))
                     .startsWith("ERR unknown command 'NOSUCH', with args beginning with: '" + key + "'");
-            // The connection is as good as before.
+            // The connection is still usable after the errors.
             assertThat(client.get(key)).isEqualTo(String.valueOf(Long.MAX_VALUE));
         }
     }
 
-    /** What the server said, without what clients and frameworks wrap around it. */
+    /** Returns the server's error message, without the client's exception wrappers. */
     private static String errorOf(ThrowingCallable call) {
         Throwable error = catchThrowable(call);
         assertThat(error).isNotNull();
@@ -192,15 +192,15 @@ abstract class ClientContract {
     }
 
     @Test
-    void itSpeaksRespThree() {
-        try (Client client = connect()) {
-            assertThat(client.connection()).contains(" resp=3");
+    void usesResp3() {
+        try (RedisClientAdapter client = connect()) {
+            assertThat(client.clientInfo()).contains(" resp=3");
         }
     }
 
     @Test
-    void itAsksForEachSlotWhomTheServersName() {
-        try (Client client = connect()) {
+    void slotMapMatchesServers() {
+        try (RedisClientAdapter client = connect()) {
             client.set(prefix + "any", "v");
             if (!client.slotOwners().isEmpty()) {
                 for (Endpoint server : servers.endpoints()) {
@@ -210,10 +210,10 @@ abstract class ClientContract {
         }
     }
 
-    /** Restarts the cluster afterwards, which is slow. The cluster clients override this to run it in the gate. */
+    /** Tagged soak because restarting the cluster is slow. The cluster client tests override it to remove the tag. */
     @Test
     @Tag("soak")
-    void everyAcknowledgedWriteIsFoundThoughAServerWasKilled() throws Exception {
+    void acknowledgedWritesSurviveServerKill() throws Exception {
         int victim = servers.victim();
         List<Endpoint> survivors = new ArrayList<>(endpoints());
         survivors.remove(servers.endpoint(victim));
@@ -221,34 +221,34 @@ abstract class ClientContract {
             writers.awaitMore();
             servers.kill(victim);
             try {
-                // As far as it takes until all of them write again, and then some.
+                // Wait until every writer makes progress again.
                 writers.awaitMore();
-                for (Client client : writers.clients()) {
+                for (RedisClientAdapter client : writers.clients()) {
                     Await.until(
-                            "the client's map is that of the survivors",
-                            PATIENCE,
-                            () -> follows(client, victim, survivors.get(0)));
+                            "the client's slot map matches the surviving servers",
+                            WAIT_TIMEOUT,
+                            () -> hasCurrentSlotMap(client, victim, survivors.get(0)));
                 }
                 writers.awaitMore();
                 Map<String, String> acknowledged = writers.stop();
-                if (!servers.failsForAMoment()) {
-                    assertThat(writers.errors()).allMatch(this::isItsOwn);
+                if (!servers.mayFailDuringFailover()) {
+                    assertThat(writers.errors()).allMatch(this::isUnavoidableClientError);
                 }
-                try (Client another = connect(survivors.get(survivors.size() - 1))) {
+                try (RedisClientAdapter another = connect(survivors.get(survivors.size() - 1))) {
                     List<String> keys = List.copyOf(acknowledged.keySet());
                     for (int from = 0; from < keys.size(); from += KEYS) {
-                        List<String> some = keys.subList(from, Math.min(keys.size(), from + KEYS));
-                        assertThat(another.getAll(some))
-                                .isEqualTo(some.stream().map(acknowledged::get).toList());
+                        List<String> batch = keys.subList(from, Math.min(keys.size(), from + KEYS));
+                        assertThat(another.getAll(batch))
+                                .isEqualTo(batch.stream().map(acknowledged::get).toList());
                     }
                 }
             } finally {
-                servers.renew();
+                servers.recreate();
             }
         }
     }
 
-    private boolean follows(Client client, int victim, Endpoint survivor) {
+    private boolean hasCurrentSlotMap(RedisClientAdapter client, int victim, Endpoint survivor) {
         List<String> owners = client.slotOwners();
         return owners.isEmpty()
                 || (!owners.contains(servers.endpoint(victim).toString())

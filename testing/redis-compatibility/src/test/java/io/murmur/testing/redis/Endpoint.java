@@ -1,6 +1,6 @@
 package io.murmur.testing.redis;
 
-/** Where a server answers Redis clients. */
+/** The address of a server's Redis port. */
 record Endpoint(String host, int port) {
 
     static Endpoint local(int port) {

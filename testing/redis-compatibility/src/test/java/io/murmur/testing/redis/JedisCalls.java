@@ -17,12 +17,12 @@ import redis.clients.jedis.UnifiedJedis;
 import redis.clients.jedis.commands.ProtocolCommand;
 import redis.clients.jedis.params.SetParams;
 
-/** The calls that Jedis's clients have in common. */
-class JedisCalls implements Client {
+/** Adapts Jedis's standalone and cluster clients. */
+class JedisCalls implements RedisClientAdapter {
 
     private static final int BATCH = 100;
 
-    /** With more patience than by default: a busy machine is not what is tested. */
+    /** Uses a longer timeout than the default, so that a busy machine does not fail the tests. */
     static final JedisClientConfig CONFIG =
             DefaultJedisClientConfig.builder().resp3().timeoutMillis(10_000).build();
 
@@ -58,13 +58,13 @@ class JedisCalls implements Client {
     }
 
     @Override
-    public void set(String key, String value, Duration life) {
-        jedis.set(key, value, SetParams.setParams().px(life.toMillis()));
+    public void set(String key, String value, Duration ttl) {
+        jedis.set(key, value, SetParams.setParams().px(ttl.toMillis()));
     }
 
     @Override
-    public boolean expire(String key, Duration life) {
-        return jedis.pexpire(key, life.toMillis()) == 1;
+    public boolean expire(String key, Duration ttl) {
+        return jedis.pexpire(key, ttl.toMillis()) == 1;
     }
 
     @Override
@@ -73,7 +73,7 @@ class JedisCalls implements Client {
     }
 
     @Override
-    public long millisLeft(String key) {
+    public long ttlMillis(String key) {
         return jedis.pttl(key);
     }
 
@@ -121,9 +121,9 @@ class JedisCalls implements Client {
     }
 
     @Override
-    public String connection() {
-        Object answer = jedis.executeCommand(new CommandArguments(Protocol.Command.CLIENT).add("INFO"));
-        return new String((byte[]) answer, StandardCharsets.UTF_8);
+    public String clientInfo() {
+        Object reply = jedis.executeCommand(new CommandArguments(Protocol.Command.CLIENT).add("INFO"));
+        return new String((byte[]) reply, StandardCharsets.UTF_8);
     }
 
     @Override

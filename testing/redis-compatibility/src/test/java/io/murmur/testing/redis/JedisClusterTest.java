@@ -9,23 +9,23 @@ import redis.clients.jedis.Connection;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClusterClient;
 
-/** Jedis's cluster client, which was called JedisCluster before. */
+/** Runs the client contract with Jedis's cluster client, the successor of {@code JedisCluster}. */
 class JedisClusterTest extends ClientContract {
 
     private static final int ATTEMPTS = 20;
-    private static final Duration ALL_ATTEMPTS = Duration.ofSeconds(60);
+    private static final Duration MAX_RETRY_DURATION = Duration.ofSeconds(60);
 
     JedisClusterTest(Servers servers) {
         super(servers);
     }
 
     @Override
-    Client connect(Endpoint server) {
+    RedisClientAdapter connect(Endpoint server) {
         RedisClusterClient jedis = RedisClusterClient.builder()
                 .nodes(Set.of(new HostAndPort(server.host(), server.port())))
                 .clientConfig(JedisCalls.CONFIG)
                 .maxAttempts(ATTEMPTS)
-                .maxTotalRetriesDuration(ALL_ATTEMPTS)
+                .maxTotalRetriesDuration(MAX_RETRY_DURATION)
                 .topologyRefreshPeriod(Duration.ofSeconds(1))
                 .build();
         return new JedisCalls(jedis) {
@@ -47,7 +47,7 @@ class JedisClusterTest extends ClientContract {
     @Test
     @Override
     @SuppressWarnings("JUnitMethodInvoked") // Overridden only to remove the soak tag.
-    void everyAcknowledgedWriteIsFoundThoughAServerWasKilled() throws Exception {
-        super.everyAcknowledgedWriteIsFoundThoughAServerWasKilled();
+    void acknowledgedWritesSurviveServerKill() throws Exception {
+        super.acknowledgedWritesSurviveServerKill();
     }
 }

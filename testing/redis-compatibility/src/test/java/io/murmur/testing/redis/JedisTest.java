@@ -4,7 +4,7 @@ import java.util.List;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClient;
 
-/** Jedis, which knows nothing of clusters. */
+/** Runs the client contract with Jedis's standalone client. */
 class JedisTest extends ClientContract {
 
     JedisTest(Servers servers) {
@@ -13,11 +13,11 @@ class JedisTest extends ClientContract {
 
     @Override
     List<Endpoint> endpoints() {
-        return servers.plainEndpoints();
+        return servers.standaloneEndpoints();
     }
 
     @Override
-    Client connect(Endpoint server) {
+    RedisClientAdapter connect(Endpoint server) {
         return new JedisCalls(RedisClient.builder()
                 .hostAndPort(new HostAndPort(server.host(), server.port()))
                 .clientConfig(JedisCalls.CONFIG)

@@ -18,15 +18,15 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The calls that Lettuce's clients have in common. */
-class LettuceCalls implements Client {
+/** Adapts Lettuce's standalone and cluster clients. */
+class LettuceCalls implements RedisClientAdapter {
 
     private static final int BATCH = 100;
 
     private final RedisClusterCommands<String, String> lettuce;
     private final Runnable close;
 
-    /** @param close ends the client with its threads */
+    /** Creates an adapter. {@code close} must shut down the client and its threads. */
     LettuceCalls(RedisClusterCommands<String, String> lettuce, Runnable close) {
         this.lettuce = lettuce;
         this.close = close;
@@ -58,13 +58,13 @@ class LettuceCalls implements Client {
     }
 
     @Override
-    public void set(String key, String value, Duration life) {
-        lettuce.set(key, value, SetArgs.Builder.px(life.toMillis()));
+    public void set(String key, String value, Duration ttl) {
+        lettuce.set(key, value, SetArgs.Builder.px(ttl.toMillis()));
     }
 
     @Override
-    public boolean expire(String key, Duration life) {
-        return lettuce.pexpire(key, life);
+    public boolean expire(String key, Duration ttl) {
+        return lettuce.pexpire(key, ttl);
     }
 
     @Override
@@ -73,7 +73,7 @@ class LettuceCalls implements Client {
     }
 
     @Override
-    public long millisLeft(String key) {
+    public long ttlMillis(String key) {
         return lettuce.pttl(key);
     }
 
@@ -132,7 +132,7 @@ class LettuceCalls implements Client {
     }
 
     @Override
-    public String connection() {
+    public String clientInfo() {
         return lettuce.clientInfo();
     }
 

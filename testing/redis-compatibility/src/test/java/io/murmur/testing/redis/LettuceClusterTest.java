@@ -15,14 +15,16 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Lettuce's cluster client, with the refresh of its map that its manual advises. */
+/** Runs the client contract with Lettuce's cluster client and the topology refresh that its manual recommends. */
 class LettuceClusterTest extends ClientContract {
 
     LettuceClusterTest(Servers servers) {
         super(servers);
     }
 
-    /** A map read each second and when something is amiss, without the dead: calls that wait for one of these go to another then. */
+    /**
+     * Refreshes the topology every second and on errors, and drops failed nodes so that their commands are rerouted.
+     */
     static ClusterClientOptions options() {
         return ClusterClientOptions.builder()
                 .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()
@@ -30,25 +32,29 @@ class LettuceClusterTest extends ClientContract {
                         .adaptiveRefreshTriggersTimeout(Duration.ofMillis(200))
                         .refreshTriggersReconnectAttempts(1)
                         .build())
-                .timeoutOptions(
-                        TimeoutOptions.builder().timeoutSource(new MapTimeout()).build())
+                .timeoutOptions(TimeoutOptions.builder()
+                        .timeoutSource(new TopologyRefreshTimeout())
+                        .build())
                 .nodeFilter(node -> !node.is(RedisClusterNode.NodeFlag.FAIL))
                 .build();
     }
 
-    /** A refresh that a dying node leaves unanswered holds up all others until it times out ({@code findings/lettuce-refresh-waits-for-a-dead-node.sh}). */
-    private static final class MapTimeout extends TimeoutOptions.TimeoutSource {
+    /**
+     * Shortens the timeout of topology refreshes, because one that waits for a dead node blocks all later ones
+     * ({@code findings/lettuce-refresh-waits-for-a-dead-node.sh}).
+     */
+    private static final class TopologyRefreshTimeout extends TimeoutOptions.TimeoutSource {
 
         @Override
         public long getTimeout(RedisCommand<?, ?, ?> command) {
-            boolean isOfRefresh = command.getType().equals(CommandType.CLUSTER)
+            boolean isTopologyRefresh = command.getType().equals(CommandType.CLUSTER)
                     || command.getType().equals(CommandType.INFO);
-            return Duration.ofSeconds(isOfRefresh ? 3 : 60).toMillis();
+            return Duration.ofSeconds(isTopologyRefresh ? 3 : 60).toMillis();
         }
     }
 
     @Override
-    Client connect(Endpoint server) {
+    RedisClientAdapter connect(Endpoint server) {
         RedisClusterClient client = RedisClusterClient.create(RedisURI.create(server.host(), server.port()));
         client.setOptions(options());
         return new LettuceCalls(client.connect().sync(), client::shutdown) {
@@ -60,12 +66,12 @@ class LettuceClusterTest extends ClientContract {
     }
 
     @Override
-    boolean isItsOwn(Throwable error) {
-        return brokeInFlight(error);
+    boolean isUnavoidableClientError(Throwable error) {
+        return isConnectionReset(error);
     }
 
-    /** A call whose connection breaks by an error while it waits for its answer is not sent again. */
-    static boolean brokeInFlight(Throwable error) {
+    /** Returns whether the error is a connection reset, after which Lettuce does not retry the in-flight command. */
+    static boolean isConnectionReset(Throwable error) {
         Throwable cause = error;
         while (cause.getCause() != null) {
             cause = cause.getCause();
@@ -84,7 +90,7 @@ class LettuceClusterTest extends ClientContract {
     @Test
     @Override
     @SuppressWarnings("JUnitMethodInvoked") // Overridden only to remove the soak tag.
-    void everyAcknowledgedWriteIsFoundThoughAServerWasKilled() throws Exception {
-        super.everyAcknowledgedWriteIsFoundThoughAServerWasKilled();
+    void acknowledgedWritesSurviveServerKill() throws Exception {
+        super.acknowledgedWritesSurviveServerKill();
     }
 }

@@ -4,7 +4,7 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import java.util.List;
 
-/** Lettuce, which knows nothing of clusters. */
+/** Runs the client contract with Lettuce's standalone client. */
 class LettuceTest extends ClientContract {
 
     LettuceTest(Servers servers) {
@@ -13,11 +13,11 @@ class LettuceTest extends ClientContract {
 
     @Override
     List<Endpoint> endpoints() {
-        return servers.plainEndpoints();
+        return servers.standaloneEndpoints();
     }
 
     @Override
-    Client connect(Endpoint server) {
+    RedisClientAdapter connect(Endpoint server) {
         RedisClient client = RedisClient.create(RedisURI.create(server.host(), server.port()));
         return new LettuceCalls(client.connect().sync(), client::shutdown);
     }

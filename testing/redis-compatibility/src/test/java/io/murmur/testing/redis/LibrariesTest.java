@@ -84,32 +84,32 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.csc.CacheConfig;
 
 /**
- * Tests libraries that keep locks, limits, sessions and objects in Redis. Here only Redisson's lock meets node failures;
- * {@link LibrariesUnderFaultsTest} repeats every test with them.
+ * Tests Java libraries that store locks, rate limits, sessions and objects in Redis. Only the Redisson lock test
+ * injects node failures; {@link LibrariesUnderFaultsTest} repeats the other tests with them.
  */
 @Tag("redis")
 @Timeout(180)
-// Locks are held while nodes are lost, and go with the cluster.
+// Locks are deliberately held across node failures, and are discarded with the cluster.
 @SuppressWarnings("LockNotBeforeTry")
 class LibrariesTest {
 
     private static final int LIMIT = 20;
-    /** Redisson sends a call again when no answer comes, and so it may be counted once more than it is granted. */
-    private static final int SENT_AGAIN = 4;
+    /** Redisson retries a command after a timeout, so it can consume a permit without granting it. */
+    private static final int MAX_PERMITS_LOST_TO_RETRIES = 4;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(30);
 
     private final List<Runnable> clients = new ArrayList<>();
-    private final Views views = new Views();
+    private final RoutingViews views = new RoutingViews();
 
     @BeforeAll
     static void start() throws Exception {
-        LostNodes.start();
+        FaultInjectingCluster.start();
     }
 
     @AfterAll
     static void stop() {
-        LostNodes.stop();
+        FaultInjectingCluster.stop();
     }
 
     @AfterEach
@@ -117,16 +117,16 @@ class LibrariesTest {
         clients.forEach(Runnable::run);
     }
 
-    /** Runs a check on {@code key} as often as {@link #throughFaults} does, but with all nodes healthy. */
-    void repeatCheck(String key, LostNodes.Look check) throws Exception {
-        for (int i = 0; i < LostNodes.CHECKS; i++) {
-            check.now();
+    /** Runs a check on {@code key} as often as {@link #checkDuringFaults} does, but with all nodes healthy. */
+    void repeatCheck(String key, FaultInjectingCluster.Check check) throws Exception {
+        for (int i = 0; i < FaultInjectingCluster.CHECKS; i++) {
+            check.run();
         }
     }
 
     /** Runs a check before, between and after the failures of the node that the clients use for {@code key}. */
-    final void throughFaults(String key, LostNodes.Look check) throws Exception {
-        LostNodes.through(() -> views.agreedOn(key), check);
+    final void checkDuringFaults(String key, FaultInjectingCluster.Check check) throws Exception {
+        FaultInjectingCluster.checkDuringFaults(() -> views.awaitAgreedNode(key), check);
     }
 
     // ---- Redisson
@@ -135,7 +135,7 @@ class LibrariesTest {
         Config config = new Config();
         config.useSentinelServers()
                 .setMasterName(SentinelTest.MASTER)
-                .addSentinelAddress(LostNodes.nodes().stream()
+                .addSentinelAddress(FaultInjectingCluster.nodes().stream()
                         .map(node -> "redis://" + node)
                         .toArray(String[]::new));
         RedissonClient client = Redisson.create(config);
@@ -145,11 +145,11 @@ class LibrariesTest {
     }
 
     @Test
-    void aLockOfRedissonStaysHeld() throws Exception {
+    void redissonLockStaysHeld() throws Exception {
         RLock mine = redisson().getLock("lock");
         RLock others = redisson().getLock("lock");
         mine.lock();
-        throughFaults("lock", () -> {
+        checkDuringFaults("lock", () -> {
             assertThat(others.tryLock()).isFalse();
             assertThat(mine.isHeldByCurrentThread()).isTrue();
         });
@@ -158,7 +158,7 @@ class LibrariesTest {
     }
 
     @Test
-    void mapsOfRedissonKeepTheirEntries() throws Exception {
+    void redissonMapsRetainEntries() throws Exception {
         RedissonClient client = redisson();
         RMap<String, Integer> map = client.getMap("map");
         RMapCache<String, Integer> cache = client.getMapCache("map-cache");
@@ -172,56 +172,57 @@ class LibrariesTest {
             assertThat(cache.readAllMap()).isEqualTo(put);
         });
         cache.put("mortal", 1, 200, TimeUnit.MILLISECONDS);
-        Await.until("the entry expires", PATIENCE, () -> cache.get("mortal") == null);
+        Await.until("the entry expires", WAIT_TIMEOUT, () -> cache.get("mortal") == null);
     }
 
     @Test
-    void aRateLimiterOfRedissonGivesNoMoreThanItsRate() throws Exception {
+    void redissonRateLimiterEnforcesRate() throws Exception {
         RRateLimiter limiter = redisson().getRateLimiter("limiter");
         assertThat(limiter.trySetRate(RateType.OVERALL, LIMIT, Duration.ofHours(1)))
                 .isTrue();
         assertThat(countGranted("limiter", () -> isGranted(limiter::tryAcquire)))
-                .isBetween(LIMIT - SENT_AGAIN, LIMIT);
+                .isBetween(LIMIT - MAX_PERMITS_LOST_TO_RETRIES, LIMIT);
         assertThat(limiter.tryAcquire()).isFalse();
     }
 
     @Test
-    void aSemaphoreOfRedissonGivesNoMoreThanItsPermits() throws Exception {
+    void redissonSemaphoreEnforcesPermits() throws Exception {
         RSemaphore semaphore = redisson().getSemaphore("semaphore");
         assertThat(semaphore.trySetPermits(LIMIT)).isTrue();
         assertThat(countGranted("semaphore", () -> isGranted(semaphore::tryAcquire)))
-                .isBetween(LIMIT - SENT_AGAIN, LIMIT);
+                .isBetween(LIMIT - MAX_PERMITS_LOST_TO_RETRIES, LIMIT);
         assertThat(semaphore.tryAcquire()).isFalse();
         semaphore.release();
         assertThat(semaphore.tryAcquire()).isTrue();
     }
 
-    /** A call fails with what a node answers when it cannot tell in time: it may have been counted, and nothing is granted. */
-    private static boolean isGranted(Callable<Boolean> ask) throws Exception {
+    /** Treats an error as not granted. After a timeout, the permit may still have been consumed. */
+    private static boolean isGranted(Callable<Boolean> tryAcquire) throws Exception {
         try {
-            return ask.call();
+            return tryAcquire.call();
         } catch (RedisException unknown) {
             return false;
         }
     }
 
-    /** Asks for a part of the limit at each step, and for more than is left at the last. */
-    private int countGranted(String key, Callable<Boolean> ask) throws Exception {
-        List<Boolean> answers = new ArrayList<>();
+    /** Requests a quarter of the limit in each check, exceeding it in the last, and returns the number granted. */
+    private int countGranted(String key, Callable<Boolean> tryAcquire) throws Exception {
+        List<Boolean> replies = new ArrayList<>();
         repeatCheck(key, () -> {
             for (int i = 0; i < LIMIT / 4; i++) {
-                answers.add(ask.call());
+                replies.add(tryAcquire.call());
             }
         });
-        return (int) answers.stream().filter(granted -> granted).count();
+        return (int) replies.stream().filter(granted -> granted).count();
     }
 
     // ---- Spring
 
     private LettuceConnectionFactory spring() {
         LettuceConnectionFactory factory = new LettuceConnectionFactory(
-                new RedisClusterConfiguration(
-                        LostNodes.nodes().stream().map(HostAndPort::toString).toList()),
+                new RedisClusterConfiguration(FaultInjectingCluster.nodes().stream()
+                        .map(HostAndPort::toString)
+                        .toList()),
                 LettuceClientConfiguration.builder()
                         .clientOptions(LettuceClusterTest.options())
                         .build());
@@ -233,14 +234,14 @@ class LibrariesTest {
     }
 
     @Test
-    void aLockOfSpringIntegrationStaysHeld() throws Exception {
+    void springIntegrationLockStaysHeld() throws Exception {
         Lock mine = registry().obtain("job");
         Lock others = registry().obtain("job");
         mine.lock();
         repeatCheck("locks:job", () -> assertThat(others.tryLock()).isFalse());
         CompletableFuture<Void> waiting = CompletableFuture.runAsync(others::lock);
         mine.unlock();
-        waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        waiting.get(WAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private RedisLockRegistry registry() {
@@ -251,7 +252,7 @@ class LibrariesTest {
     }
 
     @Test
-    void aSessionOfSpringIsFoundByOthers() throws Exception {
+    void springSessionIsSharedBetweenClients() throws Exception {
         visit(sessions(), sessions());
     }
 
@@ -284,14 +285,14 @@ class LibrariesTest {
     }
 
     @Test
-    void sessionsOfSpringAreFoundByTheirUserAndTheirEndIsTold() throws Exception {
+    void springSessionIndexesByUserAndPublishesExpiry() throws Exception {
         RedisConnectionFactory factory = spring();
         try (RedisConnection connection = factory.getConnection()) {
             new ConfigureNotifyKeyspaceEventsAction().configure(connection);
         }
         RedisIndexedSessionRepository sessions = new RedisIndexedSessionRepository(template(factory));
-        BlockingQueue<Object> told = new LinkedBlockingQueue<>();
-        sessions.setApplicationEventPublisher(told::add);
+        BlockingQueue<Object> events = new LinkedBlockingQueue<>();
+        sessions.setApplicationEventPublisher(events::add);
         RedisMessageListenerContainer channels = new RedisMessageListenerContainer();
         channels.setConnectionFactory(factory);
         channels.addMessageListener(
@@ -310,7 +311,7 @@ class LibrariesTest {
 
         String brief = save(sessions, "bob", Duration.ofSeconds(1));
 
-        Object event = told.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        Object event = events.poll(WAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(event)
                 .isInstanceOfSatisfying(
                         SessionExpiredEvent.class,
@@ -326,7 +327,7 @@ class LibrariesTest {
     }
 
     @Test
-    void aJobUnderShedLockRunsOnce() throws Exception {
+    void shedLockAdmitsOneHolder() throws Exception {
         RedisLockProvider mine = new RedisLockProvider(spring());
         RedisLockProvider others = new RedisLockProvider(spring());
         SimpleLock lock = mine.lock(job()).orElseThrow();
@@ -348,7 +349,7 @@ class LibrariesTest {
     }
 
     @Test
-    void aRepositoryOfSpringFindsByIndex() throws Exception {
+    void springDataRepositoryFindsByIndex() throws Exception {
         RedisTemplate<byte[], byte[]> template = new RedisTemplate<>();
         template.setConnectionFactory(spring());
         template.afterPropertiesSet();
@@ -370,7 +371,7 @@ class LibrariesTest {
 
     @Test
     @SuppressWarnings("rawtypes")
-    void theLimiterOfSpringCloudGatewayGivesNoMoreThanItsBurst() throws Exception {
+    void springCloudGatewayLimiterEnforcesBurst() throws Exception {
         StringRedisTemplate template = new StringRedisTemplate(spring());
         RedisScript<List> script =
                 RedisScript.of(new ClassPathResource("META-INF/scripts/request_rate_limiter.lua"), List.class);
@@ -391,12 +392,12 @@ class LibrariesTest {
         assertThat(failures).as("%s", failures).hasSizeLessThan(LIMIT / 4);
     }
 
-    // ---- values that clients keep
+    // ---- Client-side caching
 
-    /** Each value is read from the client's own memory until it has changed. */
+    /** Jedis serves each value from its local cache until the value is invalidated. */
     @Test
-    void whatJedisKeepsIsNotOldForLong() throws Exception {
-        redis.clients.jedis.RedisClusterClient keeping = jedis(builder -> builder.clientConfig(
+    void jedisClientSideCacheIsInvalidated() throws Exception {
+        redis.clients.jedis.RedisClusterClient cachingClient = jedis(builder -> builder.clientConfig(
                         DefaultJedisClientConfig.builder().resp3().build())
                 .cacheConfig(CacheConfig.builder().maxSize(100).build()));
         redis.clients.jedis.RedisClusterClient writing = jedis(builder -> {});
@@ -406,41 +407,46 @@ class LibrariesTest {
                 String value = "value" + written.size();
                 written.add(value);
                 writing.set("kept", value);
-                Await.until("the new value is read", PATIENCE, () -> value.equals(keeping.get("kept")));
-                keeping.get("kept");
+                Await.until("the new value is read", WAIT_TIMEOUT, () -> value.equals(cachingClient.get("kept")));
+                cachingClient.get("kept");
             }
         });
-        assertThat(keeping.getCache().getStats().getHitCount()).isPositive();
+        assertThat(cachingClient.getCache().getStats().getHitCount()).isPositive();
     }
 
     private redis.clients.jedis.RedisClusterClient jedis(
-            Consumer<redis.clients.jedis.builders.ClusterClientBuilder<redis.clients.jedis.RedisClusterClient>> with) {
+            Consumer<redis.clients.jedis.builders.ClusterClientBuilder<redis.clients.jedis.RedisClusterClient>>
+                    customizer) {
         var builder = redis.clients.jedis.RedisClusterClient.builder()
-                .nodes(Set.copyOf(LostNodes.nodes()))
+                .nodes(Set.copyOf(FaultInjectingCluster.nodes()))
                 .topologyRefreshPeriod(Duration.ofSeconds(1));
-        with.accept(builder);
+        customizer.accept(builder);
         redis.clients.jedis.RedisClusterClient client = builder.build();
         clients.add(client::close);
         views.add(client);
         return client;
     }
 
-    /** Without faults: when its connection was lost Lettuce does not ask anew to hear of changes. Nothing takes the place of its deprecated classes. */
+    /**
+     * Injects no faults, because Lettuce does not re-enable tracking after a reconnect. Its deprecated caching classes
+     * have no replacement.
+     */
     @Test
     @SuppressWarnings("deprecation")
-    void whatLettuceKeepsIsNotOldForLong() throws Exception {
-        HostAndPort node = LostNodes.nodes().get(0);
+    void lettuceClientSideCacheIsInvalidated() throws Exception {
+        HostAndPort node = FaultInjectingCluster.nodes().get(0);
         RedisClient client = RedisClient.create(RedisURI.create(node.getHost(), node.getPort()));
         clients.add(client::shutdown);
-        Map<String, String> kept = new ConcurrentHashMap<>();
-        CacheFrontend<String, String> keeping =
-                ClientSideCaching.enable(CacheAccessor.forMap(kept), client.connect(), TrackingArgs.Builder.enabled());
+        Map<String, String> localCache = new ConcurrentHashMap<>();
+        CacheFrontend<String, String> cachingClient = ClientSideCaching.enable(
+                CacheAccessor.forMap(localCache), client.connect(), TrackingArgs.Builder.enabled());
         redis.clients.jedis.RedisClusterClient writing = jedis(builder -> {});
         for (int i = 0; i < 20; i++) {
             String value = "value" + i;
             writing.set("kept-by-lettuce", value);
-            Await.until("the new value is read", PATIENCE, () -> value.equals(keeping.get("kept-by-lettuce")));
-            assertThat(kept).containsEntry("kept-by-lettuce", value);
+            Await.until(
+                    "the new value is read", WAIT_TIMEOUT, () -> value.equals(cachingClient.get("kept-by-lettuce")));
+            assertThat(localCache).containsEntry("kept-by-lettuce", value);
         }
     }
 
@@ -451,8 +457,8 @@ class LibrariesTest {
             .build();
 
     @Test
-    void aBucketOverLettuceGivesNoMoreThanItHolds() throws Exception {
-        RedisClusterClient client = RedisClusterClient.create(LostNodes.nodes().stream()
+    void bucket4jOverLettuceEnforcesCapacity() throws Exception {
+        RedisClusterClient client = RedisClusterClient.create(FaultInjectingCluster.nodes().stream()
                 .map(node -> RedisURI.create(node.getHost(), node.getPort()))
                 .toList());
         client.setOptions(LettuceClusterTest.options());
@@ -466,7 +472,7 @@ class LibrariesTest {
     }
 
     @Test
-    void aBucketOverJedisGivesNoMoreThanItHolds() throws Exception {
+    void bucket4jOverJedisEnforcesCapacity() throws Exception {
         BucketProxy bucket = Bucket4jJedis.casBasedBuilder(jedis(builder -> {}))
                 .build()
                 .builder()

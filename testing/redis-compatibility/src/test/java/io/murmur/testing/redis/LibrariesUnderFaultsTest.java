@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 class LibrariesUnderFaultsTest extends LibrariesTest {
 
     @Override
-    void repeatCheck(String key, LostNodes.Look check) throws Exception {
-        throughFaults(key, check);
+    void repeatCheck(String key, FaultInjectingCluster.Check check) throws Exception {
+        checkDuringFaults(key, check);
     }
 }

@@ -7,12 +7,12 @@ import java.time.Duration;
 import java.util.List;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** Three nodes, each of which answers any client. */
+/** Three Murmur node processes, each of which serves both standalone and cluster clients. */
 final class MurmurServers implements Servers {
 
     private static final int NODES = 3;
     private static final int BASE_PORT = 7501;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final LocalCluster cluster;
 
@@ -24,23 +24,23 @@ final class MurmurServers implements Servers {
         LocalCluster cluster = new LocalCluster(folder, BASE_PORT, NODES, NODES, List.of(), List.of("-Xmx512m"));
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop-nodes"));
         MurmurServers servers = new MurmurServers(cluster);
-        servers.begin();
+        servers.startCluster();
         return servers;
     }
 
-    private void begin() throws IOException, InterruptedException {
+    private void startCluster() throws IOException, InterruptedException {
         cluster.checkPorts();
         cluster.prepareFolder();
         cluster.startFounders();
         for (int node = 0; node < NODES; node++) {
             cluster.awaitReady(node);
         }
-        Await.until("all nodes name the same owners, each node among them", PATIENCE, () -> {
+        Await.until("all nodes report the same complete slot map", WAIT_TIMEOUT, () -> {
             try {
-                List<List<String>> said =
+                List<List<String>> slotMaps =
                         endpoints().stream().map(Servers::slotOwners).distinct().toList();
-                return said.size() == 1
-                        && endpoints().stream().allMatch(node -> said.get(0).contains(node.toString()));
+                return slotMaps.size() == 1
+                        && endpoints().stream().allMatch(node -> slotMaps.get(0).contains(node.toString()));
             } catch (JedisException | AssertionError notYet) {
                 return false;
             }
@@ -58,11 +58,11 @@ final class MurmurServers implements Servers {
     }
 
     @Override
-    public List<Endpoint> plainEndpoints() {
+    public List<Endpoint> standaloneEndpoints() {
         return endpoints();
     }
 
-    /** The first in the map of a client: some have trouble with the death of that one alone. */
+    /** Returns the first node in the slot map, because some clients mishandle the failure of only that node. */
     @Override
     public int victim() {
         String first = Servers.slotOwners(endpoint(0)).get(0);
@@ -70,7 +70,7 @@ final class MurmurServers implements Servers {
     }
 
     @Override
-    public boolean failsForAMoment() {
+    public boolean mayFailDuringFailover() {
         return false;
     }
 
@@ -80,9 +80,9 @@ final class MurmurServers implements Servers {
     }
 
     @Override
-    public void renew() throws IOException, InterruptedException {
+    public void recreate() throws IOException, InterruptedException {
         cluster.close();
-        begin();
+        startCluster();
     }
 
     @Override

@@ -9,13 +9,13 @@ import java.util.List;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** A Redis Cluster of three masters and three replicas, and one Redis for clients that know nothing of clusters. */
+/** A Redis Cluster of three masters and three replicas, plus a standalone Redis for non-cluster clients. */
 final class RedisServers implements Servers {
 
     private static final int MASTERS = 3;
     private static final int CLUSTERED = 2 * MASTERS;
     private static final int BASE_PORT = 7531;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final Path folder;
     private final Process[] processes = new Process[CLUSTERED + 1];
@@ -27,11 +27,11 @@ final class RedisServers implements Servers {
     static RedisServers start(Path folder) throws IOException, InterruptedException {
         RedisServers servers = new RedisServers(folder);
         Runtime.getRuntime().addShutdownHook(new Thread(servers::close, "stop-redis"));
-        servers.begin();
+        servers.startCluster();
         return servers;
     }
 
-    private void begin() throws IOException, InterruptedException {
+    private void startCluster() throws IOException, InterruptedException {
         Path data = Files.createTempDirectory(Files.createDirectories(folder), "data-");
         List<String> create = new ArrayList<>(List.of("redis-cli", "--cluster", "create"));
         for (int server = 0; server <= CLUSTERED; server++) {
@@ -50,7 +50,7 @@ final class RedisServers implements Servers {
         awaitAgreement();
     }
 
-    private void run(int server, Path own) throws IOException {
+    private void run(int server, Path directory) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 "redis-server",
                 "--port",
@@ -58,7 +58,7 @@ final class RedisServers implements Servers {
                 "--bind",
                 "127.0.0.1",
                 "--dir",
-                own.toString(),
+                directory.toString(),
                 "--save",
                 "",
                 "--appendonly",
@@ -70,17 +70,17 @@ final class RedisServers implements Servers {
         }
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(own.resolve("log").toFile())
+                .redirectOutput(directory.resolve("log").toFile())
                 .start();
         processes[server] = process;
-        Await.until("server " + server + " answers", PATIENCE, () -> answers(server));
+        Await.until("server " + server + " answers", WAIT_TIMEOUT, () -> respondsToPing(server));
     }
 
     private static int port(int server) {
         return BASE_PORT + server;
     }
 
-    private static boolean answers(int server) {
+    private static boolean respondsToPing(int server) {
         try (Jedis jedis = new Jedis("127.0.0.1", port(server))) {
             return jedis.ping().equals("PONG");
         } catch (JedisException notYet) {
@@ -89,20 +89,20 @@ final class RedisServers implements Servers {
     }
 
     private void awaitAgreement() {
-        Await.until("all name the same owners", PATIENCE, () -> {
-            List<List<String>> said = new ArrayList<>();
+        Await.until("all slot maps agree", WAIT_TIMEOUT, () -> {
+            List<List<String>> slotMaps = new ArrayList<>();
             for (Endpoint endpoint : endpoints()) {
                 try {
-                    said.add(Servers.slotOwners(endpoint));
+                    slotMaps.add(Servers.slotOwners(endpoint));
                 } catch (JedisException | AssertionError notYet) {
                     return false;
                 }
             }
-            return said.stream().distinct().count() == 1;
+            return slotMaps.stream().distinct().count() == 1;
         });
         Await.until(
-                "all masters have a replica that follows",
-                PATIENCE,
+                "every master has an online replica",
+                WAIT_TIMEOUT,
                 () -> endpoints().stream().filter(RedisServers::hasReplica).count() == MASTERS);
     }
 
@@ -126,11 +126,11 @@ final class RedisServers implements Servers {
     }
 
     @Override
-    public List<Endpoint> plainEndpoints() {
+    public List<Endpoint> standaloneEndpoints() {
         return List.of(endpoint(CLUSTERED));
     }
 
-    /** Of two that take turns as master and replica, the one that is master; never the first server. */
+    /** Returns a server that is currently a master, but never the first server. */
     @Override
     public int victim() {
         List<String> owners = Servers.slotOwners(endpoint(0));
@@ -143,9 +143,9 @@ final class RedisServers implements Servers {
         return victim;
     }
 
-    /** While it elects another master. */
+    /** Returns true, because commands fail while Redis elects a new master. */
     @Override
-    public boolean failsForAMoment() {
+    public boolean mayFailDuringFailover() {
         return true;
     }
 
@@ -155,9 +155,9 @@ final class RedisServers implements Servers {
     }
 
     @Override
-    public void renew() throws IOException, InterruptedException {
+    public void recreate() throws IOException, InterruptedException {
         close();
-        begin();
+        startCluster();
     }
 
     @Override

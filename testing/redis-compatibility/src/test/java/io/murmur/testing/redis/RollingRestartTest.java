@@ -22,50 +22,50 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.HostAndPort;
 
-/** Clients that count while the nodes are stopped and started, one after the other: each count is there once, though clients send again. */
+/** Verifies that each increment is applied exactly once during a rolling restart, although clients retry. */
 @Tag("redis")
 @Tag("soak")
 class RollingRestartTest {
 
     private static final int NODES = 3;
     private static final int BASE_PORT = 7561;
-    private static final int COUNTERS_EACH = 3;
-    private static final int BETWEEN = 100;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final int COUNTERS_PER_LIBRARY = 3;
+    private static final int INCREMENTS_PER_PHASE = 100;
+    private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
     Path folder = Path.of("");
 
-    private volatile boolean isOver;
+    private volatile boolean isStopped;
 
-    /** A client, and the counter that it alone increases. */
+    /** A client and the counter that only it increments. */
     private final class Counter {
         private final String key;
-        private final Client client;
+        private final RedisClientAdapter client;
         private final AtomicLong last = new AtomicLong();
         private final AtomicInteger acknowledged = new AtomicInteger();
         private final ConcurrentLinkedQueue<Throwable> errors = new ConcurrentLinkedQueue<>();
-        private final ConcurrentLinkedQueue<String> doubled = new ConcurrentLinkedQueue<>();
+        private final ConcurrentLinkedQueue<String> violations = new ConcurrentLinkedQueue<>();
 
-        Counter(String key, Client client) {
+        Counter(String key, RedisClientAdapter client) {
             this.key = key;
             this.client = client;
         }
 
         void count() {
-            int unclear = 0;
-            while (!isOver) {
+            int inDoubt = 0;
+            while (!isStopped) {
                 try {
                     long now = client.increment(key);
                     long before = last.getAndSet(now);
-                    // What failed may have been done, once.
-                    if (now <= before || now > before + 1 + unclear) {
-                        doubled.add(before + " was followed by " + now + " after " + unclear + " errors");
+                    // Each failed increment may have been applied, but at most once.
+                    if (now <= before || now > before + 1 + inDoubt) {
+                        violations.add(before + " was followed by " + now + " after " + inDoubt + " errors");
                     }
-                    unclear = 0;
+                    inDoubt = 0;
                     acknowledged.incrementAndGet();
                 } catch (RuntimeException error) {
-                    unclear++;
+                    inDoubt++;
                     errors.add(error);
                 }
             }
@@ -73,7 +73,7 @@ class RollingRestartTest {
     }
 
     @Test
-    void eachIncrementIsDoneOnceThoughNodesStop() throws Exception {
+    void incrementsApplyExactlyOnceDuringRollingRestart() throws Exception {
         try (LocalCluster cluster =
                 new LocalCluster(folder.resolve("cluster"), BASE_PORT, NODES, NODES, List.of(), List.of("-Xmx256m"))) {
             cluster.checkPorts();
@@ -83,7 +83,7 @@ class RollingRestartTest {
                 cluster.awaitReady(node);
             }
             List<Counter> counters = new ArrayList<>();
-            for (int i = 0; i < COUNTERS_EACH; i++) {
+            for (int i = 0; i < COUNTERS_PER_LIBRARY; i++) {
                 int port = cluster.respPort(i % NODES);
                 counters.add(counter("jedis " + i, () -> jedis(port)));
                 counters.add(counter("lettuce " + i, () -> lettuce(port)));
@@ -99,7 +99,7 @@ class RollingRestartTest {
             assertThat(ioredis.inputReader().readLine()).isEqualTo("counting");
             Writers applications = applications(cluster);
             for (int node = 0; node < NODES; node++) {
-                // By then their keys have shown that they route.
+                // Send enough requests for the nodes to detect that these clients route by slot.
                 for (int i = 0; i < 5; i++) {
                     applications.awaitMore();
                 }
@@ -116,12 +116,12 @@ class RollingRestartTest {
             assertThat(applications.errors()).isEmpty();
             assertThat(written).isNotEmpty();
             applications.close();
-            isOver = true;
+            isStopped = true;
             for (Thread thread : threads) {
                 thread.join();
             }
             for (Counter counter : counters) {
-                assertThat(counter.doubled)
+                assertThat(counter.violations)
                         .as(counter.key + ", errors: " + counter.errors)
                         .isEmpty();
                 long value = Long.parseLong(String.valueOf(counter.client.get(counter.key)));
@@ -134,7 +134,7 @@ class RollingRestartTest {
         }
     }
 
-    /** Clients with their default settings, which write many keys. */
+    /** Starts clients with default settings that write many keys. */
     private static Writers applications(LocalCluster cluster) {
         List<Endpoint> seeds = IntStream.range(0, NODES)
                 .mapToObj(node -> Endpoint.local(cluster.respPort(node)))
@@ -151,18 +151,18 @@ class RollingRestartTest {
         });
     }
 
-    private Counter counter(String key, Supplier<Client> connect) {
+    private Counter counter(String key, Supplier<RedisClientAdapter> connect) {
         return new Counter(key, connect.get());
     }
 
     private static void awaitMore(List<Counter> counters) {
         for (Counter counter : counters) {
-            int enough = counter.acknowledged.get() + BETWEEN;
-            Await.until(counter.key + " goes on", PATIENCE, () -> counter.acknowledged.get() >= enough);
+            int target = counter.acknowledged.get() + INCREMENTS_PER_PHASE;
+            Await.until(counter.key + " makes progress", WAIT_TIMEOUT, () -> counter.acknowledged.get() >= target);
         }
     }
 
-    private static Client jedis(int port) {
+    private static RedisClientAdapter jedis(int port) {
         return new JedisCalls(redis.clients.jedis.RedisClusterClient.builder()
                 .nodes(Set.of(new HostAndPort("127.0.0.1", port)))
                 .clientConfig(JedisCalls.CONFIG)
@@ -172,7 +172,7 @@ class RollingRestartTest {
                 .build());
     }
 
-    private static Client lettuce(int port) {
+    private static RedisClientAdapter lettuce(int port) {
         RedisClusterClient client = RedisClusterClient.create(RedisURI.create("127.0.0.1", port));
         client.setOptions(LettuceClusterTest.options());
         return new LettuceCalls(client.connect().sync(), client::shutdown);

@@ -35,8 +35,8 @@ import redis.clients.jedis.RedisSentinelClient;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Clients that talk to one node at a time, and ask the nodes as they would ask Redis Sentinels which: all at once, while the node that they
- * write to is lost. All of them have the same address, hence the same node.
+ * Verifies that Sentinel clients fail over when their master fails. All clients run concurrently from the same IP
+ * address, so they are assigned the same master.
  */
 @Tag("redis")
 @Timeout(180)
@@ -45,13 +45,13 @@ class SentinelTest {
     private static final int NODES = 3;
     private static final int BASE_PORT = 7521;
     static final String MASTER = "mymaster";
-    private static final int MORE = 60;
-    /** After which a call fails; some clients have none, or a minute. */
+    private static final int WRITES_PER_PHASE = 60;
+    /** The command timeout. By default, some clients wait for a minute or forever. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 
-    /** How a node is lost. */
+    /** The ways in which the master fails. */
     enum Fault {
         KILLED,
         STOPPED,
@@ -70,7 +70,7 @@ class SentinelTest {
         for (int node = 0; node < NODES; node++) {
             cluster.awaitReady(node);
         }
-        Await.until("all nodes name one master", PATIENCE, () -> masters().size() == 1);
+        Await.until("all nodes report one master", WAIT_TIMEOUT, () -> masters().size() == 1);
     }
 
     @AfterEach
@@ -93,25 +93,25 @@ class SentinelTest {
     }
 
     private Set<HostAndPort> masters() {
-        return nodes().stream().map(SentinelTest::masterSaidBy).collect(Collectors.toSet());
+        return nodes().stream().map(SentinelTest::masterReportedBy).collect(Collectors.toSet());
     }
 
-    static HostAndPort masterSaidBy(HostAndPort node) {
+    static HostAndPort masterReportedBy(HostAndPort node) {
         try (Jedis jedis = new Jedis(node)) {
-            List<String> said = jedis.sentinelGetMasterAddrByName(MASTER);
-            return new HostAndPort(said.get(0), Integer.parseInt(said.get(1)));
+            List<String> address = jedis.sentinelGetMasterAddrByName(MASTER);
+            return new HostAndPort(address.get(0), Integer.parseInt(address.get(1)));
         }
     }
 
-    // ---- the clients, as their manuals have it
+    // ---- Clients, configured as in their manuals
 
     private void startAll(Fault fault) throws IOException {
         jedis();
         if (fault != Fault.FROZEN) {
-            // It goes elsewhere when its connection closes, and that of a frozen process does not.
+            // Plain Lettuce fails over only when its connection closes, and a paused process closes none.
             lettuce();
         }
-        lettuceThatListens();
+        lettuceMasterReplica();
         redisson();
         spring();
         program("ioredis");
@@ -136,15 +136,15 @@ class SentinelTest {
 
     private void lettuce() {
         io.lettuce.core.RedisClient client = io.lettuce.core.RedisClient.create(sentinels());
-        var calls = client.connect().sync();
-        writers.add(SteadyWriter.start("Lettuce", key -> calls.set(key, key), client::shutdown));
+        var commands = client.connect().sync();
+        writers.add(SteadyWriter.start("Lettuce", key -> commands.set(key, key), client::shutdown));
     }
 
-    private void lettuceThatListens() {
+    private void lettuceMasterReplica() {
         io.lettuce.core.RedisClient client = io.lettuce.core.RedisClient.create();
-        var calls = MasterReplica.connect(client, io.lettuce.core.codec.StringCodec.UTF8, sentinels())
+        var commands = MasterReplica.connect(client, io.lettuce.core.codec.StringCodec.UTF8, sentinels())
                 .sync();
-        writers.add(SteadyWriter.start("MasterReplica", key -> calls.set(key, key), client::shutdown));
+        writers.add(SteadyWriter.start("MasterReplica", key -> commands.set(key, key), client::shutdown));
     }
 
     private void redisson() {
@@ -160,8 +160,8 @@ class SentinelTest {
     }
 
     /**
-     * What {@code spring.data.redis.sentinel.master} and {@code .nodes} make, with {@code .timeout} and {@code .lettuce.read-from=upstream},
-     * which has Lettuce listen.
+     * Starts a writer equivalent to setting {@code spring.data.redis.sentinel.master}, {@code .nodes}, {@code .timeout}
+     * and {@code .lettuce.read-from=upstream}. The last makes Lettuce subscribe to Sentinel events.
      */
     private void spring() {
         RedisSentinelConfiguration sentinels = new RedisSentinelConfiguration(
@@ -174,8 +174,8 @@ class SentinelTest {
                         .build());
         factory.afterPropertiesSet();
         factory.start();
-        SpringCalls calls = new SpringCalls(factory);
-        writers.add(SteadyWriter.start("Spring", key -> calls.set(key, key), calls::close));
+        SpringCalls commands = new SpringCalls(factory);
+        writers.add(SteadyWriter.start("Spring", key -> commands.set(key, key), commands::close));
     }
 
     private void program(String library) throws IOException {
@@ -185,7 +185,7 @@ class SentinelTest {
         writers.add(SteadyWriter.start(library, command));
     }
 
-    // ---- what becomes of them
+    // ---- Failover
 
     @Test
     void clientsFailOverFromAKilledNodeAndLoseNothing() throws Exception {
@@ -202,40 +202,40 @@ class SentinelTest {
     private void assertFailsOver(Fault fault) throws Exception {
         startAll(fault);
         awaitMore();
-        tell("before");
+        printStatistics("before");
         int lost = nodes().indexOf(masters().iterator().next());
 
         switch (fault) {
             case KILLED -> cluster.kill(lost);
             case STOPPED -> cluster.process(lost).destroy();
-            case FROZEN -> LostNodes.signal("STOP", cluster.process(lost));
+            case FROZEN -> FaultInjectingCluster.signal("STOP", cluster.process(lost));
         }
         try {
             awaitMore();
         } finally {
-            tell(fault.name());
+            printStatistics(fault.name());
             if (fault == Fault.FROZEN) {
-                LostNodes.signal("CONT", cluster.process(lost));
+                FaultInjectingCluster.signal("CONT", cluster.process(lost));
             }
         }
         checkAcknowledged(nodes().get((lost + 1) % NODES));
     }
 
-    /** For the table in docs/redis.md. */
-    private void tell(String when) {
+    /** Prints and resets each writer's statistics, which the documentation quotes. */
+    private void printStatistics(String when) {
         for (SteadyWriter writer : writers) {
             System.out.println(when + ": " + writer);
-            writer.countAnew();
+            writer.resetStatistics();
         }
     }
 
     private void awaitMore() {
         Map<SteadyWriter, Integer> targets = writers.stream()
                 .collect(Collectors.toMap(
-                        writer -> writer, writer -> writer.acknowledged().size() + MORE));
+                        writer -> writer, writer -> writer.acknowledged().size() + WRITES_PER_PHASE));
         targets.forEach((writer, target) -> Await.until(
                 writer.name() + " makes progress",
-                PATIENCE,
+                WAIT_TIMEOUT,
                 () -> writer.acknowledged().size() >= target));
     }
 
@@ -243,13 +243,13 @@ class SentinelTest {
         try (RedisClient reader = RedisClient.create(node.getHost(), node.getPort())) {
             for (SteadyWriter writer : writers) {
                 for (String key : writer.acknowledged()) {
-                    Await.until("an answer about " + key, PATIENCE, () -> isFound(reader, key));
+                    Await.until("a successful read of " + key, WAIT_TIMEOUT, () -> isFound(reader, key));
                 }
             }
         }
     }
 
-    /** False when the cluster cannot tell: a node that goes on after a pause may be late once more. */
+    /** Verifies the key's value. Returns false if the read fails, which can happen just after a paused node resumes. */
     private static boolean isFound(RedisClient reader, String key) {
         try {
             assertThat(reader.get(key)).as(key).isEqualTo(key);

@@ -9,19 +9,19 @@ import redis.clients.jedis.Protocol;
 import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.util.SafeEncoder;
 
-/** Server processes on this machine that Redis clients meet, one of which can be killed. */
+/** A cluster of local server processes for Redis client tests, one of which can be killed. */
 interface Servers extends AutoCloseable {
 
-    /** Slots of a cluster's keys. */
+    /** The number of hash slots in a cluster. */
     int SLOTS = 16_384;
 
-    /** How many servers there are, those included that were killed. */
+    /** Returns the number of servers, including killed ones. */
     int size();
 
-    /** Where one of the cluster answers. */
+    /** Returns the address of the cluster member with the given index. */
     Endpoint endpoint(int server);
 
-    /** Those of the cluster, from the first. */
+    /** Returns the addresses of all cluster members, in index order. */
     default List<Endpoint> endpoints() {
         List<Endpoint> all = new ArrayList<>();
         for (int server = 0; server < size(); server++) {
@@ -30,30 +30,33 @@ interface Servers extends AutoCloseable {
         return all;
     }
 
-    /** Where clients that know nothing of clusters may go. */
-    List<Endpoint> plainEndpoints();
+    /** Returns the addresses that standalone clients can use. */
+    List<Endpoint> standaloneEndpoints();
 
-    /** The one to kill: it owns slots. */
+    /** Returns the index of a slot-owning server for a test to kill. */
     int victim();
 
-    /** Whether calls may fail after a kill. */
-    boolean failsForAMoment();
+    /** Returns whether commands may fail briefly after a server is killed. */
+    boolean mayFailDuringFailover();
 
-    /** kill -9. */
+    /** Kills a server with SIGKILL. */
     void kill(int server) throws IOException;
 
-    /** All of them anew, without data: one that falls again and again is not believed by the others as soon as it is back. */
-    void renew() throws IOException, InterruptedException;
+    /**
+     * Restarts all servers without data. Restarting only the victim is not enough: peers are slow to readmit a node
+     * that fails repeatedly.
+     */
+    void recreate() throws IOException, InterruptedException;
 
     @Override
     void close();
 
-    /** Whom clients are to ask for each slot, as this server says in CLUSTER SLOTS. */
+    /** Returns the master of each slot according to the server's {@code CLUSTER SLOTS}. */
     static List<String> slotOwners(Endpoint server) {
         try (RedisClient jedis = RedisClient.create(server.host(), server.port())) {
             TreeMap<Integer, String> owners = new TreeMap<>();
-            Object answer = jedis.executeCommand(new CommandArguments(Protocol.Command.CLUSTER).add("SLOTS"));
-            for (Object range : (List<?>) answer) {
+            Object reply = jedis.executeCommand(new CommandArguments(Protocol.Command.CLUSTER).add("SLOTS"));
+            for (Object range : (List<?>) reply) {
                 List<?> entry = (List<?>) range;
                 List<?> first = (List<?>) entry.get(2);
                 String owner = SafeEncoder.encode((byte[]) first.get(0)) + ":" + first.get(1);

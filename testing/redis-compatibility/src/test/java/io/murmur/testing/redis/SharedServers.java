@@ -6,8 +6,8 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives tests the {@link Servers} that all of them share: nodes of Murmur, or with {@code -Dredis.servers=redis} a Redis Cluster and one Redis
- * beside it, which shows that the tests expect no more than Redis does.
+ * Injects the {@link Servers} that all tests share. These are Murmur nodes by default. With
+ * {@code -Dredis.servers=redis} they are real Redis servers, which verifies that the tests expect only Redis behavior.
  */
 final class SharedServers implements ParameterResolver {
 

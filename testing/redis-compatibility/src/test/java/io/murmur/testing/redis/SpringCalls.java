@@ -20,8 +20,8 @@ import org.springframework.data.redis.core.ScanOptions;
 import org.springframework.data.redis.core.StringRedisTemplate;
 import org.springframework.data.redis.core.ValueOperations;
 
-/** The calls of Spring Data Redis. */
-final class SpringCalls implements Client {
+/** Adapts Spring Data Redis. */
+final class SpringCalls implements RedisClientAdapter {
 
     private static final int BATCH = 100;
 
@@ -29,7 +29,7 @@ final class SpringCalls implements Client {
     private final StringRedisTemplate template;
     private final ValueOperations<String, String> values;
 
-    /** @param factory a started one, which ends with this */
+    /** Creates an adapter for a started factory. Closing the adapter destroys the factory. */
     SpringCalls(LettuceConnectionFactory factory) {
         this.factory = factory;
         this.template = new StringRedisTemplate(factory);
@@ -62,13 +62,13 @@ final class SpringCalls implements Client {
     }
 
     @Override
-    public void set(String key, String value, Duration life) {
-        values.set(key, value, life);
+    public void set(String key, String value, Duration ttl) {
+        values.set(key, value, ttl);
     }
 
     @Override
-    public boolean expire(String key, Duration life) {
-        return Boolean.TRUE.equals(template.expire(key, life));
+    public boolean expire(String key, Duration ttl) {
+        return Boolean.TRUE.equals(template.expire(key, ttl));
     }
 
     @Override
@@ -77,7 +77,7 @@ final class SpringCalls implements Client {
     }
 
     @Override
-    public long millisLeft(String key) {
+    public long ttlMillis(String key) {
         return template.getExpire(key, TimeUnit.MILLISECONDS);
     }
 
@@ -131,7 +131,7 @@ final class SpringCalls implements Client {
     }
 
     @Override
-    public String connection() {
+    public String clientInfo() {
         return ((RedisClusterClient) Objects.requireNonNull(factory.getNativeClient()))
                 .connect()
                 .sync()

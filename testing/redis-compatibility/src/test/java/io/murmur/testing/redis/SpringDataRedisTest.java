@@ -16,11 +16,11 @@ import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
-/** Spring Data Redis on a cluster, and its cache manager. */
+/** Runs the client contract with Spring Data Redis in cluster mode, and tests its cache manager. */
 class SpringDataRedisTest extends ClientContract {
 
-    private static final Duration LIFE = Duration.ofMillis(800);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TTL = Duration.ofMillis(800);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(30);
 
     SpringDataRedisTest(Servers servers) {
         super(servers);
@@ -38,24 +38,24 @@ class SpringDataRedisTest extends ClientContract {
     }
 
     @Override
-    Client connect(Endpoint server) {
+    RedisClientAdapter connect(Endpoint server) {
         return new SpringCalls(factory(server));
     }
 
     @Override
-    boolean isItsOwn(Throwable error) {
-        return LettuceClusterTest.brokeInFlight(error);
+    boolean isUnavoidableClientError(Throwable error) {
+        return LettuceClusterTest.isConnectionReset(error);
     }
 
     private RedisCacheManager caches(LettuceConnectionFactory factory) {
-        // What has been put is there for the next call; by default the cache manager does not wait for that.
+        // Make writes synchronous so that the next read sees them. They are asynchronous by default.
         RedisCacheWriter writer =
                 RedisCacheWriter.create(factory, RedisCacheWriter.RedisCacheWriterConfigurer::immediateWrites);
         RedisCacheManager caches = RedisCacheManager.builder(writer)
                 .cacheDefaults(RedisCacheConfiguration.defaultCacheConfig())
                 .withCacheConfiguration(
                         prefix + "mortal",
-                        RedisCacheConfiguration.defaultCacheConfig().entryTtl(LIFE))
+                        RedisCacheConfiguration.defaultCacheConfig().entryTtl(TTL))
                 .build();
         caches.afterPropertiesSet();
         return caches;
@@ -66,7 +66,7 @@ class SpringDataRedisTest extends ClientContract {
     }
 
     @Test
-    void aCacheLoadsOnceAndForgetsWhenTold() {
+    void cacheLoadsOnceAndEvicts() {
         LettuceConnectionFactory factory = factory(endpoints().get(0));
         try {
             Cache books = cache(caches(factory), "books");
@@ -93,7 +93,7 @@ class SpringDataRedisTest extends ClientContract {
     }
 
     @Test
-    void aCacheIsClearedAndItsNeighbourIsNot() {
+    void clearAffectsOnlyOneCache() {
         LettuceConnectionFactory factory = factory(endpoints().get(0));
         try {
             RedisCacheManager caches = caches(factory);
@@ -115,13 +115,13 @@ class SpringDataRedisTest extends ClientContract {
     }
 
     @Test
-    void anEntryExpires() {
+    void entryExpires() {
         LettuceConnectionFactory factory = factory(endpoints().get(0));
         try {
-            Cache mortal = cache(caches(factory), "mortal");
-            mortal.put("key", "value");
-            assertThat(mortal.get("key", String.class)).isEqualTo("value");
-            Await.until("it has expired", PATIENCE, () -> mortal.get("key") == null);
+            Cache expiring = cache(caches(factory), "mortal");
+            expiring.put("key", "value");
+            assertThat(expiring.get("key", String.class)).isEqualTo("value");
+            Await.until("the value has expired", WAIT_TIMEOUT, () -> expiring.get("key") == null);
         } finally {
             factory.destroy();
         }

@@ -11,13 +11,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One client that writes a new key every 50 ms, one after another, and what became of each. */
+/** Writes a new key every 50 ms through one client, and records each outcome. */
 final class SteadyWriter {
 
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final String name;
-    private final Runnable end;
+    private final Runnable requestStop;
     private final Runnable close;
     private final Thread thread;
     private final List<String> acknowledged = new ArrayList<>();
@@ -26,22 +26,24 @@ final class SteadyWriter {
     private volatile boolean isStopped;
 
     /**
-     * @param end has the work end after its last call
-     * @param close run then
+     * Starts the writer thread.
+     *
+     * @param requestStop signals {@code work} to stop after its current write
+     * @param close releases the client after the thread has stopped
      */
-    private SteadyWriter(String name, Consumer<SteadyWriter> work, Runnable end, Runnable close) {
+    private SteadyWriter(String name, Consumer<SteadyWriter> work, Runnable requestStop, Runnable close) {
         this.name = name;
-        this.end = end;
+        this.requestStop = requestStop;
         this.close = close;
         this.thread = new Thread(() -> work.accept(this), name);
         thread.start();
     }
 
     /**
-     * Begins.
+     * Starts a writer that uses a Java client.
      *
-     * @param set writes a key that is its own value
-     * @param close of the client
+     * @param set writes the given key, with the key as its value
+     * @param close closes the client
      */
     static SteadyWriter start(String name, Consumer<String> set, Runnable close) {
         return new SteadyWriter(name, writer -> writer.write(set), () -> {}, close);
@@ -50,20 +52,20 @@ final class SteadyWriter {
     private void write(Consumer<String> set) {
         for (int i = 0; !isStopped; i++) {
             String key = name + ":" + i;
-            long began = System.nanoTime();
+            long startNanos = System.nanoTime();
             String failure = null;
             try {
                 set.accept(key);
             } catch (RuntimeException error) {
                 failure = error.toString();
             }
-            long took = System.nanoTime() - began;
-            note(key, TimeUnit.NANOSECONDS.toMillis(took), failure);
+            long took = System.nanoTime() - startNanos;
+            recordWrite(key, TimeUnit.NANOSECONDS.toMillis(took), failure);
             LockSupport.parkNanos(INTERVAL_NANOS - took);
         }
     }
 
-    /** Begins a program that writes until its standard input ends, and tells of each write in a line: {@code ok KEY MILLISECONDS}. */
+    /** Starts a process that writes until its input closes, and prints {@code ok KEY MILLISECONDS} for each write. */
     static SteadyWriter start(String name, List<String> command) throws IOException {
         Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -83,14 +85,14 @@ final class SteadyWriter {
         try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 String[] words = line.split(" ", 4);
-                note(words[1], Long.parseLong(words[2]), words[0].equals("ok") ? null : line);
+                recordWrite(words[1], Long.parseLong(words[2]), words[0].equals("ok") ? null : line);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private synchronized void note(String key, long millis, @Nullable String failure) {
+    private synchronized void recordWrite(String key, long millis, @Nullable String failure) {
         if (failure == null) {
             acknowledged.add(key);
         } else {
@@ -107,13 +109,13 @@ final class SteadyWriter {
         return List.copyOf(acknowledged);
     }
 
-    /** Forgets failures and the longest call: what comes is told by itself. */
-    synchronized void countAnew() {
+    /** Resets the failures and the maximum latency for the next phase. */
+    synchronized void resetStatistics() {
         failures.clear();
         longestMillis = 0;
     }
 
-    /** As for a table. */
+    /** Formats the statistics as a table row. */
     @Override
     public synchronized String toString() {
         return String.format(
@@ -125,10 +127,10 @@ final class SteadyWriter {
                 failures.isEmpty() ? "" : ": " + failures.get(0));
     }
 
-    /** Closes the client when its last call has ended, and returns then. */
+    /** Waits for the current write to finish, then closes the client. */
     void stop() throws InterruptedException {
         isStopped = true;
-        end.run();
+        requestStop.run();
         thread.join();
         close.run();
     }

@@ -11,27 +11,27 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Function;
 
-/** Clients that write new keys one after another, and remember what was acknowledged and what was not. */
+/** Concurrent clients that continuously write new keys, and record acknowledged writes and errors. */
 final class Writers implements AutoCloseable {
 
     private static final int WRITERS = 4;
-    private static final int MORE = 100;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final int WRITES_PER_PHASE = 100;
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 
-    private final List<Client> clients;
+    private final List<RedisClientAdapter> clients;
     private final ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
     private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<Throwable> errors = new ConcurrentLinkedQueue<>();
     private final AtomicIntegerArray written = new AtomicIntegerArray(WRITERS);
     private volatile boolean stopped;
 
-    private Writers(List<Client> clients) {
+    private Writers(List<RedisClientAdapter> clients) {
         this.clients = clients;
     }
 
-    /** Has each write below this prefix, beginning with these servers in turn. */
-    static Writers start(String prefix, List<Endpoint> servers, Function<Endpoint, Client> connect) {
-        List<Client> clients = new ArrayList<>();
+    /** Starts writers of keys with the given prefix. Seeds are assigned round-robin from {@code servers}. */
+    static Writers start(String prefix, List<Endpoint> servers, Function<Endpoint, RedisClientAdapter> connect) {
+        List<RedisClientAdapter> clients = new ArrayList<>();
         for (int writer = 0; writer < WRITERS; writer++) {
             clients.add(connect.apply(servers.get(writer % servers.size())));
         }
@@ -56,20 +56,20 @@ final class Writers implements AutoCloseable {
         }
     }
 
-    List<Client> clients() {
+    List<RedisClientAdapter> clients() {
         return clients;
     }
 
-    /** Returns when each has written some more. */
+    /** Waits until each writer has completed another {@link #WRITES_PER_PHASE} writes. */
     void awaitMore() {
         for (int writer = 0; writer < WRITERS; writer++) {
             int number = writer;
-            int enough = written.get(writer) + MORE;
-            Await.until("writer " + number + " goes on", PATIENCE, () -> written.get(number) >= enough);
+            int target = written.get(writer) + WRITES_PER_PHASE;
+            Await.until("writer " + number + " makes progress", WAIT_TIMEOUT, () -> written.get(number) >= target);
         }
     }
 
-    /** What was acknowledged, when the last call has ended. */
+    /** Stops the writers, waits for in-flight writes and returns all acknowledged entries. */
     Map<String, String> stop() {
         stopped = true;
         threads.close();
@@ -83,6 +83,6 @@ final class Writers implements AutoCloseable {
     @Override
     public void close() {
         stop();
-        clients.forEach(Client::close);
+        clients.forEach(RedisClientAdapter::close);
     }
 }

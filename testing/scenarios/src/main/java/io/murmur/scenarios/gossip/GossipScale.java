@@ -11,27 +11,30 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * {@code ./murmur simulate gossip}: gossip alone at scale, as a table. Figures of seconds are the worst of ten. Arguments: {@code --seed N},
- * {@code --hours N} for the false convictions, and the numbers of nodes; 1, 1, and 100 unless said otherwise. A hundred nodes take half a
- * minute, a thousand an hour or more and 14 GiB of heap.
+ * Implements {@code ./murmur simulate gossip}: simulates only the gossip protocol for large clusters and prints a table
+ * of measurements. Propagation times are the worst of ten trials.
+ *
+ * <p>The arguments are {@code --seed N} (default 1), {@code --hours N} for which false convictions are counted (default
+ * 1), and the cluster sizes (default 100). 100 nodes take half a minute. 1,000 nodes take an hour or more and 14 GiB of
+ * heap.
  */
 public final class GossipScale {
 
-    private static final int TRIES = 10;
-    /** So many that who raises an epoch is not among those who have been crashed before. */
-    private static final int FEWEST = 4 * TRIES;
+    private static final int TRIALS = 10;
+    /** Large enough that the nodes that raise the epoch are distinct from the nodes that are crashed. */
+    private static final int MIN_NODES = 4 * TRIALS;
 
     private static final long PAUSE_MILLIS = 2000;
     private static final double SECONDS_BETWEEN_PAUSES = 60;
-    private static final Duration LONG = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     private final long seed;
-    private final Duration watched;
+    private final Duration observationTime;
 
-    private GossipScale(long seed, Duration watched) {
+    private GossipScale(long seed, Duration observationTime) {
         this.seed = seed;
-        this.watched = watched;
+        this.observationTime = observationTime;
     }
 
     public static void main(String[] arguments) throws Exception {
@@ -47,10 +50,10 @@ public final class GossipScale {
                 }
             }
         } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
-            wrong();
+            exitWithUsage();
         }
-        if (sizes.stream().anyMatch(nodes -> nodes < FEWEST)) {
-            wrong();
+        if (sizes.stream().anyMatch(nodes -> nodes < MIN_NODES)) {
+            exitWithUsage();
         }
         GossipScale scale = new GossipScale(seed, Duration.ofHours(hours));
         for (int nodes : sizes.isEmpty() ? List.of(100) : sizes) {
@@ -58,76 +61,80 @@ public final class GossipScale {
         }
     }
 
-    private static void wrong() {
+    private static void exitWithUsage() {
         System.err.println("./murmur simulate gossip [--seed N] [--hours N] [NODES...], each of NODES at least "
-                + FEWEST + "; default: 100");
+                + MIN_NODES + "; default: 100");
         System.exit(2);
     }
 
     private void print(int nodes) throws Exception {
         System.out.printf(Locale.ROOT, "%d nodes, seed %d%n", nodes, seed);
         try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
-            List<Callable<String>> watches = List.of(() -> watch(nodes, 0.01), () -> watch(nodes, 0.05));
-            List<Future<String>> rows = watches.stream().map(threads::submit).toList();
-            System.out.print(spread(nodes));
+            List<Callable<String>> measurements =
+                    List.of(() -> measureFalseConvictions(nodes, 0.01), () -> measureFalseConvictions(nodes, 0.05));
+            List<Future<String>> rows =
+                    measurements.stream().map(threads::submit).toList();
+            System.out.print(measurePropagation(nodes));
             for (Future<String> row : rows) {
                 System.out.print(row.get());
             }
         }
     }
 
-    /** At 1 % loss. */
-    private String spread(int nodes) {
-        GossipCrowd crowd = new GossipCrowd(seed, CrowdConditions.calm(nodes).withLoss(0.01));
-        crowd.startAll();
-        double acquainted = crowd.secondsUntil(crowd::allAreAliveToAll, LONG);
-        crowd.run(MINUTE);
-        long bytes = crowd.bytes();
-        long messages = crowd.messages();
-        crowd.run(MINUTE);
+    /** Measures propagation times and traffic at 1 % message loss, and returns the table rows. */
+    private String measurePropagation(int nodes) {
+        GossipSimulation cluster =
+                new GossipSimulation(seed, GossipConditions.withoutFaults(nodes).withLoss(0.01));
+        cluster.startAll();
+        double discoverySeconds = cluster.secondsUntil(cluster::allSeeEachOtherAlive, TIMEOUT);
+        cluster.run(MINUTE);
+        long bytes = cluster.bytes();
+        long messages = cluster.messages();
+        cluster.run(MINUTE);
         double seconds = MINUTE.toSeconds();
-        double bytesEach = (crowd.bytes() - bytes) / seconds / nodes;
-        double messagesEach = (crowd.messages() - messages) / seconds / nodes;
+        double bytesEach = (cluster.bytes() - bytes) / seconds / nodes;
+        double messagesEach = (cluster.messages() - messages) / seconds / nodes;
 
-        double[] epochs = new double[TRIES];
-        double[] crashes = new double[TRIES];
-        for (int i = 0; i < TRIES; i++) {
+        double[] epochs = new double[TRIALS];
+        double[] crashes = new double[TRIALS];
+        for (int i = 0; i < TRIALS; i++) {
             long epoch = 2L + i;
-            crowd.gossiper(nodes - 1 - i).ringEpoch(epoch);
-            epochs[i] = crowd.secondsUntil(() -> crowd.allHaveRing(epoch), LONG);
+            cluster.gossiper(nodes - 1 - i).ringEpoch(epoch);
+            epochs[i] = cluster.secondsUntil(() -> cluster.allHaveRing(epoch), TIMEOUT);
             int victim = nodes / 2 + i;
-            crowd.crash(victim);
-            crashes[i] = crowd.secondsUntil(() -> crowd.allBelieve(victim, false), LONG);
-            crowd.run(Duration.ofSeconds(20));
+            cluster.crash(victim);
+            crashes[i] = cluster.secondsUntil(() -> cluster.allSeeLiveness(victim, false), TIMEOUT);
+            cluster.run(Duration.ofSeconds(20));
         }
-        return row("seconds until all that start together know all", acquainted)
+        return row("seconds until all nodes have discovered each other", discoverySeconds)
                 + row(
-                        "seconds until a new epoch has reached all",
+                        "seconds until a new epoch has reached all nodes",
                         Arrays.stream(epochs).max().orElseThrow())
                 + row(
-                        "seconds until a crash is known to all",
+                        "seconds until all nodes have detected a crash",
                         Arrays.stream(crashes).max().orElseThrow())
                 + row("bytes sent per node per second", bytesEach)
                 + row("messages sent per node per second", messagesEach);
     }
 
-    /** Nobody dies; each node pauses for two seconds once a minute on the average. */
-    private String watch(int nodes, double loss) {
-        GossipCrowd crowd = new GossipCrowd(
-                seed, CrowdConditions.calm(nodes).withLoss(loss).withPauses(PAUSE_MILLIS, SECONDS_BETWEEN_PAUSES));
-        crowd.startAll();
-        crowd.secondsUntil(crowd::allAreAliveToAll, LONG);
-        crowd.run(MINUTE);
-        long convictions = crowd.falseConvictions();
-        long suspicions = crowd.suspicions();
-        crowd.run(watched);
+    /** Counts false convictions while no node crashes and each pauses for two seconds about once per minute. */
+    private String measureFalseConvictions(int nodes, double loss) {
+        GossipSimulation cluster = new GossipSimulation(
+                seed,
+                GossipConditions.withoutFaults(nodes).withLoss(loss).withPauses(PAUSE_MILLIS, SECONDS_BETWEEN_PAUSES));
+        cluster.startAll();
+        cluster.secondsUntil(cluster::allSeeEachOtherAlive, TIMEOUT);
+        cluster.run(MINUTE);
+        long convictions = cluster.falseConvictions();
+        long suspicions = cluster.suspicions();
+        cluster.run(observationTime);
         String conditions =
-                String.format(Locale.ROOT, " in %d h, %.0f %% loss, 2 s pauses", watched.toHours(), 100 * loss);
-        return row("false convictions" + conditions, (double) crowd.falseConvictions() - convictions)
-                + row("suspicions per node" + conditions, (double) (crowd.suspicions() - suspicions) / nodes);
+                String.format(Locale.ROOT, " in %d h, %.0f %% loss, 2 s pauses", observationTime.toHours(), 100 * loss);
+        return row("false convictions" + conditions, (double) cluster.falseConvictions() - convictions)
+                + row("suspicions per node" + conditions, (double) (cluster.suspicions() - suspicions) / nodes);
     }
 
-    private static String row(String what, double value) {
-        return String.format(Locale.ROOT, "  %-60s %10.1f%n", what, value);
+    private static String row(String label, double value) {
+        return String.format(Locale.ROOT, "  %-60s %10.1f%n", label, value);
     }
 }

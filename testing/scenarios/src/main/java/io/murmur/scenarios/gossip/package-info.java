@@ -1,10 +1,10 @@
 /**
- * Gossip alone at scale. The simulator of the whole cluster carries rings, disks and the full wire format, which is too much for a thousand
- * nodes and an hour; this one carries gossip only.
- *
+ * Simulates only the gossip protocol, for large clusters. The full simulator also models rings, disks and
+ * serialization, which is too expensive for 1,000 nodes over an hour.
  * <ul>
- *   <li>{@link io.murmur.scenarios.gossip.GossipScale}: the table, and how to print it.
- *   <li>{@code GossipCrowd}, {@code CrowdConditions}: many gossipers on one queue of events under a seed, with loss, pauses, crashes and cuts.
+ *   <li>{@link io.murmur.scenarios.gossip.GossipScale} is the command that prints the measurements.
+ *   <li>{@link GossipSimulation} runs the nodes with message loss, pauses, crashes and network cuts, as configured by
+ *       {@link GossipConditions}.
  * </ul>
  */
 @NullMarked

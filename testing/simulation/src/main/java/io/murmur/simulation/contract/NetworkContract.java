@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The promise of {@link Network}, as far as it can be tested while nothing fails. A binding makes two nodes that know each other. */
+/** Contract tests for {@link Network} in the absence of faults. Subclasses provide two connected nodes. */
 public abstract class NetworkContract {
 
     /** A node of the network under test. */
@@ -30,11 +30,11 @@ public abstract class NetworkContract {
 
         Clock clock();
 
-        /** Runs a task on the thread that may send, now or soon. */
-        void onOwner(Runnable task);
+        /** Runs a task, possibly asynchronously, on the thread that is allowed to send. */
+        void runOnEventLoop(Runnable task);
     }
 
-    /** What a party has received. */
+    /** A received message and its sender. */
     public record Arrival(NodeId from, Message message) {}
 
     private static final Key KEY = Key.of("cache", "key");
@@ -44,17 +44,17 @@ public abstract class NetworkContract {
     private Party a;
     private Party b;
 
-    /** Made by {@link #connect} before each test. */
+    /** Leaves the nodes unset, because {@link #connect} creates them before each test. */
     @SuppressWarnings("NullAway.Init")
     protected NetworkContract() {}
 
     /** The two nodes. */
     public record Pair(Party a, Party b) {}
 
-    /** Makes two nodes between which messages pass from now on, and hands over what they receive. */
+    /** Creates two connected nodes that add the messages they receive to the given queues. */
     protected abstract Pair connect(Queue<Arrival> arrivalsAtA, Queue<Arrival> arrivalsAtB);
 
-    /** Lets time pass until this holds; throws when it does not within some seconds. */
+    /** Waits until the condition holds, and throws after a timeout of several seconds. */
     protected abstract void await(BooleanSupplier condition);
 
     @BeforeEach
@@ -65,11 +65,11 @@ public abstract class NetworkContract {
     }
 
     @Test
-    void aMessageArrivesAsItWasSentWithItsSendersId() {
+    void deliversMessageUnchangedWithSenderId() {
         Cell cell = new Cell.Live(new Version(77, a.id()), 12_345, new byte[] {1, 2, 3});
         Message sent = new PeerReply.ReadReply(42, 7, cell);
 
-        a.onOwner(() -> a.network().send(b.id(), sent));
+        a.runOnEventLoop(() -> a.network().send(b.id(), sent));
 
         await(() -> !atB.isEmpty());
         assertThat(atB).containsExactly(new Arrival(a.id(), sent));
@@ -77,11 +77,11 @@ public abstract class NetworkContract {
     }
 
     @Test
-    void whatArrivesSharesNothingWithWhatWasSent() {
+    void deliversCopyOfMessage() {
         byte[] value = {1, 2, 3};
         Cell.Live cell = new Cell.Live(new Version(77, a.id()), Cell.NEVER, value);
 
-        a.onOwner(() -> {
+        a.runOnEventLoop(() -> {
             a.network().send(b.id(), new PeerReply.ReadReply(1, 1, cell));
             a.network().send(a.id(), new PeerReply.ReadReply(2, 1, cell));
         });
@@ -95,66 +95,66 @@ public abstract class NetworkContract {
     }
 
     @Test
-    void aReplyFindsItsWayBack() {
-        a.onOwner(() -> a.network().send(b.id(), read(a, Duration.ofSeconds(5))));
+    void deliversReplyToSender() {
+        a.runOnEventLoop(() -> a.network().send(b.id(), read(a, Duration.ofSeconds(5))));
         await(() -> !atB.isEmpty());
-        NodeId asker = Objects.requireNonNull(atB.peek()).from();
-        PeerReply answer = new PeerReply.ReadReply(3, 1, null);
+        NodeId sender = Objects.requireNonNull(atB.peek()).from();
+        PeerReply reply = new PeerReply.ReadReply(3, 1, null);
 
-        b.onOwner(() -> b.network().send(asker, answer));
+        b.runOnEventLoop(() -> b.network().send(sender, reply));
 
         await(() -> !atA.isEmpty());
-        assertThat(atA).containsExactly(new Arrival(b.id(), answer));
+        assertThat(atA).containsExactly(new Arrival(b.id(), reply));
     }
 
     @Test
-    void aDeadlineArrivesOnTheReceiversClock() {
-        Duration budget = Duration.ofSeconds(5);
+    void convertsDeadlineToReceiverClock() {
+        Duration timeout = Duration.ofSeconds(5);
 
-        a.onOwner(() -> a.network().send(b.id(), read(a, budget)));
+        a.runOnEventLoop(() -> a.network().send(b.id(), read(a, timeout)));
 
         await(() -> !atB.isEmpty());
         Message arrived = Objects.requireNonNull(atB.peek()).message();
         long leftNanos = ((Message.Request) arrived).deadlineNanos() - b.clock().monotonicNanos();
-        assertThat(leftNanos).isPositive().isLessThanOrEqualTo(budget.toNanos() + 1_000);
+        assertThat(leftNanos).isPositive().isLessThanOrEqualTo(timeout.toNanos() + 1_000);
     }
 
     @Test
-    void aMessageToTheOwnNodeArrivesAfterTheCurrentTask() {
-        Queue<String> happened = new ConcurrentLinkedQueue<>();
-        PeerReply note = new PeerReply.ReadReply(5, 1, null);
+    void deliversMessageToSelfAfterCurrentTask() {
+        Queue<String> events = new ConcurrentLinkedQueue<>();
+        PeerReply message = new PeerReply.ReadReply(5, 1, null);
 
-        a.onOwner(() -> {
-            a.network().send(a.id(), note);
-            happened.add(atA.isEmpty() ? "not from within send" : "from within send");
+        a.runOnEventLoop(() -> {
+            a.network().send(a.id(), message);
+            events.add(atA.isEmpty() ? "not from within send" : "from within send");
         });
 
         await(() -> !atA.isEmpty());
-        assertThat(happened).containsExactly("not from within send");
-        assertThat(atA).containsExactly(new Arrival(a.id(), note));
+        assertThat(events).containsExactly("not from within send");
+        assertThat(atA).containsExactly(new Arrival(a.id(), message));
     }
 
     @Test
-    void aMessageToAStrangerIsDroppedAndHarmsNobody() {
-        NodeId stranger = new NodeId(-1, -1);
-        PeerReply note = new PeerReply.ReadReply(6, 1, null);
+    void silentlyDropsMessageToUnknownNode() {
+        NodeId unknownNode = new NodeId(-1, -1);
+        PeerReply message = new PeerReply.ReadReply(6, 1, null);
         Queue<Throwable> thrown = new ConcurrentLinkedQueue<>();
 
-        a.onOwner(() -> {
+        a.runOnEventLoop(() -> {
             try {
-                a.network().send(stranger, note);
+                a.network().send(unknownNode, message);
             } catch (RuntimeException e) {
                 thrown.add(e);
             }
-            a.network().send(b.id(), note);
+            a.network().send(b.id(), message);
         });
 
         await(() -> !atB.isEmpty());
         assertThat(thrown).isEmpty();
-        assertThat(atB).containsExactly(new Arrival(a.id(), note));
+        assertThat(atB).containsExactly(new Arrival(a.id(), message));
     }
 
-    private static PeerRequest.Read read(Party asker, Duration budget) {
-        return new PeerRequest.Read(3, 1, asker.clock().monotonicNanos() + budget.toNanos(), KEY);
+    private static PeerRequest.Read read(Party sender, Duration timeout) {
+        return new PeerRequest.Read(3, 1, sender.clock().monotonicNanos() + timeout.toNanos(), KEY);
     }
 }

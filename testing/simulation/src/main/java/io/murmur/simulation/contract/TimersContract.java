@@ -12,113 +12,114 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/** The promise of {@link Timers}. A binding says whose timers they are and how to wait. */
+/** Contract tests for {@link Timers}. Subclasses provide the timers and their event loop. */
 public abstract class TimersContract {
 
-    private final Queue<String> happened = new ConcurrentLinkedQueue<>();
+    private final Queue<String> events = new ConcurrentLinkedQueue<>();
 
-    /** The timers under test. */
+    /** Returns the timers under test. */
     protected abstract Timers timers();
 
-    /** The clock of their owner. */
+    /** Returns the clock of the timers' event loop. */
     protected abstract Clock clock();
 
-    /** Runs a task on the owner's thread, now or soon. */
-    protected abstract void onOwner(Runnable task);
+    /** Runs a task, possibly asynchronously, on the timers' event loop. */
+    protected abstract void runOnEventLoop(Runnable task);
 
-    /** Whether the caller is on the owner's thread. */
-    protected abstract boolean isOnOwner();
+    /** Returns whether the current thread is the timers' event loop. */
+    protected abstract boolean isOnEventLoop();
 
-    /** Lets time pass until this holds; throws when it does not within some seconds. */
+    /** Waits until the condition holds, and throws after a timeout of several seconds. */
     protected abstract void await(BooleanSupplier condition);
 
     @Test
-    void aTaskRunsOnceAndNotBeforeItsDelay() {
+    void runsTaskOnceAfterDelay() {
         AtomicLong dueNanos = new AtomicLong();
         AtomicLong ranNanos = new AtomicLong();
-        onOwner(() -> {
+        runOnEventLoop(() -> {
             dueNanos.set(clock().monotonicNanos() + Duration.ofMillis(20).toNanos());
             timers().after(Duration.ofMillis(20), () -> {
                 ranNanos.set(clock().monotonicNanos());
-                happened.add("task");
+                events.add("task");
             });
-            timers().after(Duration.ofMillis(60), () -> happened.add("much later"));
+            timers().after(Duration.ofMillis(60), () -> events.add("much later"));
         });
 
-        await(() -> happened.contains("much later"));
+        await(() -> events.contains("much later"));
 
-        assertThat(happened).containsExactly("task", "much later");
+        assertThat(events).containsExactly("task", "much later");
         assertThat(ranNanos.get()).isGreaterThanOrEqualTo(dueNanos.get());
     }
 
     @Test
-    void aCancelledTaskNeverRuns() {
-        onOwner(() -> {
-            Timers.Timer timer = timers().after(Duration.ofMillis(10), () -> happened.add("cancelled"));
-            timers().after(Duration.ofMillis(40), () -> happened.add("later"));
+    void cancelledTaskNeverRuns() {
+        runOnEventLoop(() -> {
+            Timers.Timer timer = timers().after(Duration.ofMillis(10), () -> events.add("cancelled"));
+            timers().after(Duration.ofMillis(40), () -> events.add("later"));
             timer.cancel();
         });
 
-        await(() -> happened.contains("later"));
+        await(() -> events.contains("later"));
 
-        assertThat(happened).containsExactly("later");
+        assertThat(events).containsExactly("later");
     }
 
     @Test
-    void ofTwoTasksOfOneTimeTheFirstToRunCanCancelTheOther() {
-        onOwner(() -> {
+    void taskCanCancelAnotherDueAtSameTime() {
+        runOnEventLoop(() -> {
             Timers.Timer[] timers = new Timers.Timer[2];
             for (int i = 0; i < 2; i++) {
                 int other = 1 - i;
                 timers[i] = timers().after(Duration.ofMillis(10), () -> {
-                    happened.add("one");
+                    events.add("one");
                     timers[other].cancel();
                 });
             }
-            timers().after(Duration.ofMillis(40), () -> happened.add("later"));
+            timers().after(Duration.ofMillis(40), () -> events.add("later"));
         });
 
-        await(() -> happened.contains("later"));
+        await(() -> events.contains("later"));
 
-        assertThat(happened).containsExactly("one", "later");
+        assertThat(events).containsExactly("one", "later");
     }
 
     @Test
-    void cancellingATaskThatHasRunChangesNothing() {
-        onOwner(() -> {
-            Timers.Timer timer = timers().after(Duration.ofMillis(1), () -> happened.add("task"));
+    void cancellingCompletedTaskHasNoEffect() {
+        runOnEventLoop(() -> {
+            Timers.Timer timer = timers().after(Duration.ofMillis(1), () -> events.add("task"));
             timers().after(Duration.ofMillis(30), () -> {
                 timer.cancel();
-                happened.add("later");
+                events.add("later");
             });
         });
 
-        await(() -> happened.contains("later"));
+        await(() -> events.contains("later"));
 
-        assertThat(happened).containsExactly("task", "later");
+        assertThat(events).containsExactly("task", "later");
     }
 
     @Test
-    void aDelayOfZeroOrLessRunsWhenTheCurrentTaskHasEnded() {
+    void nonPositiveDelayRunsAfterCurrentTask() {
         for (Duration delay : List.of(Duration.ZERO, Duration.ofMillis(-5))) {
-            happened.clear();
-            onOwner(() -> {
-                timers().after(delay, () -> happened.add("timer"));
-                happened.add("task ends");
+            events.clear();
+            runOnEventLoop(() -> {
+                timers().after(delay, () -> events.add("timer"));
+                events.add("task ends");
             });
 
-            await(() -> happened.contains("timer"));
+            await(() -> events.contains("timer"));
 
-            assertThat(happened).containsExactly("task ends", "timer");
+            assertThat(events).containsExactly("task ends", "timer");
         }
     }
 
     @Test
-    void tasksRunOnTheOwnersThread() {
-        onOwner(() -> timers().after(Duration.ofMillis(1), () -> happened.add(isOnOwner() ? "owner" : "stranger")));
+    void runsTasksOnEventLoop() {
+        runOnEventLoop(
+                () -> timers().after(Duration.ofMillis(1), () -> events.add(isOnEventLoop() ? "owner" : "stranger")));
 
-        await(() -> !happened.isEmpty());
+        await(() -> !events.isEmpty());
 
-        assertThat(happened).containsExactly("owner");
+        assertThat(events).containsExactly("owner");
     }
 }

@@ -1,10 +1,9 @@
 /**
- * What every binding of a seam must do, as tests to extend: the simulated one and the real one run the same, so the simulator cannot
- * lie.
- *
+ * Contract tests that both the simulated and the real implementation of an interface must pass, so that the simulator
+ * stays faithful to production.
  * <ul>
- *   <li>{@link io.murmur.simulation.contract.TimersContract}: of {@link io.murmur.cluster.Timers}.
- *   <li>{@link io.murmur.simulation.contract.NetworkContract}: of {@link io.murmur.cluster.Network}.
+ *   <li>{@link io.murmur.simulation.contract.TimersContract} tests {@link io.murmur.cluster.Timers}.
+ *   <li>{@link io.murmur.simulation.contract.NetworkContract} tests {@link io.murmur.cluster.Network}.
  * </ul>
  */
 @NullMarked

@@ -1,6 +1,6 @@
 package io.murmur.simulation.register;
 
-import io.murmur.model.CacheBudget;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.simulation.register.RegisterOperation.Done;
 import io.murmur.simulation.register.RegisterOperation.NotDone;
 import io.murmur.simulation.register.RegisterOperation.Unknown;
@@ -15,63 +15,61 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Check that a key's history is linearizable (Herlihy and Wing 1990): whether every operation can be given one moment between its invocation
- * and its completion so that, taken in the order of these moments, each answers what a register without any concurrency would. Of several
- * keys each is checked alone, which is enough (their theorem 1). Pure.
+ * Checks that the history of a key is linearizable (Herlihy and Wing 1990): each operation must appear to take effect
+ * at one point between its invocation and its completion, with the result that a sequential register would return.
+ * Checking each key separately is sufficient (their theorem 1).
+ * <h2>Algorithm</h2>
  *
- * <h2>The search</h2>
- *
- * <p>That of Wing and Gong (1993): take any operation next that was invoked before the first of the others completed, and go back when it
- * answers something else than the register does. With Lowe's memory (2017): a set of operations taken, together with what they left, is
- * looked at once; nor is it looked at when the same could be had with fewer of those whose outcome is unknown. So its cost grows with how many operations are under way at a time, and hardly with the history's length.
- *
+ * <p>Uses the backtracking search of Wing and Gong (1993): linearize any operation that was invoked before the earliest
+ * remaining completion, and backtrack if its result differs from the register's. With Lowe's memoization (2017), each
+ * pair of linearized operations and register state is visited once. A pair is also skipped if it was already reached
+ * with fewer operations of unknown outcome. The cost therefore depends on concurrency far more than on the length of
+ * the history.
  * <ul>
- *   <li>An operation that failed without effect is left out: whoever saw its effect has no explanation.
- *   <li>One whose outcome is unknown may be taken at any time after its invocation, or not at all. One that would have left a value that no
- *       answer contains is left out: in any order that has it, nobody looks between it and the next that overwrites.
- *   <li>A value with a time to live may be gone from the earliest moment at which some clock can take it for expired, and must be at the last.
- *       That the register goes from the value to nothing once is part of what is checked: nobody sees it again.
- *   <li>A value that its cache may evict may be gone at any moment, and then nobody sees it again either.
- *   <li>One that {@linkplain RegisterAction#isRepeatable may take effect several times} may be taken without being used up.
+ *   <li>An operation that failed without effect is omitted, so observing its effect is a violation.
+ *   <li>An operation with an unknown outcome may take effect at any time after its invocation, or never. It is omitted
+ *       if no result contains its value, because it would have been overwritten unobserved.
+ *   <li>A value with a TTL may expire as soon as the fastest clock allows, and must expire by the slowest clock. It
+ *       must not reappear.
+ *   <li>An evictable value may disappear at any time, and must not reappear either.
+ *   <li>A {@linkplain RegisterAction#isRepeatable repeatable} operation may be linearized several times.
  * </ul>
  */
 public final class LinearizabilityCheck {
 
     private static final int MAX_CONFIGURATIONS = 3_000_000;
 
-    /** How much is shown of what came before the operation that cannot be explained. */
-    private static final int EVIDENCE = 12;
+    /** The maximum number of operations in a counterexample. */
+    private static final int MAX_EVIDENCE_OPERATIONS = 12;
 
     private final long driftNanos;
-    private final int mostConfigurations;
-    private final CacheBudget.Eviction eviction;
+    private final int maxConfigurations;
+    private final CacheSizeLimit.Eviction eviction;
 
-    /**
-     * @param drift the most that two clocks that expiries are judged by differ, with what it takes to round them
-     */
+    /** @param drift the maximum difference between the clocks that decide expiry, including rounding errors */
     public LinearizabilityCheck(Duration drift) {
-        this(drift, CacheBudget.Eviction.NONE);
+        this(drift, CacheSizeLimit.Eviction.NONE);
     }
 
-    /** The same for a cache that evicts. */
-    public LinearizabilityCheck(Duration drift, CacheBudget.Eviction eviction) {
+    /** Creates a check for a cache with the given eviction policy. */
+    public LinearizabilityCheck(Duration drift, CacheSizeLimit.Eviction eviction) {
         this(drift, eviction, MAX_CONFIGURATIONS);
     }
 
-    LinearizabilityCheck(Duration drift, CacheBudget.Eviction eviction, int mostConfigurations) {
+    LinearizabilityCheck(Duration drift, CacheSizeLimit.Eviction eviction, int maxConfigurations) {
         this.eviction = eviction;
         this.driftNanos = drift.toNanos();
-        this.mostConfigurations = mostConfigurations;
+        this.maxConfigurations = maxConfigurations;
     }
 
-    /** Checks all operations on one key, in any order. The key held nothing at first. */
+    /** Checks the operations on one key, which may be given in any order. Assumes that the key was initially absent. */
     public Verdict check(List<RegisterOperation> history) {
         Verdict whole = new Search(history).verdict();
-        return whole instanceof Verdict.NotLinearizable ? shortest(history) : whole;
+        return whole instanceof Verdict.NotLinearizable ? shortestCounterexample(history) : whole;
     }
 
-    /** Of every linearizable history each beginning is linearizable as well; so the shortest that is not is found by halving. */
-    private Verdict shortest(List<RegisterOperation> history) {
+    /** Finds the shortest non-linearizable prefix. Binary search works because linearizability is prefix-closed. */
+    private Verdict shortestCounterexample(List<RegisterOperation> history) {
         long[] ends = history.stream()
                 .filter(RegisterOperation::isDone)
                 .mapToLong(RegisterOperation::completedNanos)
@@ -82,19 +80,19 @@ public final class LinearizabilityCheck {
         int bad = ends.length - 1;
         while (bad - good > 1) {
             int middle = (good + bad) >>> 1;
-            if (new Search(until(history, ends[middle])).verdict() instanceof Verdict.NotLinearizable) {
+            if (new Search(prefixAt(history, ends[middle])).verdict() instanceof Verdict.NotLinearizable) {
                 bad = middle;
             } else {
                 good = middle;
             }
         }
-        List<RegisterOperation> beginning = until(history, ends[bad]);
+        List<RegisterOperation> prefix = prefixAt(history, ends[bad]);
         return new Verdict.NotLinearizable(
-                List.copyOf(beginning.subList(Math.max(0, beginning.size() - EVIDENCE), beginning.size())));
+                List.copyOf(prefix.subList(Math.max(0, prefix.size() - MAX_EVIDENCE_OPERATIONS), prefix.size())));
     }
 
-    /** What was known of a history at some time. */
-    private static List<RegisterOperation> until(List<RegisterOperation> history, long nanos) {
+    /** Returns the prefix of a history at time {@code nanos}. Operations still in flight get an unknown outcome. */
+    private static List<RegisterOperation> prefixAt(List<RegisterOperation> history, long nanos) {
         return history.stream()
                 .filter(operation -> operation.invokedNanos() <= nanos)
                 .map(operation -> operation.completedNanos() <= nanos
@@ -104,39 +102,39 @@ public final class LinearizabilityCheck {
                                 operation.action(),
                                 operation.invokedNanos(),
                                 nanos,
-                                new Unknown("under way")))
+                                new Unknown("in flight")))
                 .sorted(Comparator.comparingLong(RegisterOperation::completedNanos))
                 .toList();
     }
 
     /**
-     * What the register holds.
+     * The state of the register.
      *
-     * @param lease the place of the operation that said how long it lives; -1 when it lives for ever
+     * @param ttlOperation the index of the operation that set the TTL, or -1 if the value never expires
      */
-    private record State(@Nullable String value, int lease) {
+    private record State(@Nullable String value, int ttlOperation) {
         static final int NONE = -1;
         static final State EMPTY = new State(null, NONE);
     }
 
-    /** Done operations taken, and what they left with the help of some others. */
-    private record Configuration(BitSet taken, State state) {}
+    /** A memoization key: the successful operations linearized so far, and the resulting register state. */
+    private record Configuration(BitSet linearized, State state) {}
 
-    private static final class TooMany extends RuntimeException {
+    private static final class SearchLimitExceeded extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        TooMany() {
+        SearchLimitExceeded() {
             super(null, null, false, false);
         }
     }
 
     private final class Search {
         private final List<RegisterOperation> operations;
-        private final BitSet taken = new BitSet();
+        private final BitSet linearized = new BitSet();
         private final BitSet done = new BitSet();
-        private final Map<Configuration, List<BitSet>> helpersSeen = new HashMap<>();
-        private int looked;
-        private int left;
+        private final Map<Configuration, List<BitSet>> visited = new HashMap<>();
+        private int visitedCount;
+        private int remaining;
 
         Search(List<RegisterOperation> history) {
             this.operations = history.stream()
@@ -146,58 +144,64 @@ public final class LinearizabilityCheck {
             for (int i = 0; i < operations.size(); i++) {
                 done.set(i, operations.get(i).isDone());
             }
-            this.left = done.cardinality();
+            this.remaining = done.cardinality();
         }
 
         Verdict verdict() {
             try {
-                return isExplained(State.EMPTY)
+                return search(State.EMPTY)
                         ? new Verdict.Linearizable()
                         : new Verdict.NotLinearizable(List.copyOf(operations));
-            } catch (TooMany e) {
-                return new Verdict.Undecided(looked);
+            } catch (SearchLimitExceeded e) {
+                return new Verdict.Undecided(visitedCount);
             }
         }
 
-        private boolean isExplained(State state) {
-            if (left == 0) {
+        private boolean search(State state) {
+            if (remaining == 0) {
                 return true;
             }
-            if (isNoBetterThanBefore(state)) {
+            if (wasVisited(state)) {
                 return false;
             }
-            long firstEnd = firstEnd();
-            return isExplainedByDone(state, firstEnd)
-                    || ((mayExpire(state, firstEnd) || mayBeEvicted(state)) && isExplained(State.EMPTY))
-                    || isExplainedByOthers(state, firstEnd);
+            long earliestCompletion = earliestCompletion();
+            return trySuccessfulOperations(state, earliestCompletion)
+                    || ((mayExpire(state, earliestCompletion) || mayBeEvicted(state)) && search(State.EMPTY))
+                    || tryOptionalOperations(state, earliestCompletion);
         }
 
-        /** Whether the same was left by the same done ones with the help of no others than now, and nothing could be explained from there. */
-        private boolean isNoBetterThanBefore(State state) {
-            BitSet mine = (BitSet) taken.clone();
-            mine.and(done);
-            BitSet helpers = (BitSet) taken.clone();
-            helpers.andNot(done);
+        /**
+         * Records the current configuration, and returns whether it was already visited with a subset of the operations
+         * of unknown outcome that are linearized now.
+         */
+        private boolean wasVisited(State state) {
+            BitSet successful = (BitSet) linearized.clone();
+            successful.and(done);
+            BitSet unknown = (BitSet) linearized.clone();
+            unknown.andNot(done);
             List<BitSet> before =
-                    helpersSeen.computeIfAbsent(new Configuration(mine, state), ignored -> new ArrayList<>(1));
+                    visited.computeIfAbsent(new Configuration(successful, state), ignored -> new ArrayList<>(1));
             for (BitSet fewer : before) {
                 BitSet more = (BitSet) fewer.clone();
-                more.andNot(helpers);
+                more.andNot(unknown);
                 if (more.isEmpty()) {
                     return true;
                 }
             }
-            before.add(helpers);
-            if (++looked > mostConfigurations) {
-                throw new TooMany();
+            before.add(unknown);
+            if (++visitedCount > maxConfigurations) {
+                throw new SearchLimitExceeded();
             }
             return false;
         }
 
-        /** When the first of the done ones that are not taken was completed: what is taken next was invoked by then. */
-        private long firstEnd() {
+        /**
+         * Returns the earliest completion time among the remaining successful operations. The next operation to
+         * linearize must have been invoked by then.
+         */
+        private long earliestCompletion() {
             long end = Long.MAX_VALUE;
-            for (int i = taken.nextClearBit(0); i < operations.size(); i = taken.nextClearBit(i + 1)) {
+            for (int i = linearized.nextClearBit(0); i < operations.size(); i = linearized.nextClearBit(i + 1)) {
                 RegisterOperation operation = operations.get(i);
                 if (operation.invokedNanos() > end) {
                     break;
@@ -209,16 +213,16 @@ public final class LinearizabilityCheck {
             return end;
         }
 
-        private boolean isExplainedByDone(State state, long firstEnd) {
-            for (int i = taken.nextClearBit(0); i < operations.size(); i = taken.nextClearBit(i + 1)) {
+        private boolean trySuccessfulOperations(State state, long earliestCompletion) {
+            for (int i = linearized.nextClearBit(0); i < operations.size(); i = linearized.nextClearBit(i + 1)) {
                 RegisterOperation operation = operations.get(i);
-                if (operation.invokedNanos() > firstEnd) {
+                if (operation.invokedNanos() > earliestCompletion) {
                     break;
                 }
                 if (operation.result() instanceof Done done && isPossible(state, operation)) {
                     RegisterEffect effect = operation.action().apply(state.value());
-                    if (Objects.equals(effect.answer(), done.answer())
-                            && isExplainedAfter(i, after(i, effect, state), true)) {
+                    if (Objects.equals(effect.returnValue(), done.returnValue())
+                            && tryOperation(i, after(i, effect, state), true)) {
                         return true;
                     }
                 }
@@ -226,18 +230,18 @@ public final class LinearizabilityCheck {
             return false;
         }
 
-        /** By one whose outcome is unknown, or by one that is not used up. */
-        private boolean isExplainedByOthers(State state, long firstEnd) {
-            for (int i = taken.nextClearBit(0); i < operations.size(); i = taken.nextClearBit(i + 1)) {
+        /** Continues the search with an operation that is repeatable or has an unknown outcome. */
+        private boolean tryOptionalOperations(State state, long earliestCompletion) {
+            for (int i = linearized.nextClearBit(0); i < operations.size(); i = linearized.nextClearBit(i + 1)) {
                 RegisterOperation operation = operations.get(i);
-                if (operation.invokedNanos() > firstEnd) {
+                if (operation.invokedNanos() > earliestCompletion) {
                     break;
                 }
-                boolean isUsedUp = !operation.action().isRepeatable();
-                boolean isHelper = !operation.isDone() || !isUsedUp;
-                if (isHelper && isPossible(state, operation) && !hasTwin(i)) {
+                boolean isConsumed = !operation.action().isRepeatable();
+                boolean isOptional = !operation.isDone() || !isConsumed;
+                if (isOptional && isPossible(state, operation) && !hasEquivalent(i)) {
                     State next = after(i, operation.action().apply(state.value()), state);
-                    if (!next.equals(state) && isExplainedAfter(i, next, isUsedUp)) {
+                    if (!next.equals(state) && tryOperation(i, next, isConsumed)) {
                         return true;
                     }
                 }
@@ -245,32 +249,34 @@ public final class LinearizabilityCheck {
             return false;
         }
 
-        /** Whether another unknown one does the same, and could be taken whenever this one can: one of them is enough to look at. */
-        private boolean hasTwin(int i) {
+        /**
+         * Returns whether an equivalent, earlier operation of unknown outcome remains, which makes this one redundant.
+         */
+        private boolean hasEquivalent(int i) {
             RegisterOperation operation = operations.get(i);
             if (timeToLiveMillis(operation.action()) > 0) {
                 return false;
             }
-            for (int j = taken.nextClearBit(0); j < i; j = taken.nextClearBit(j + 1)) {
-                if (!done.get(j) && isSame(operations.get(j).action(), operation.action())) {
+            for (int j = linearized.nextClearBit(0); j < i; j = linearized.nextClearBit(j + 1)) {
+                if (!done.get(j) && hasSameEffect(operations.get(j).action(), operation.action())) {
                     return true;
                 }
             }
             return false;
         }
 
-        private boolean isExplainedAfter(int i, State next, boolean isUsedUp) {
-            if (!isUsedUp) {
-                return isExplained(next);
+        private boolean tryOperation(int i, State next, boolean isConsumed) {
+            if (!isConsumed) {
+                return search(next);
             }
             int one = operations.get(i).isDone() ? 1 : 0;
-            taken.set(i);
-            left -= one;
-            if (isExplained(next)) {
+            linearized.set(i);
+            remaining -= one;
+            if (search(next)) {
                 return true;
             }
-            left += one;
-            taken.clear(i);
+            remaining += one;
+            linearized.clear(i);
             return false;
         }
 
@@ -281,43 +287,46 @@ public final class LinearizabilityCheck {
                 case RegisterEffect.Put put ->
                     new State(
                             put.value(),
-                            switch (put.life()) {
-                                case RegisterEffect.Life.AsBefore ignored -> before.lease();
-                                case RegisterEffect.Life.Anew anew -> anew.timeToLiveMillis() > 0 ? i : State.NONE;
+                            switch (put.expiry()) {
+                                case RegisterEffect.Expiry.KeepTtl ignored -> before.ttlOperation();
+                                case RegisterEffect.Expiry.SetTtl ttl -> ttl.timeToLiveMillis() > 0 ? i : State.NONE;
                             });
             };
         }
 
         private boolean mayBeEvicted(State state) {
             return state.value() != null
-                    && (eviction.isByUse() || (eviction == CacheBudget.Eviction.TTL && state.lease() != State.NONE));
+                    && (eviction.isAccessBased()
+                            || (eviction == CacheSizeLimit.Eviction.TTL && state.ttlOperation() != State.NONE));
         }
 
-        // ---- time to live
+        // ---- expiry
 
-        private boolean mayExpire(State state, long firstEnd) {
-            return state.lease() != State.NONE
-                    && operations.get(state.lease()).invokedNanos() + lifeNanos(state) - driftNanos <= firstEnd;
+        private boolean mayExpire(State state, long earliestCompletion) {
+            return state.ttlOperation() != State.NONE
+                    && operations.get(state.ttlOperation()).invokedNanos() + ttlNanos(state) - driftNanos
+                            <= earliestCompletion;
         }
 
-        /** Not for one that was invoked when what there is must have expired. */
+        /** Returns false if the current value must have expired before {@code operation} was invoked. */
         private boolean isPossible(State state, RegisterOperation operation) {
-            if (state.lease() == State.NONE || !operations.get(state.lease()).isDone()) {
+            if (state.ttlOperation() == State.NONE
+                    || !operations.get(state.ttlOperation()).isDone()) {
                 return true;
             }
             return operation.invokedNanos()
-                    <= operations.get(state.lease()).completedNanos() + lifeNanos(state) + driftNanos;
+                    <= operations.get(state.ttlOperation()).completedNanos() + ttlNanos(state) + driftNanos;
         }
 
-        private long lifeNanos(State state) {
-            return Duration.ofMillis(
-                            timeToLiveMillis(operations.get(state.lease()).action()))
+        private long ttlNanos(State state) {
+            return Duration.ofMillis(timeToLiveMillis(
+                            operations.get(state.ttlOperation()).action()))
                     .toNanos();
         }
     }
 
-    /** Whether two do the same, whatever they answer. */
-    private static boolean isSame(RegisterAction one, RegisterAction other) {
+    /** Returns whether two actions have the same effect on the register, ignoring their results. */
+    private static boolean hasSameEffect(RegisterAction one, RegisterAction other) {
         return one.equals(other) || (isRemoval(one) && isRemoval(other));
     }
 
@@ -340,8 +349,8 @@ public final class LinearizabilityCheck {
         };
     }
 
-    /** What is contained in all that it may leave, and in what others make of that; null when there is no such thing. */
-    private static @Nullable String mark(RegisterAction action) {
+    /** Returns the string that an action writes or appends, which identifies its effect, or null if there is none. */
+    private static @Nullable String writtenValue(RegisterAction action) {
         return switch (action) {
             case RegisterAction.Write write -> write.value();
             case RegisterAction.PutIfAbsent put -> put.value();
@@ -357,49 +366,61 @@ public final class LinearizabilityCheck {
     }
 
     /**
-     * Whether nobody has seen what it may have left, or what came of that. Others make numbers of a number, and leave nothing of what expires.
+     * Returns whether an operation has an unknown outcome and no client observed its value or a derived one. Returns
+     * false for a value with a TTL, whose effect may be observed as an absent key.
      */
     private static boolean isUnseen(RegisterOperation operation, List<RegisterOperation> history) {
-        String mark = operation.result() instanceof Unknown ? mark(operation.action()) : null;
-        if (mark == null || timeToLiveMillis(operation.action()) > 0) {
+        String writtenValue = operation.result() instanceof Unknown ? writtenValue(operation.action()) : null;
+        if (writtenValue == null || timeToLiveMillis(operation.action()) > 0) {
             return false;
         }
-        return RegisterAction.isNumber(mark)
-                ? isUnseenNumber(Long.parseLong(mark), history)
-                : history.stream().noneMatch(other -> isAnswer(mark, other) || isExpected(mark, other.action()));
+        return RegisterAction.isNumber(writtenValue)
+                ? isUnseenNumber(Long.parseLong(writtenValue), history)
+                : history.stream()
+                        .noneMatch(other ->
+                                appearsInResult(writtenValue, other) || isExpected(writtenValue, other.action()));
     }
 
-    /** None that counting may have made of it was seen; where nobody appends, numbers are all that may come of it. */
-    private static boolean isUnseenNumber(long mark, List<RegisterOperation> history) {
-        long counted = 0;
+    /**
+     * Returns whether no client observed a number that increments could derive from the given one. Returns false if the
+     * history contains appends.
+     */
+    private static boolean isUnseenNumber(long writtenValue, List<RegisterOperation> history) {
+        long totalIncrement = 0;
         for (RegisterOperation other : history) {
             if (other.action() instanceof RegisterAction.Append) {
                 return false;
             }
-            counted += other.action() instanceof RegisterAction.Increment increment ? Math.abs(increment.by()) : 0;
+            totalIncrement +=
+                    other.action() instanceof RegisterAction.Increment increment ? Math.abs(increment.by()) : 0;
         }
-        long most = counted;
+        long maxDistance = totalIncrement;
         return history.stream()
-                .noneMatch(other -> isWithin(mark, most, other.result() instanceof Done done ? done.answer() : null)
+                .noneMatch(other -> isWithin(
+                                writtenValue,
+                                maxDistance,
+                                other.result() instanceof Done done ? done.returnValue() : null)
                         || isWithin(
-                                mark,
-                                most,
+                                writtenValue,
+                                maxDistance,
                                 other.action() instanceof RegisterAction.CompareAndSet set ? set.expected() : null));
     }
 
-    private static boolean isWithin(long mark, long most, @Nullable String text) {
-        return text != null && RegisterAction.isNumber(text) && Math.abs(Long.parseLong(text) - mark) <= most;
+    private static boolean isWithin(long writtenValue, long maxDistance, @Nullable String text) {
+        return text != null
+                && RegisterAction.isNumber(text)
+                && Math.abs(Long.parseLong(text) - writtenValue) <= maxDistance;
     }
 
-    private static boolean isAnswer(String mark, RegisterOperation operation) {
+    private static boolean appearsInResult(String writtenValue, RegisterOperation operation) {
         return operation.result() instanceof Done done
-                && done.answer() != null
-                && done.answer().contains(mark);
+                && done.returnValue() != null
+                && done.returnValue().contains(writtenValue);
     }
 
-    private static boolean isExpected(String mark, RegisterAction action) {
+    private static boolean isExpected(String writtenValue, RegisterAction action) {
         return action instanceof RegisterAction.CompareAndSet set
                 && set.expected() != null
-                && set.expected().contains(mark);
+                && set.expected().contains(writtenValue);
     }
 }

@@ -3,29 +3,30 @@ package io.murmur.simulation.register;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Action of a client on a key. All that is not blind answers with what it has found, so that a history says as much as possible.
+ * A client action on one key, with its sequential specification. All actions except blind writes return a value, so
+ * that the history constrains the possible orders as much as possible.
  */
 public sealed interface RegisterAction {
 
-    /** {@link Write#timeToLiveMillis} and the like: for ever. */
+    /** The TTL of a value that never expires. */
     long FOREVER = -1;
 
     /**
-     * What it does when nothing else goes on.
+     * Returns the effect of this action in a sequential execution.
      *
-     * @param current null when there is nothing
+     * @param current the current value, or null if the key is absent
      */
     RegisterEffect apply(@Nullable String current);
 
     /**
-     * Whether it may take effect several times from its beginning to its end: a plain write that meets another is stamped anew, and what its
-     * former stamp left behind may have been seen.
+     * Returns whether the action may take effect several times before it completes. A plain write is restamped after a
+     * conflict, and its earlier version may already have been read.
      */
     default boolean isRepeatable() {
         return false;
     }
 
-    /** Answers with what there is. */
+    /** Returns the current value. */
     record Read() implements RegisterAction {
         @Override
         public RegisterEffect apply(@Nullable String current) {
@@ -34,9 +35,9 @@ public sealed interface RegisterAction {
     }
 
     /**
-     * Overwrites.
+     * Overwrites the value without reading it.
      *
-     * @param atomic or by a plain write at a majority
+     * @param atomic true for an atomic operation, false for a plain write at QUORUM
      */
     record Write(String value, long timeToLiveMillis, boolean atomic) implements RegisterAction {
         @Override
@@ -51,9 +52,9 @@ public sealed interface RegisterAction {
     }
 
     /**
-     * Deletes, and does not ask what.
+     * Deletes the value without reading it.
      *
-     * @param atomic as of a {@link Write}
+     * @param atomic true for an atomic operation, false for a plain delete at QUORUM
      */
     record Delete(boolean atomic) implements RegisterAction {
         @Override
@@ -67,7 +68,7 @@ public sealed interface RegisterAction {
         }
     }
 
-    /** Clears the cache that the key is in: a plain deletion of all its keys. */
+    /** Clears the key's cache, which acts as a plain delete of every key. */
     record Clear() implements RegisterAction {
         @Override
         public RegisterEffect apply(@Nullable String current) {
@@ -80,7 +81,7 @@ public sealed interface RegisterAction {
         }
     }
 
-    /** Adds to a number, 0 when there is nothing, and answers the sum; answers with what there is when that is no number. */
+    /** Adds to the value (0 if absent) and returns the sum. Returns a non-numeric value unchanged. */
     record Increment(long by) implements RegisterAction {
         @Override
         public RegisterEffect apply(@Nullable String current) {
@@ -88,20 +89,20 @@ public sealed interface RegisterAction {
                 return new RegisterEffect.Keep(current);
             }
             String sum = Long.toString((current == null ? 0 : Long.parseLong(current)) + by);
-            return RegisterEffect.Put.living(sum, sum);
+            return RegisterEffect.Put.keepingTtl(sum, sum);
         }
     }
 
-    /** Adds at the end, and answers all of it. */
+    /** Appends a suffix and returns the new value. */
     record Append(String suffix) implements RegisterAction {
         @Override
         public RegisterEffect apply(@Nullable String current) {
             String whole = current == null ? suffix : current + suffix;
-            return RegisterEffect.Put.living(whole, whole);
+            return RegisterEffect.Put.keepingTtl(whole, whole);
         }
     }
 
-    /** Replaces what is expected, and answers with what there was. */
+    /** Replaces the value if it equals {@code expected}, and returns the previous value. */
     record CompareAndSet(@Nullable String expected, String replacement) implements RegisterAction {
         @Override
         public RegisterEffect apply(@Nullable String current) {
@@ -112,7 +113,7 @@ public sealed interface RegisterAction {
         }
     }
 
-    /** Puts where nothing is, and answers with what there was. */
+    /** Stores the value if the key is absent, and returns the previous value. */
     record PutIfAbsent(String value, long timeToLiveMillis) implements RegisterAction {
         @Override
         public RegisterEffect apply(@Nullable String current) {
@@ -122,7 +123,7 @@ public sealed interface RegisterAction {
         }
     }
 
-    /** Overwrites, and answers with what there was. */
+    /** Overwrites the value and returns the previous one. */
     record GetAndSet(String value, long timeToLiveMillis) implements RegisterAction {
         @Override
         public RegisterEffect apply(@Nullable String current) {
@@ -130,7 +131,7 @@ public sealed interface RegisterAction {
         }
     }
 
-    /** Removes what there is, and answers with it. */
+    /** Removes the value and returns it. */
     record Remove() implements RegisterAction {
         @Override
         public RegisterEffect apply(@Nullable String current) {
@@ -138,7 +139,7 @@ public sealed interface RegisterAction {
         }
     }
 
-    /** Whether {@link Increment} takes it for a number: it counts with whole ones, from zero or from what counting has left. */
+    /** Returns whether {@link Increment} treats {@code text} as a number: 1 to 18 decimal digits without a sign. */
     static boolean isNumber(String text) {
         return !text.isEmpty() && text.length() < 19 && text.chars().allMatch(c -> c >= '0' && c <= '9');
     }

@@ -2,47 +2,47 @@ package io.murmur.simulation.register;
 
 import org.jspecify.annotations.Nullable;
 
-/** Effect of an action on what it finds, and its answer. */
+/** The state change and the return value of an action on a register. */
 public sealed interface RegisterEffect {
 
-    /** What the client is told; null for nothing. */
+    /** Returns the value that the client receives, or null if there is none. */
     @Nullable
-    String answer();
+    String returnValue();
 
-    /** Leaves all as it is. */
-    record Keep(@Nullable String answer) implements RegisterEffect {}
+    /** Leaves the register unchanged. */
+    record Keep(@Nullable String returnValue) implements RegisterEffect {}
 
     /**
-     * Leaves a value.
+     * Stores a value.
      *
-     * @param life how long it is to live
+     * @param expiry determines when the value expires
      */
-    record Put(String value, Life life, @Nullable String answer) implements RegisterEffect {
+    record Put(String value, Expiry expiry, @Nullable String returnValue) implements RegisterEffect {
 
-        static Put of(String value, long timeToLiveMillis, @Nullable String answer) {
-            return new Put(value, new Life.Anew(timeToLiveMillis), answer);
+        static Put of(String value, long timeToLiveMillis, @Nullable String returnValue) {
+            return new Put(value, new Expiry.SetTtl(timeToLiveMillis), returnValue);
         }
 
-        /** One that lives as long as what it replaces would have. */
-        static Put living(String value, @Nullable String answer) {
-            return new Put(value, new Life.AsBefore(), answer);
+        /** Returns a put that preserves the expiry time of the previous value. */
+        static Put keepingTtl(String value, @Nullable String returnValue) {
+            return new Put(value, new Expiry.KeepTtl(), returnValue);
         }
     }
 
-    /** Leaves nothing. */
-    record Remove(@Nullable String answer) implements RegisterEffect {}
+    /** Removes the value. */
+    record Remove(@Nullable String returnValue) implements RegisterEffect {}
 
-    /** How long a value lives. */
-    sealed interface Life {
+    /** Determines when a stored value expires. */
+    sealed interface Expiry {
 
-        /** As long as what was there; for ever where nothing was. */
-        record AsBefore() implements Life {}
+        /** Preserves the previous expiry time. The value never expires if the key was absent. */
+        record KeepTtl() implements Expiry {}
 
         /**
-         * From now on.
+         * Sets a new TTL, starting now.
          *
-         * @param timeToLiveMillis or {@link RegisterAction#FOREVER}
+         * @param timeToLiveMillis the TTL, or {@link RegisterAction#FOREVER}
          */
-        record Anew(long timeToLiveMillis) implements Life {}
+        record SetTtl(long timeToLiveMillis) implements Expiry {}
     }
 }

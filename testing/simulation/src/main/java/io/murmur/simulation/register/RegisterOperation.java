@@ -4,26 +4,26 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operation of a client on a key, and what it knows came of it.
+ * A client operation on one key, with the outcome that the client observed.
  *
- * @param client who, for people
- * @param invokedNanos before anything was sent, by one clock for all operations of a history
- * @param completedNanos after the result was known, or the client gave up
+ * @param client the client's display name
+ * @param invokedNanos a time before the request was sent. All operations of a history must use the same clock
+ * @param completedNanos a time after the client received the result or timed out
  */
 public record RegisterOperation(
         String client, RegisterAction action, long invokedNanos, long completedNanos, Result result) {
 
-    /** What came of it. */
+    /** The outcome that the client observed. */
     public sealed interface Result {}
 
-    /** It took effect once, in between, and answered this. */
-    public record Done(@Nullable String answer) implements Result {}
+    /** The operation took effect between its invocation and its completion, and returned the given value. */
+    public record Done(@Nullable String returnValue) implements Result {}
 
-    /** It has had no effect, and never will. */
-    public record NotDone(String why) implements Result {}
+    /** The operation failed and will never take effect. */
+    public record NotDone(String reason) implements Result {}
 
-    /** It may take effect at any time after it was invoked, or never. */
-    public record Unknown(String why) implements Result {}
+    /** The operation may take effect at any time after its invocation, or never. */
+    public record Unknown(String reason) implements Result {}
 
     boolean isDone() {
         return result instanceof Done;
@@ -32,9 +32,9 @@ public record RegisterOperation(
     @Override
     public String toString() {
         String outcome = switch (result) {
-            case Done done -> done.answer() == null ? "nothing" : '"' + done.answer() + '"';
-            case NotDone not -> "not done: " + not.why();
-            case Unknown unknown -> "unknown: " + unknown.why();
+            case Done done -> done.returnValue() == null ? "nothing" : '"' + done.returnValue() + '"';
+            case NotDone notDone -> "not done: " + notDone.reason();
+            case Unknown unknown -> "unknown: " + unknown.reason();
         };
         return String.format(
                 Locale.ROOT,

@@ -3,26 +3,26 @@ package io.murmur.simulation.register;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Verdict of a check. */
+/** The result of a linearizability check. */
 public sealed interface Verdict {
 
-    /** There is an order that explains every answer. */
+    /** A sequential order exists that explains every result. */
     record Linearizable() implements Verdict {}
 
     /**
-     * There is none.
+     * No sequential order explains the results.
      *
-     * @param evidence the end of the history's shortest beginning of which that is so, in the order of completions; what was still under way then
-     *     is unknown
+     * @param evidence the last operations of the shortest non-linearizable prefix, in completion order. Operations
+     *     still in flight at its end have an unknown outcome
      */
     record NotLinearizable(List<RegisterOperation> evidence) implements Verdict {
         @Override
         public String toString() {
-            return "no order explains:"
+            return "no sequential order explains these operations:"
                     + evidence.stream().map(operation -> "\n    " + operation).collect(Collectors.joining());
         }
     }
 
-    /** There are too many orders to look at. */
-    record Undecided(int looked) implements Verdict {}
+    /** The search exceeded its limit before it reached a verdict. */
+    record Undecided(int visitedConfigurations) implements Verdict {}
 }

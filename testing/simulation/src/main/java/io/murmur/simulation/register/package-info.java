@@ -1,12 +1,10 @@
 /**
- * Linearizability of one key's history, whoever recorded it: the simulator, or a test of real processes. In reading order:
- *
+ * Checks the linearizability of one key's history, recorded by the simulator or by a test with real processes. In
+ * reading order:
  * <ul>
- *   <li>{@link io.murmur.simulation.register.RegisterAction}: what can be done to a key, with {@link
- *       io.murmur.simulation.register.RegisterEffect}, what it does when nothing else goes on: the specification.
- *   <li>{@link io.murmur.simulation.register.RegisterOperation}: who did what and when, and what came of it.
- *   <li>{@link io.murmur.simulation.register.LinearizabilityCheck}: whether there is an order that explains it all, with {@link
- *       io.murmur.simulation.register.Verdict}.
+ *   <li>{@link RegisterAction} and {@link RegisterEffect} are the sequential specification.
+ *   <li>{@link RegisterOperation} records an action with its timing and outcome.
+ *   <li>{@link LinearizabilityCheck} searches for a valid sequential order and returns a {@link Verdict}.
  * </ul>
  */
 @NullMarked

@@ -2,7 +2,7 @@ package io.murmur.simulation.register;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.model.CacheBudget;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.simulation.register.RegisterAction.Append;
 import io.murmur.simulation.register.RegisterAction.CompareAndSet;
 import io.murmur.simulation.register.RegisterAction.Delete;
@@ -32,258 +32,258 @@ class LinearizabilityCheckTest {
 
     private final List<RegisterOperation> history = new ArrayList<>();
 
-    // ---- good ones
+    // ---- linearizable histories
 
     @Test
-    void oneAfterTheOther() {
+    void acceptsSequentialHistory() {
         during(0, 1, write("a"), NOTHING);
-        during(2, 3, new Read(), answer("a"));
-        during(4, 5, new CompareAndSet("a", "b"), answer("a"));
-        during(6, 7, new Append("c"), answer("bc"));
-        during(8, 9, new GetAndSet("1", FOREVER), answer("bc"));
-        during(10, 11, new Increment(2), answer("3"));
-        during(12, 13, new PutIfAbsent("x", FOREVER), answer("3"));
-        during(14, 15, new Remove(), answer("3"));
+        during(2, 3, new Read(), returned("a"));
+        during(4, 5, new CompareAndSet("a", "b"), returned("a"));
+        during(6, 7, new Append("c"), returned("bc"));
+        during(8, 9, new GetAndSet("1", FOREVER), returned("bc"));
+        during(10, 11, new Increment(2), returned("3"));
+        during(12, 13, new PutIfAbsent("x", FOREVER), returned("3"));
+        during(14, 15, new Remove(), returned("3"));
         during(16, 17, new PutIfAbsent("x", FOREVER), NOTHING);
         during(18, 19, new Delete(true), NOTHING);
         during(20, 21, new Read(), NOTHING);
 
-        assertGood();
+        assertLinearizable();
     }
 
     @Test
     void concurrentReadsMaySeeAWriteOrNot() {
         during(0, 10, write("a"), NOTHING);
         during(1, 2, new Read(), NOTHING);
-        during(3, 4, new Read(), answer("a"));
+        during(3, 4, new Read(), returned("a"));
 
-        assertGood();
+        assertLinearizable();
     }
 
     @Test
     void concurrentIncrementsTakeEffectInSomeOrder() {
-        during(0, 10, new Increment(1), answer("3"));
-        during(0, 10, new Increment(1), answer("1"));
-        during(0, 10, new Increment(1), answer("2"));
-        during(11, 12, new Read(), answer("3"));
+        during(0, 10, new Increment(1), returned("3"));
+        during(0, 10, new Increment(1), returned("1"));
+        during(0, 10, new Increment(1), returned("2"));
+        during(11, 12, new Read(), returned("3"));
 
-        assertGood();
+        assertLinearizable();
     }
 
     @Test
-    void whatIsUnknownMayComeLate() {
+    void timedOutOperationMayApplyLate() {
         during(0, 1, write("a"), UNKNOWN);
         during(2, 3, new Read(), NOTHING);
-        during(4, 5, new Read(), answer("a"));
+        during(4, 5, new Read(), returned("a"));
 
-        assertGood();
+        assertLinearizable();
     }
 
     @Test
-    void whatIsUnknownMayNeverCome() {
+    void timedOutOperationMayNeverApply() {
         during(0, 1, new Increment(1), UNKNOWN);
-        during(2, 3, new Increment(1), answer("1"));
-        during(4, 5, new Read(), answer("1"));
+        during(2, 3, new Increment(1), returned("1"));
+        during(4, 5, new Read(), returned("1"));
 
-        assertGood();
+        assertLinearizable();
     }
 
     @Test
-    void aPlainWriteUnderWayMayBeSeenAndOverwrittenAndComeAgain() {
+    void inFlightPlainWriteMayApplyTwice() {
         during(0, 10, new Write("a", FOREVER, false), NOTHING);
-        during(1, 2, new Read(), answer("a"));
+        during(1, 2, new Read(), returned("a"));
         during(3, 4, write("b"), NOTHING);
-        during(5, 6, new Read(), answer("b"));
-        during(7, 8, new Read(), answer("a"));
+        during(5, 6, new Read(), returned("b"));
+        during(7, 8, new Read(), returned("a"));
 
-        assertGood();
+        assertLinearizable();
     }
 
     @Test
-    void whatHasATimeToLiveMayBeGoneWhenItIsOver() {
+    void valueMayExpireWithinClockDrift() {
         during(0, 1, new Write("a", 100, true), NOTHING);
-        during(95, 96, new Read(), answer("a"));
+        during(95, 96, new Read(), returned("a"));
         during(97, 98, new Read(), NOTHING);
 
-        assertGood();
+        assertLinearizable();
     }
 
     @Test
-    void whatIsCountedOnLivesAsLongAsBefore() {
+    void incrementPreservesTtl() {
         during(0, 1, new PutIfAbsent("1", 100), NOTHING);
-        during(50, 51, new Increment(1), answer("2"));
-        during(120, 121, new Increment(1), answer("1"));
-        during(300, 301, new Read(), answer("1"));
+        during(50, 51, new Increment(1), returned("2"));
+        during(120, 121, new Increment(1), returned("1"));
+        during(300, 301, new Read(), returned("1"));
 
-        assertGood();
+        assertLinearizable();
     }
 
-    // ---- bad ones
+    // ---- non-linearizable histories
 
     @Test
-    void staleRead() {
+    void detectsStaleRead() {
         during(0, 1, write("a"), NOTHING);
         during(2, 3, write("b"), NOTHING);
-        during(4, 5, new Read(), answer("a"));
+        during(4, 5, new Read(), returned("a"));
 
-        assertBad();
+        assertNotLinearizable();
     }
 
     @Test
-    void lostUpdate() {
-        during(0, 5, new Increment(1), answer("1"));
-        during(1, 6, new Increment(1), answer("1"));
+    void detectsLostUpdate() {
+        during(0, 5, new Increment(1), returned("1"));
+        during(1, 6, new Increment(1), returned("1"));
 
-        assertBad();
+        assertNotLinearizable();
     }
 
     @Test
-    void lostUpdateThatOnlyALaterReadShows() {
-        during(0, 5, new Append("a"), answer("a"));
-        during(1, 6, new Append("b"), answer("ab"));
-        during(7, 8, new Read(), answer("b"));
+    void detectsLostUpdateThroughLaterRead() {
+        during(0, 5, new Append("a"), returned("a"));
+        during(1, 6, new Append("b"), returned("ab"));
+        during(7, 8, new Read(), returned("b"));
 
-        assertBad();
+        assertNotLinearizable();
     }
 
     @Test
-    void doubleIncrement() {
-        during(0, 1, new Increment(1), answer("1"));
-        during(2, 3, new Read(), answer("2"));
+    void detectsDoubleIncrement() {
+        during(0, 1, new Increment(1), returned("1"));
+        during(2, 3, new Read(), returned("2"));
 
-        assertBad();
+        assertNotLinearizable();
     }
 
     @Test
-    void unknownIncrementThatComesTwice() {
+    void detectsTimedOutIncrementAppliedTwice() {
         during(0, 1, new Increment(1), UNKNOWN);
-        during(2, 3, new Read(), answer("1"));
-        during(4, 5, new Read(), answer("2"));
+        during(2, 3, new Read(), returned("1"));
+        during(4, 5, new Read(), returned("2"));
 
-        assertBad();
+        assertNotLinearizable();
     }
 
     @Test
-    void compareAndSetThatSucceedsTwice() {
+    void detectsCompareAndSetSucceedingTwice() {
         during(0, 1, write("a"), NOTHING);
-        during(2, 6, new CompareAndSet("a", "b"), answer("a"));
-        during(3, 7, new CompareAndSet("a", "c"), answer("a"));
+        during(2, 6, new CompareAndSet("a", "b"), returned("a"));
+        during(3, 7, new CompareAndSet("a", "c"), returned("a"));
 
-        assertBad();
+        assertNotLinearizable();
     }
 
     @Test
-    void putIfAbsentThatSucceedsTwice() {
+    void detectsPutIfAbsentSucceedingTwice() {
         during(0, 6, new PutIfAbsent("a", FOREVER), NOTHING);
         during(1, 7, new PutIfAbsent("b", FOREVER), NOTHING);
 
-        assertBad();
+        assertNotLinearizable();
     }
 
     @Test
-    void readThatGoesBack() {
+    void detectsNonMonotonicRead() {
         during(0, 10, write("a"), NOTHING);
-        during(1, 2, new Read(), answer("a"));
+        during(1, 2, new Read(), returned("a"));
         during(3, 4, new Read(), NOTHING);
 
-        assertBad();
+        assertNotLinearizable();
     }
 
     @Test
-    void resurrectedAfterDelete() {
+    void detectsResurrectionAfterDelete() {
         during(0, 1, new Write("a", FOREVER, false), NOTHING);
         during(2, 3, new Delete(false), NOTHING);
-        during(4, 5, new Read(), answer("a"));
+        during(4, 5, new Read(), returned("a"));
 
-        assertBad();
+        assertNotLinearizable();
     }
 
     @Test
-    void removedTwice() {
+    void detectsValueRemovedTwice() {
         during(0, 1, write("a"), NOTHING);
-        during(2, 6, new Remove(), answer("a"));
-        during(3, 7, new Remove(), answer("a"));
+        during(2, 6, new Remove(), returned("a"));
+        during(3, 7, new Remove(), returned("a"));
 
-        assertBad();
+        assertNotLinearizable();
     }
 
     @Test
-    void writeSeenBeforeItsInvocation() {
-        during(0, 1, new Read(), answer("a"));
+    void detectsWriteVisibleBeforeInvocation() {
+        during(0, 1, new Read(), returned("a"));
         during(2, 3, write("a"), NOTHING);
 
-        assertBad();
+        assertNotLinearizable();
     }
 
     @Test
-    void unknownOneSeenThenUnseen() {
+    void detectsRollbackOfObservedWrite() {
         during(0, 1, write("a"), NOTHING);
         during(2, 3, write("b"), UNKNOWN);
-        during(4, 5, new Read(), answer("b"));
-        during(6, 7, new Read(), answer("a"));
+        during(4, 5, new Read(), returned("b"));
+        during(6, 7, new Read(), returned("a"));
 
-        assertBad();
+        assertNotLinearizable();
     }
 
     @Test
-    void effectOfWhatHasFailedWithoutEffect() {
+    void detectsEffectOfRejectedWrite() {
         during(0, 1, write("a"), NOT_DONE);
-        during(2, 3, new Read(), answer("a"));
+        during(2, 3, new Read(), returned("a"));
 
-        assertBad();
+        assertNotLinearizable();
     }
 
     @Test
-    void atomicWriteThatComesTwice() {
+    void detectsAtomicWriteAppliedTwice() {
         during(0, 10, write("a"), NOTHING);
-        during(1, 2, new Read(), answer("a"));
+        during(1, 2, new Read(), returned("a"));
         during(3, 4, write("b"), NOTHING);
-        during(5, 6, new Read(), answer("b"));
-        during(7, 8, new Read(), answer("a"));
+        during(5, 6, new Read(), returned("b"));
+        during(7, 8, new Read(), returned("a"));
 
-        assertBad();
+        assertNotLinearizable();
     }
 
     @Test
-    void plainWriteThatComesAgainAfterItsAcknowledgement() {
+    void detectsPlainWriteReappliedAfterAcknowledgement() {
         during(0, 2, new Write("a", FOREVER, false), NOTHING);
         during(3, 4, write("b"), NOTHING);
-        during(5, 6, new Read(), answer("a"));
+        during(5, 6, new Read(), returned("a"));
 
-        assertBad();
+        assertNotLinearizable();
     }
 
     @Test
-    void expiredTooEarly() {
+    void detectsEarlyExpiry() {
         during(0, 1, new Write("a", 100, true), NOTHING);
         during(88, 89, new Read(), NOTHING);
 
-        assertBad();
+        assertNotLinearizable();
     }
 
     @Test
-    void expiredTooLate() {
+    void detectsLateExpiry() {
         during(0, 1, new Write("a", 100, true), NOTHING);
-        during(112, 113, new Read(), answer("a"));
+        during(112, 113, new Read(), returned("a"));
 
-        assertBad();
+        assertNotLinearizable();
     }
 
     @Test
-    void seenAfterItHasExpired() {
+    void detectsResurrectionAfterExpiry() {
         during(0, 1, new Write("a", 100, true), NOTHING);
         during(95, 96, new Read(), NOTHING);
-        during(97, 98, new Read(), answer("a"));
+        during(97, 98, new Read(), returned("a"));
 
-        assertBad();
+        assertNotLinearizable();
     }
 
-    // ---- how it goes about it
+    // ---- counterexamples and limits
 
     @Test
-    void theEvidenceEndsWithWhatCannotBeExplained() {
+    void counterexampleEndsWithOffendingOperation() {
         for (int i = 0; i < 100; i++) {
-            during(10L * i, 10L * i + 5, new Increment(1), answer("" + (i < 50 ? i + 1 : i)));
+            during(10L * i, 10L * i + 5, new Increment(1), returned("" + (i < 50 ? i + 1 : i)));
         }
 
         List<RegisterOperation> evidence = ((Verdict.NotLinearizable) verdict()).evidence();
@@ -292,27 +292,27 @@ class LinearizabilityCheckTest {
         assertThat(evidence).hasSizeLessThan(20);
     }
 
-    /** Five clients without a pause, one outcome in twenty-five unknown. */
+    /** Uses five continuously active clients, with 4 % unknown outcomes. */
     @Test
-    void aLongHistoryOfManyClientsIsDecided() {
+    void decidesLongConcurrentHistory() {
         SplittableRandom random = new SplittableRandom(1);
-        RandomHistory drawn = new RandomHistory(random, 5, 500, 0.04);
+        RandomHistory generator = new RandomHistory(random, 5, 500, 0.04);
 
-        history.addAll(drawn.linearizable());
-        assertGood();
+        history.addAll(generator.linearizable());
+        assertLinearizable();
 
-        history.add(new RegisterOperation("last", new Read(), 1_000_000, 1_000_001, answer("never written")));
-        assertBad();
+        history.add(new RegisterOperation("last", new Read(), 1_000_000, 1_000_001, returned("never written")));
+        assertNotLinearizable();
     }
 
     @Test
-    void tooManyOrdersAreUndecided() {
+    void returnsUndecidedAtSearchLimit() {
         for (int i = 0; i < 12; i++) {
             during(0, 100, new Append("" + (char) ('a' + i)), UNKNOWN);
         }
-        during(101, 102, new Read(), answer("abcdefghijklm"));
+        during(101, 102, new Read(), returned("abcdefghijklm"));
 
-        assertThat(new LinearizabilityCheck(Duration.ZERO, CacheBudget.Eviction.NONE, 1_000).check(history))
+        assertThat(new LinearizabilityCheck(Duration.ZERO, CacheSizeLimit.Eviction.NONE, 1_000).check(history))
                 .isInstanceOf(Verdict.Undecided.class);
     }
 
@@ -324,39 +324,39 @@ class LinearizabilityCheckTest {
         return new Write(value, FOREVER, true);
     }
 
-    private static Result answer(@Nullable String answer) {
-        return new Done(answer);
+    private static Result returned(@Nullable String returned) {
+        return new Done(returned);
     }
 
     private Verdict verdict() {
         return new LinearizabilityCheck(Duration.ofMillis(10)).check(history);
     }
 
-    private void assertGood() {
+    private void assertLinearizable() {
         assertThat(verdict()).isEqualTo(new Verdict.Linearizable());
     }
 
-    private void assertBad() {
+    private void assertNotLinearizable() {
         assertThat(verdict()).isInstanceOf(Verdict.NotLinearizable.class);
     }
 
-    private boolean isGoodWith(CacheBudget.Eviction eviction) {
+    private boolean isLinearizableWith(CacheSizeLimit.Eviction eviction) {
         return new LinearizabilityCheck(Duration.ZERO, eviction).check(history) instanceof Verdict.Linearizable;
     }
 
     @Test
-    void aValueMayBeEvictedAsItsCacheAllowsAndDoesNotComeBack() {
+    void allowsEvictionByPolicyButNoResurrection() {
         during(0, 1, new Write("a", 60_000, true), NOTHING);
         during(2, 3, new Read(), NOTHING);
-        assertThat(isGoodWith(CacheBudget.Eviction.NONE)).isFalse();
-        assertThat(isGoodWith(CacheBudget.Eviction.TTL)).isTrue();
+        assertThat(isLinearizableWith(CacheSizeLimit.Eviction.NONE)).isFalse();
+        assertThat(isLinearizableWith(CacheSizeLimit.Eviction.TTL)).isTrue();
 
         during(4, 5, write("b"), NOTHING);
         during(6, 7, new Read(), NOTHING);
-        assertThat(isGoodWith(CacheBudget.Eviction.TTL)).isFalse();
-        assertThat(isGoodWith(CacheBudget.Eviction.LFU)).isTrue();
+        assertThat(isLinearizableWith(CacheSizeLimit.Eviction.TTL)).isFalse();
+        assertThat(isLinearizableWith(CacheSizeLimit.Eviction.LFU)).isTrue();
 
-        during(8, 9, new Read(), answer("b"));
-        assertThat(isGoodWith(CacheBudget.Eviction.LFU)).isFalse();
+        during(8, 9, new Read(), returned("b"));
+        assertThat(isLinearizableWith(CacheSizeLimit.Eviction.LFU)).isFalse();
     }
 }

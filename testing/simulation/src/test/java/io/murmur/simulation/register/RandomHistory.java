@@ -18,27 +18,25 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Histories of clients that do one thing after the other, each at one moment of its own: linearizable, until one spoils them. */
+/** Generates random histories of concurrent clients, for testing the linearizability check. */
 final class RandomHistory {
 
     private final RandomGenerator random;
     private final int clients;
     private final int operations;
-    private final double unknown;
+    private final double unknownFraction;
 
-    /**
-     * @param unknown share of the operations whose outcome is not known
-     */
-    RandomHistory(RandomGenerator random, int clients, int operations, double unknown) {
+    /** @param unknownFraction the fraction of operations with an unknown outcome */
+    RandomHistory(RandomGenerator random, int clients, int operations, double unknownFraction) {
         this.random = random;
         this.clients = clients;
         this.operations = operations;
-        this.unknown = unknown;
+        this.unknownFraction = unknownFraction;
     }
 
     private record Planned(String client, RegisterAction action, long from, long at, long to) {}
 
-    /** Without times to live. */
+    /** Returns a history without TTLs that is linearizable by construction. */
     List<RegisterOperation> linearizable() {
         List<Planned> planned = new ArrayList<>();
         for (int client = 0; client < clients; client++) {
@@ -54,18 +52,18 @@ final class RandomHistory {
         planned.sort(Comparator.comparingLong(Planned::at));
         List<RegisterOperation> history = new ArrayList<>();
         String value = null;
-        for (Planned one : planned) {
-            RegisterEffect effect = one.action().apply(value);
-            boolean isUnknown = random.nextDouble() < unknown;
+        for (Planned operation : planned) {
+            RegisterEffect effect = operation.action().apply(value);
+            boolean isUnknown = random.nextDouble() < unknownFraction;
             if (!isUnknown || random.nextBoolean()) {
                 value = after(effect, value);
             }
             history.add(new RegisterOperation(
-                    one.client(),
-                    one.action(),
-                    one.from(),
-                    one.to(),
-                    isUnknown ? new Unknown("lost") : new Done(effect.answer())));
+                    operation.client(),
+                    operation.action(),
+                    operation.from(),
+                    operation.to(),
+                    isUnknown ? new Unknown("lost") : new Done(effect.returnValue())));
         }
         return history;
     }
@@ -91,11 +89,13 @@ final class RandomHistory {
         };
     }
 
-    /** Few operations with few values, answers at random where they are not those of a moment: good ones and bad ones alike. */
+    /**
+     * Returns a short history with few distinct values and partly random results. It may or may not be linearizable.
+     */
     static List<RegisterOperation> small(RandomGenerator random) {
         int operations = random.nextInt(2, 6);
         long span = random.nextLong(2, 12);
-        boolean isLucky = random.nextBoolean();
+        boolean hasSequentialResults = random.nextBoolean();
         List<RegisterOperation> drawn = new ArrayList<>();
         for (int i = 0; i < operations; i++) {
             long from = random.nextLong(span);
@@ -104,33 +104,38 @@ final class RandomHistory {
         }
         String value = null;
         List<RegisterOperation> history = new ArrayList<>();
-        for (RegisterOperation one : drawn) {
-            RegisterEffect effect = one.action().apply(value);
+        for (RegisterOperation operation : drawn) {
+            RegisterEffect effect = operation.action().apply(value);
             value = after(effect, value);
-            String answer =
-                    isLucky || random.nextInt(3) > 0 ? effect.answer() : pick(random, null, "a", "1", "2", "a1");
+            String answer = hasSequentialResults || random.nextInt(3) > 0
+                    ? effect.returnValue()
+                    : pick(random, null, "a", "1", "2", "a1");
             RegisterOperation.Result result = switch (random.nextInt(8)) {
-                case 0 -> one.result();
+                case 0 -> operation.result();
                 case 1 -> new NotDone("refused");
                 default -> new Done(answer);
             };
             history.add(new RegisterOperation(
-                    one.client(), one.action(), one.invokedNanos(), one.completedNanos(), result));
+                    operation.client(),
+                    operation.action(),
+                    operation.invokedNanos(),
+                    operation.completedNanos(),
+                    result));
         }
         return history;
     }
 
     private static RegisterAction smallAction(RandomGenerator random) {
-        long life = random.nextInt(4) == 0 ? random.nextLong(1, 6) : RegisterAction.FOREVER;
+        long ttlMillis = random.nextInt(4) == 0 ? random.nextLong(1, 6) : RegisterAction.FOREVER;
         boolean atomic = random.nextInt(3) > 0;
         String value = String.valueOf(pick(random, "a", "1"));
         return switch (random.nextInt(11)) {
-            case 0, 1 -> new Write(value, life, atomic);
+            case 0, 1 -> new Write(value, ttlMillis, atomic);
             case 2 -> new Delete(atomic);
             case 3 -> new Increment(1);
             case 4 -> new Append("1");
-            case 5 -> new PutIfAbsent(value, life);
-            case 6 -> new GetAndSet(value, life);
+            case 5 -> new PutIfAbsent(value, ttlMillis);
+            case 6 -> new GetAndSet(value, ttlMillis);
             case 7 -> new CompareAndSet(pick(random, null, "a", "1"), value);
             case 8 -> new Remove();
             default -> new Read();

@@ -58,7 +58,7 @@ class HeavyLoadTest {
     }
 
     @Test
-    void flushAllEmptiesACacheThatSpansManyTables() {
+    void flushAllEmptiesCacheThatSpansManySsTables() {
         int keys = 200_000;
         int batchSize = 1_000;
         try (MurmurClient client = nodes.client()) {

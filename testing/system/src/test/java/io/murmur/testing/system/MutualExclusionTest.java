@@ -36,7 +36,7 @@ class MutualExclusionTest {
     private static final int CLIENTS = 3;
     private static final int THREADS = 6;
 
-    /** Redisson's default. Spring's is longer. */
+    /** Redisson's default lease. Spring's is longer. */
     private static final Duration LEASE = Duration.ofSeconds(30);
 
     /** A request that times out can leave a lock held until its lease ends, so the threads move on to new locks. */
@@ -47,7 +47,7 @@ class MutualExclusionTest {
     private final List<Runnable> cleanups = new ArrayList<>();
     private final AtomicLong attempts = new AtomicLong();
     private final AtomicLong acquisitions = new AtomicLong();
-    private final AtomicLong refusals = new AtomicLong();
+    private final AtomicLong rejections = new AtomicLong();
     private final Map<String, Holder> holders = new ConcurrentHashMap<>();
     private final Map<String, Long> highestTokens = new ConcurrentHashMap<>();
 
@@ -120,7 +120,7 @@ class MutualExclusionTest {
                 }
             }
         }
-        assertThat(refusals).as("attempts that found the lock held").hasPositiveValue();
+        assertThat(rejections).as("attempts that found the lock held").hasPositiveValue();
     }
 
     private void attempt(int thread, Locks client, String lock, BlockingCache<String, String> resource) {
@@ -133,7 +133,7 @@ class MutualExclusionTest {
             return;
         }
         if (grant == null) {
-            refusals.incrementAndGet();
+            rejections.incrementAndGet();
             return;
         }
         enter(lock, holder, grant.token());

@@ -155,13 +155,13 @@ final class Nodes implements AutoCloseable {
         }
     }
 
-    /** Returns a node's {@code /cluster} page, or a missing node if it does not answer. */
-    JsonNode clusterPage(int node) throws IOException, InterruptedException {
-        JsonNode page = cluster.page(node, "/cluster");
+    /** Returns the response of a node's {@code /cluster} endpoint, or a {@code MissingNode} if there is none. */
+    JsonNode clusterStatus(int node) throws IOException, InterruptedException {
+        JsonNode page = cluster.getJson(node, "/cluster");
         return page == null ? MissingNode.getInstance() : page;
     }
 
-    /** Returns the total size, in bytes, of the files in a node's data folder. */
+    /** Returns the total size, in bytes, of the files in a node's data directory. */
     long diskBytes(int node) {
         return sizeOf(folder.resolve(LocalCluster.name(node)).toFile());
     }

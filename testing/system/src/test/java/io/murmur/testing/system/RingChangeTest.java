@@ -33,10 +33,11 @@ class RingChangeTest {
                 load.awaitMore("writes", registers::writes, THREADS * KEYS_PER_THREAD);
 
                 nodes.startNewcomer();
-                Nodes.await("the newcomer has received data", () -> hasReceivedData(nodes.clusterPage(Nodes.NEWCOMER)));
+                Nodes.await(
+                        "the newcomer has received data", () -> hasReceivedData(nodes.clusterStatus(Nodes.NEWCOMER)));
                 nodes.whileKilled(Nodes.NEWCOMER, () -> {
                     load.awaitMore("writes", registers::writes, 200);
-                    assertThat(nodes.clusterPage(0).path("change").isNull())
+                    assertThat(nodes.clusterStatus(0).path("change").isNull())
                             .as("the join had finished before the kill")
                             .isFalse();
                 });
@@ -61,6 +62,6 @@ class RingChangeTest {
     private static void awaitStableRing(Nodes nodes) {
         Nodes.await(
                 "the ring change has finished",
-                () -> nodes.clusterPage(0).path("change").isNull());
+                () -> nodes.clusterStatus(0).path("change").isNull());
     }
 }

@@ -1,5 +1,5 @@
-// Draws what the node tells by server-sent events (/events): "ring" once for each ring, "state" each second, whole at first and then what is new.
-// Names, zones, keys and errors come from elsewhere: they become text nodes and attributes that hold text, and never markup.
+// Renders the dashboard from /events: "ring" on each ring change, and "state" every second (full first, then deltas).
+// Names, zones, keys and errors are untrusted. Insert them only as text or attribute values, never as markup.
 
 const HISTORY_MILLIS = 120_000;
 const SILENCE_MILLIS = 5_000;
@@ -11,7 +11,7 @@ const SVG = "http://www.w3.org/2000/svg";
 
 const $ = id => document.getElementById(id);
 
-// ---- making and changing elements
+// ---- DOM helpers
 
 function fill(node, attributes, children) {
   for (const [name, value] of Object.entries(attributes)) {
@@ -25,13 +25,13 @@ function fill(node, attributes, children) {
 const el = (tag, attributes = {}, ...children) => fill(document.createElement(tag), attributes, children);
 const svg = (tag, attributes = {}, ...children) => fill(document.createElementNS(SVG, tag), attributes, children);
 
-/** Touches the page only where something is new. */
+/** Sets or removes an attribute, without touching the DOM if the value is unchanged. */
 function set(node, name, value) {
   if (value === null || value === undefined || value === false) node.removeAttribute(name);
   else if (node.getAttribute(name) !== String(value)) node.setAttribute(name, value === true ? "" : value);
 }
 
-function say(node, text) {
+function setText(node, text) {
   if (node.textContent !== text) node.textContent = text;
 }
 
@@ -42,7 +42,7 @@ function show(node, ...children) {
   if (!node.isEqualNode(next)) node.replaceChildren(...next.childNodes);
 }
 
-// ---- words and numbers
+// ---- formatting
 
 const number = new Intl.NumberFormat("en", {maximumFractionDigits: 0});
 const short = new Intl.NumberFormat("en", {maximumSignificantDigits: 3, notation: "compact"});
@@ -70,28 +70,28 @@ function duration(seconds) {
   return `${number.format(Math.round(seconds / 60))} min`;
 }
 
-const cut = (text, most) => [...text].length <= most ? text : [...text].slice(0, most - 1).join("") + "…";
+const truncate = (text, max) => [...text].length <= max ? text : [...text].slice(0, max - 1).join("") + "…";
 
-// ---- what is known
+// ---- model
 
 const model = {
   link: "opening",
-  heardAt: 0, // of the page's clock: when the last event came
-  head: null, // of the last state
-  nodes: new Map(), // by id, as /cluster has them
+  lastEventAt: 0, // browser time of the last event
+  head: null, // the last "state" event
+  nodes: new Map(), // by id, in the format of /cluster
   order: [], // ids, by zone and name
   zones: [], // names
-  looks: new Map(), // by id: zone and shade as numbers
+  palette: new Map(), // colour indexes (zone and shade) by node id
   ring: null,
   samples: new Map(), // by id: [{at, requests, p99, stored}]
   selection: null, // {kind: "node", id} | {kind: "arc", index} | {kind: "key", cache, key, page?, error?}
-  hover: -1, // the arc pointed at
-  focus: 0, // the arc that the keyboard is at
+  hover: -1, // index of the hovered arc, or -1
+  focus: 0, // index of the arc with keyboard focus
   roving: null, // id of the node in the tab order
   keys: [],
 };
 
-/** What a node is, in one word, a sign that tells the same, and how bad it is. */
+/** Returns a node's status label, icon and severity. */
 function condition(node) {
   switch (node.state) {
     case "suspect": return {word: "suspect", sign: "suspect", tone: "warn"};
@@ -99,22 +99,22 @@ function condition(node) {
     case "dead": return {word: "dead", sign: "dead", tone: "bad"};
     case "stopped": return {word: "stopped", sign: "stopped", tone: "bad"};
     case "left": return {word: "left", sign: "stopped", tone: ""};
-    case "unheard of": return {word: "unheard of", sign: "unheard", tone: "warn"};
+    case "unheard of": return {word: "unknown", sign: "unheard", tone: "warn"};
     default:
       if (node.role === "joining") return {word: "joining", sign: "joining", tone: "accent"};
       if (node.role === "leaving") return {word: "leaving", sign: "leaving", tone: "accent"};
-      return {word: node.role === "none" ? "alive, no member" : "alive", sign: "alive", tone: ""};
+      return {word: node.role === "none" ? "alive, not a member" : "alive", sign: "alive", tone: ""};
   }
 }
 
-const counts = node => node !== undefined && (node.state === "alive" || node.state === "suspect");
+const isUp = node => node !== undefined && (node.state === "alive" || node.state === "suspect");
 const nameOf = id => model.nodes.get(id)?.name ?? model.ring?.members.find(member => member.id === id)?.name ?? id;
-const lookClass = id => {
-  const look = model.looks.get(id);
-  return look === undefined ? "z0 s0" : `z${look.zone % 6} s${look.shade % 4}`;
+const colourClass = id => {
+  const colour = model.palette.get(id);
+  return colour === undefined ? "z0 s0" : `z${colour.zone % 6} s${colour.shade % 4}`;
 };
 
-/** Zones and nodes keep their colours as long as the same ones are there. */
+/** Sorts the nodes and assigns colours, which are stable while the membership is unchanged. */
 function arrange() {
   const known = [...model.nodes.values()];
   const zoneOf = node => node.region ? `${node.region} / ${node.zone}` : node.zone;
@@ -124,7 +124,7 @@ function arrange() {
   known.sort((one, other) => label(one).localeCompare(label(other)) || one.name.localeCompare(other.name, "en", {numeric: true}));
   model.order = known.map(node => node.id);
   const inZone = new Map();
-  model.looks = new Map(known.map(node => {
+  model.palette = new Map(known.map(node => {
     const zone = model.zones.indexOf(label(node));
     const shade = inZone.get(zone) ?? 0;
     inZone.set(zone, shade + 1);
@@ -132,7 +132,7 @@ function arrange() {
   }));
 }
 
-// ---- signs of nodes: a shape for each condition, so that colour is not needed to tell them apart
+// ---- node icons: each status has its own shape, so that it does not depend on colour alone
 
 const SIGNS = {
   alive: {shape: "M0-8a8 8 0 1 0 .01 0z", sign: "M-3.4.4-1 2.8 3.6-2.2"},
@@ -147,11 +147,11 @@ const SIGNS = {
 
 const signClasses = kind => `${SIGNS[kind].hollow ? " hollow" : ""}${SIGNS[kind].dotted ? " dotted" : ""}${SIGNS[kind].odd ? " odd" : ""}`;
 
-function mini(id) {
+function nodeIcon(id) {
   const node = model.nodes.get(id);
   const kind = node === undefined ? "unheard" : condition(node).sign;
-  return svg("svg", {class: "mini", viewBox: "-11 -11 22 22", "aria-hidden": "true"},
-    svg("g", {class: `glyph ${lookClass(id)}${signClasses(kind)}`},
+  return svg("svg", {class: "nodeIcon", viewBox: "-11 -11 22 22", "aria-hidden": "true"},
+    svg("g", {class: `glyph ${colourClass(id)}${signClasses(kind)}`},
       svg("path", {class: "shape", d: SIGNS[kind].shape}), svg("path", {class: "sign", d: SIGNS[kind].sign})));
 }
 
@@ -159,9 +159,9 @@ function mini(id) {
 
 const TEXTURES = 6;
 const stage = $("stage");
-let drawn = null; // what of the drawing is touched later
+let drawn = null; // SVG elements for incremental updates; null forces a full redraw
 
-/** Textures of zones, told in addition to hues. */
+/** Creates a fill pattern that identifies a zone without relying on colour. */
 function texture(index) {
   const shapes = [
     [],
@@ -186,7 +186,7 @@ const at = (size, radius, turn) => {
 };
 const point = ([x, y]) => `${x.toFixed(1)} ${y.toFixed(1)}`;
 
-/** A piece of a ring between two radii and two turns (1 is all around). */
+/** Returns the SVG path of a ring segment. Angles are fractions of a full circle. */
 function piece(size, inner, outer, from, to) {
   const isLarge = to - from > .5 ? 1 : 0;
   if (to - from > .999) {
@@ -196,7 +196,7 @@ function piece(size, inner, outer, from, to) {
     + `L${point(at(size, inner, to))}A${inner.toFixed(1)} ${inner.toFixed(1)} 0 ${isLarge} 0 ${point(at(size, inner, from))}Z`;
 }
 
-/** How the ring is divided for the eye: into arcs of as many partitions as leave each wide enough to be seen and hit. */
+/** Computes the ring's layout. Groups partitions into arcs that are wide enough to see and click. */
 function geometry() {
   const size = Math.max(260, Math.round(stage.clientWidth));
   const partitions = model.ring.partitions;
@@ -207,7 +207,7 @@ function geometry() {
   return {size, isSmall, arcs, perArc: partitions / arcs, outer, inner, health: inner - 7, nodes: (inner - 14) * (isSmall ? .77 : .74)};
 }
 
-/** Owners of the partitions of an arc: [member, of how many], in order of preference for one partition, else by zone. */
+/** Returns an arc's [member, partition count] pairs: in preference order for one partition, otherwise by zone. */
 function ownersOf(arc, perArc) {
   const ring = model.ring;
   if (perArc === 1) return ring.owners[arc].map(member => [member, 1]);
@@ -218,7 +218,7 @@ function ownersOf(arc, perArc) {
   return [...many].sort(([one], [other]) => placeOf(one) - placeOf(other));
 }
 
-/** Whether a partition of an arc is to have other owners. */
+/** Returns whether any partition of the arc is changing owners. */
 function isMoving(arc, perArc) {
   for (let partition = arc * perArc; partition < (arc + 1) * perArc; partition++) {
     if (model.ring.nextOwners[partition] !== undefined) return true;
@@ -228,18 +228,18 @@ function isMoving(arc, perArc) {
 
 const placeOf = member => model.order.indexOf(model.ring.members[member].id);
 
-/** Of an arc the partition with fewest owners alive: how many, of how many. */
+/** Returns [live replicas, all replicas] for the least available partition of an arc. */
 function leastAlive(arc, perArc) {
   let least = [Infinity, 1];
   for (let partition = arc * perArc; partition < (arc + 1) * perArc; partition++) {
     const owners = model.ring.owners[partition];
-    const alive = owners.filter(member => counts(model.nodes.get(model.ring.members[member].id))).length;
+    const alive = owners.filter(member => isUp(model.nodes.get(model.ring.members[member].id))).length;
     if (alive / owners.length < least[0] / least[1]) least = [alive, owners.length];
   }
   return least;
 }
 
-/** Draws everything anew: when the ring, the size or the set of nodes is another. */
+/** Redraws the whole ring after a change of the ring, the window size or the set of nodes. */
 function drawRing() {
   if (model.ring === null || model.order.length === 0) return;
   const geo = geometry();
@@ -257,8 +257,8 @@ function drawRing() {
       const next = edge - (outer - inner) * many / all;
       const shape = piece(size, next, edge, from, to);
       own[member] += shape;
-      const look = model.looks.get(model.ring.members[member].id);
-      if (look !== undefined) textures[look.zone] += shape;
+      const colour = model.palette.get(model.ring.members[member].id);
+      if (colour !== undefined) textures[colour.zone] += shape;
       edge = next;
     }
     if (isMoving(arc, perArc)) moving += piece(size, outer + 4, outer + 8, from, to);
@@ -266,7 +266,7 @@ function drawRing() {
   const isFocused = document.activeElement?.id === "ring";
   const layer = (name, ...children) => svg("g", {class: name}, ...children);
   const owned = model.ring.members.map((member, index) =>
-    svg("path", {class: `own ${lookClass(member.id)}`, d: own[index], "data-owner": member.id}));
+    svg("path", {class: `own ${colourClass(member.id)}`, d: own[index], "data-owner": member.id}));
   const health = {
     full: svg("path", {class: "health"}), some: svg("path", {class: "health some"}), few: svg("path", {class: "health few"}),
   };
@@ -303,14 +303,14 @@ function drawRing() {
   drawMarks();
 }
 
-/** Nodes stand within the ring, those of a zone side by side. */
+/** Positions the nodes inside the ring, grouped by zone. */
 function placesOfNodes({size, nodes: radius}) {
   const places = new Map();
   const gaps = model.zones.length > 1 && model.order.length > 4 ? .45 : 0;
   const all = model.order.length + gaps * model.zones.length;
   let turn = 0, zone = -1;
   for (const id of model.order) {
-    const of = model.looks.get(id).zone;
+    const of = model.palette.get(id).zone;
     if (zone !== of) turn += gaps;
     zone = of;
     const [x, y] = model.order.length === 1 ? [size / 2, size / 2 + radius * .6] : at(size, radius, (turn + .5 - gaps / 2) / all);
@@ -320,15 +320,15 @@ function placesOfNodes({size, nodes: radius}) {
   return places;
 }
 
-/** What changes while the ring stays: who is alive, who joins. */
+/** Updates node status and replica availability without redrawing the ring. */
 function drawConditions() {
   if (drawn === null) return;
   const {geo, owned, health, glyphs} = drawn;
   model.ring.members.forEach((member, index) => {
-    const isAway = !counts(model.nodes.get(member.id));
-    set(owned[index], "class", `own ${lookClass(member.id)}${isAway ? " away" : ""}${isChosen(member.id) ? " on" : ""}`);
+    const isDown = !isUp(model.nodes.get(member.id));
+    set(owned[index], "class", `own ${colourClass(member.id)}${isDown ? " away" : ""}${isChosen(member.id) ? " on" : ""}`);
   });
-  // Who owns nothing yet leaves the others as they are.
+  // Dim the other nodes only if the selected node owns partitions.
   set(drawn.root, "class", drawn.root.querySelector(".own.on:not([d=''])") ? "dimmed" : null);
   const paths = {full: "", some: "", few: ""};
   for (let arc = 0; arc < geo.arcs; arc++) {
@@ -341,19 +341,19 @@ function drawConditions() {
   for (const [id, glyph] of glyphs) {
     const node = model.nodes.get(id);
     const {word, sign} = node === undefined ? {word: "", sign: "unheard"} : condition(node);
-    set(glyph.group, "class", `glyph ${lookClass(id)}${signClasses(sign)}${isChosen(id) ? " on" : ""}`);
+    set(glyph.group, "class", `glyph ${colourClass(id)}${signClasses(sign)}${isChosen(id) ? " on" : ""}`);
     set(glyph.shape, "d", SIGNS[sign].shape);
     set(glyph.sign, "d", SIGNS[sign].sign);
-    say(glyph.label, cut(nameOf(id), 11));
-    say(glyph.badge, word === "alive" ? "" : word);
+    setText(glyph.label, truncate(nameOf(id), 11));
+    setText(glyph.badge, word === "alive" ? "" : word);
   }
-  say(drawn.epoch, `${model.ring.epoch}`);
-  say(drawn.below, model.head?.change ? "changing" : "epoch");
+  setText(drawn.epoch, `${model.ring.epoch}`);
+  setText(drawn.below, model.head?.change ? "changing" : "epoch");
 }
 
 const isChosen = id => model.selection?.kind === "node" && model.selection.id === id;
 
-/** The arc that is pointed at or focused, the key, and the way to their owners. */
+/** Highlights the active arc or the selected key, and draws lines to its replicas. */
 function drawMarks() {
   if (drawn === null) return;
   const {geo, marks, lens, root, places} = drawn;
@@ -382,19 +382,19 @@ function drawMarks() {
     ownersOf(arc, perArc).forEach(([member], place) => chord(turn, model.ring.members[member].id, perArc === 1 && place === 0 ? "first" : ""));
   }
   marks.replaceChildren(...chords, ...spots);
-  const told = arcText(model.focus);
+  const focusText = arcText(model.focus);
   set(root, "aria-valuenow", model.focus);
-  set(root, "aria-valuetext", told.join(" "));
+  set(root, "aria-valuetext", focusText.join(" "));
   if (arc >= 0) {
     const [head, rest] = arcText(arc);
     show($("readout"), el("b", {}, head), ` ${rest}`);
   } else {
-    show($("readout"), `${plural(model.ring.partitions, "partition")}, each on ${plural(model.ring.replicas, "owner")}${new Set(model.ring.members.map(member => member.region)).size > 1 ? " in each region" : ""}. `
-      + "Point at an arc, or walk along the ring with the arrow keys.");
+    show($("readout"), `${plural(model.ring.partitions, "partition")}, each on ${plural(model.ring.replicas, "node")}${new Set(model.ring.members.map(member => member.region)).size > 1 ? " in each region" : ""}. `
+      + "Hover over an arc, or use the arrow keys.");
   }
 }
 
-/** Which partitions an arc has, and who owns them. */
+/** Describes an arc's partitions and their owners. */
 function arcText(arc) {
   const {perArc} = drawn.geo;
   const first = arc * perArc, last = first + perArc - 1;
@@ -402,12 +402,12 @@ function arcText(arc) {
   const owners = ownersOf(arc, perArc).map(([member, many]) => {
     const id = model.ring.members[member].id;
     const node = model.nodes.get(id);
-    return nameOf(id) + (counts(node) ? "" : ` (${node === undefined ? "unheard of" : condition(node).word})`) + (perArc === 1 ? "" : ` ${many}`);
+    return nameOf(id) + (isUp(node) ? "" : ` (${node === undefined ? "unknown" : condition(node).word})`) + (perArc === 1 ? "" : ` ${many}`);
   });
   const [alive, all] = leastAlive(arc, perArc);
   return [
     `${perArc === 1 ? "Partition" : "Partitions"} ${range(first, last)},`,
-    `slots ${range(first * slots, (last + 1) * slots - 1)}: ${owners.join(", ")}${alive < all ? `; ${alive} of ${all} owners alive` : ""}`,
+    `slots ${range(first * slots, (last + 1) * slots - 1)}: ${owners.join(", ")}${alive < all ? `; ${alive} of ${all} replicas alive` : ""}`,
   ];
 }
 
@@ -495,43 +495,43 @@ function drawNode(id) {
   const node = model.nodes.get(id), parts = rows.get(id);
   const {word, tone} = condition(node);
   const isHere = id === model.head.self;
-  show(parts.sign, mini(id));
+  show(parts.sign, nodeIcon(id));
   show(parts.name, node.name, isHere ? el("span", {class: "here"}, "this node") : null);
   set(parts.name, "title", node.name);
-  show(parts.sub, el("b", {class: tone}, word), ` · ${model.looks.get(id).label}`);
+  show(parts.sub, el("b", {class: tone}, word), ` · ${model.palette.get(id).label}`);
   set(parts.who, "tabindex", id === model.roving ? 0 : -1);
   set(parts.who, "aria-pressed", String(isChosen(id)));
-  const isQuiet = !counts(node);
+  const isQuiet = !isUp(node);
   set(parts.line, "class", isQuiet ? "quiet" : null);
-  say(parts.requests.value, isQuiet ? "–" : count(node.requestsPerSecond ?? 0));
-  say(parts.p99.value, isQuiet ? "–" : duration(node.p99Seconds ?? 0));
-  say(parts.stored.value, node.loadBytes === undefined ? "–" : bytes(node.loadBytes));
-  say(parts.hints, isQuiet ? "–" : count(node.hintsHeld ?? 0));
+  setText(parts.requests.value, isQuiet ? "–" : count(node.requestsPerSecond ?? 0));
+  setText(parts.p99.value, isQuiet ? "–" : duration(node.p99Seconds ?? 0));
+  setText(parts.stored.value, node.loadBytes === undefined ? "–" : bytes(node.loadBytes));
+  setText(parts.hints, isQuiet ? "–" : count(node.hintsHeld ?? 0));
   const catchUp = node.catchUp;
   const isBehind = catchUp !== undefined && catchUp.done !== catchUp.inAll;
   set(parts.progress, "hidden", !isBehind);
   if (isBehind) {
-    set(parts.progress, "aria-label", `${node.name} has caught up with ${catchUp.done ?? 0} of ${catchUp.inAll} partitions`);
+    set(parts.progress, "aria-label", `${node.name} has received ${catchUp.done ?? 0} of ${catchUp.inAll} partitions`);
     parts.progress.value = (catchUp.done ?? 0) / catchUp.inAll;
   }
 }
 
-/** All plots of a kind have the same scale, so that they can be compared. */
+/** Draws the sparklines. All nodes share one scale per metric, so that they can be compared. */
 function drawPlots() {
   if (document.hidden || model.head === null) return;
   const now = model.head.at;
   for (const kind of ["requests", "p99", "stored"]) {
-    let most = 1e-9;
-    for (const samples of model.samples.values()) for (const sample of samples) most = Math.max(most, sample[kind]);
+    let max = 1e-9;
+    for (const samples of model.samples.values()) for (const sample of samples) max = Math.max(max, sample[kind]);
     for (const [id, parts] of rows) {
       const samples = model.samples.get(id) ?? [];
       let d = "";
       let start = 0;
       samples.forEach((sample, index) => {
         const x = Math.max(0, 120 - (now - sample.at) / 1000);
-        const y = 20.5 - 18.5 * sample[kind] / most;
+        const y = 20.5 - 18.5 * sample[kind] / max;
         if (index === 0) start = x;
-        // What was told held until something else was.
+        // Step chart: each value holds until the next sample.
         d += index === 0 ? `M${x.toFixed(1)} ${y.toFixed(1)}` : `H${x.toFixed(1)}V${y.toFixed(1)}`;
       });
       if (d !== "") d += "H120";
@@ -545,7 +545,7 @@ function sample(node) {
   const at = model.head.at;
   const samples = model.samples.get(node.id) ?? [];
   model.samples.set(node.id, samples);
-  const isQuiet = !counts(node);
+  const isQuiet = !isUp(node);
   const next = {
     at, requests: isQuiet ? 0 : node.requestsPerSecond ?? 0, p99: isQuiet ? 0 : node.p99Seconds ?? 0, stored: node.loadBytes ?? 0,
   };
@@ -569,7 +569,7 @@ $("nodes").addEventListener("focusin", event => {
   if (id) rove(id);
 });
 
-/** One node at a time is in the tab order. */
+/** Moves the roving tabindex, so that only one node is in the tab order. */
 function rove(id) {
   for (const [other, parts] of rows) set(parts.who, "tabindex", other === id ? 0 : -1);
   model.roving = id;
@@ -577,10 +577,10 @@ function rove(id) {
 
 // ---- details
 
-let cameFrom = null;
+let previousFocus = null;
 
 function select(selection) {
-  if (selection !== null && model.selection === null) cameFrom = document.activeElement;
+  if (selection !== null && model.selection === null) previousFocus = document.activeElement;
   model.selection = selection;
   drawDetails();
   drawConditions();
@@ -592,7 +592,7 @@ function unselect() {
   const wasInside = $("details").contains(document.activeElement);
   select(null);
   if (wasInside || document.activeElement === document.body) {
-    (cameFrom?.isConnected ? cameFrom : $("lookup-key")).focus();
+    (previousFocus?.isConnected ? previousFocus : $("lookup-key")).focus();
   }
 }
 
@@ -618,22 +618,22 @@ function drawDetails() {
 function drawNodeDetails(id) {
   const node = model.nodes.get(id);
   if (node === undefined) {
-    say($("details-title"), `Node ${nameOf(id)}`);
-    show($("details-body"), el("p", {}, "This node is not known any more."));
+    setText($("details-title"), `Node ${nameOf(id)}`);
+    show($("details-body"), el("p", {}, "This node is no longer known."));
     return;
   }
-  say($("details-title"), `Node ${node.name}`);
+  setText($("details-title"), `Node ${node.name}`);
   const {word, tone} = condition(node);
   const catchUp = node.catchUp;
   show($("details-body"), pairs([
     ["State", el("b", {class: tone}, node.role === "member" || node.role === "none" || node.role === word ? word : `${word}, ${node.role}`)],
     ["Zone", node.zone], ["Region", node.region], ["Address", node.address], ["HTTP", node.http || undefined],
-    ["Partitions", `${number.format(node.partitions)}, ${percent(node.share)} of all copies; weight ${node.weight}`],
-    ["Catching up", catchUp && `${number.format(catchUp.done ?? 0)} of ${plural(catchUp.inAll, "partition")}${catchUp.lastFailure ? `; last failure: ${catchUp.lastFailure}` : ""}`],
-    ["Requests", node.requestsPerSecond === undefined ? undefined : `${number.format(node.requestsPerSecond)} a second, p99 ${duration(node.p99Seconds)}`],
+    ["Partitions", `${number.format(node.partitions)}, ${percent(node.share)} of all replicas; weight ${node.weight}`],
+    ["Transferred", catchUp && `${number.format(catchUp.done ?? 0)} of ${plural(catchUp.inAll, "partition")}${catchUp.lastFailure ? `; last failure: ${catchUp.lastFailure}` : ""}`],
+    ["Requests", node.requestsPerSecond === undefined ? undefined : `${number.format(node.requestsPerSecond)} per second, p99 ${duration(node.p99Seconds)}`],
     ["Stored", node.loadBytes === undefined ? undefined : bytes(node.loadBytes)],
-    ["Hints", node.hintsHeld === undefined ? undefined : `${number.format(node.hintsHeld)} held by it; ${number.format(node.hintsHere)} held here for it`],
-    ["Votes on rings", node.votes ? "yes" : "no"], ["Its ring epoch", node.epoch === undefined ? undefined : `${node.epoch}`], ["Release", node.release], ["Id", node.id],
+    ["Hints", node.hintsHeld === undefined ? undefined : `${number.format(node.hintsHeld)} stored for other nodes; ${number.format(node.hintsHere)} queued for it on ${model.head.node}`],
+    ["Ring voter", node.votes ? "yes" : "no"], ["Ring epoch", node.epoch === undefined ? undefined : `${node.epoch}`], ["Release", node.release], ["Id", node.id],
   ]));
 }
 
@@ -642,7 +642,7 @@ function drawArcDetails(index) {
   const {perArc} = drawn.geo;
   const slots = model.ring.slotsPerPartition;
   const [head] = arcText(index);
-  say($("details-title"), head.replace(",", ""));
+  setText($("details-title"), head.replace(",", ""));
   const lines = [];
   for (let partition = index * perArc; partition < (index + 1) * perArc; partition++) {
     const next = model.ring.nextOwners[partition];
@@ -656,7 +656,7 @@ function drawArcDetails(index) {
 const memberNames = places => places.map(place => {
   const {id} = model.ring.members[place];
   const node = model.nodes.get(id);
-  return counts(node) ? nameOf(id) : `${nameOf(id)} (${node === undefined ? "unheard of" : condition(node).word})`;
+  return isUp(node) ? nameOf(id) : `${nameOf(id)} (${node === undefined ? "unknown" : condition(node).word})`;
 }).join(", ");
 
 // ---- keys
@@ -674,28 +674,28 @@ async function find(cache, key) {
   await lookUp(selection);
 }
 
-/** Asks who holds a selected key, and shows it if it is still selected then. */
+/** Fetches a key's replicas, and shows them if the key is still selected. */
 async function lookUp(selection) {
   const {cache, key} = selection;
   try {
     const [copies, place] = await Promise.all([
-      ask(`keys/${encodeURIComponent(cache)}/${encodeURIComponent(key)}`),
-      ask(`ring/${encodeURIComponent(key)}?cache=${encodeURIComponent(cache)}`),
+      fetchJson(`keys/${encodeURIComponent(cache)}/${encodeURIComponent(key)}`),
+      fetchJson(`ring/${encodeURIComponent(key)}?cache=${encodeURIComponent(cache)}`),
     ]);
     selection.page = {...copies, standIns: place.standIns};
     selection.error = undefined;
   } catch (error) {
     selection.page = undefined;
-    selection.error = error instanceof TypeError ? "the node does not answer" : error.message;
+    selection.error = error instanceof TypeError ? "the node is not responding" : error.message;
   }
   if (model.selection === selection) select(selection);
 }
 
-/** A page of the node; what it says is wrong is thrown. */
-async function ask(path) {
-  const answer = await fetch(path);
-  const page = await answer.json();
-  if (!answer.ok) throw new Error(page.error ?? `the node answered ${answer.status}`);
+/** Fetches JSON from the node. Throws the node's error message on failure. */
+async function fetchJson(path) {
+  const response = await fetch(path);
+  const page = await response.json();
+  if (!response.ok) throw new Error(page.error ?? `the node returned HTTP ${response.status}`);
   return page;
 }
 
@@ -711,34 +711,34 @@ function remember(cache, key) {
 }
 
 function drawKeyDetails({cache, key, page, error}) {
-  say($("details-title"), `Key ${key}`);
+  setText($("details-title"), `Key ${key}`);
   if (error !== undefined) {
     show($("details-body"), el("p", {class: "error"}, error));
     return;
   }
   if (page === undefined) {
-    show($("details-body"), el("p", {}, "Asking its owners"));
+    show($("details-body"), el("p", {}, "Querying replicas…"));
     return;
   }
   const isHeld = page.copies.some(copy => copy.answered && copy.kind !== "none");
   const missing = page.copies.filter(copy => !copy.answered).length;
-  const verdict = page.allAgree ? isHeld ? "All owners hold the same." : "No owner holds it."
-    : missing > 0 ? `${plural(missing, "owner")} did not answer.` : "Owners differ.";
+  const verdict = page.allAgree ? isHeld ? "All replicas agree." : "No replica has this key."
+    : missing > 0 ? `${plural(missing, "replica")} did not respond.` : "Replicas differ.";
   show($("details-body"),
     el("p", {class: page.allAgree ? "verdict" : "verdict warn"}, verdict),
-    el("ul", {class: "copies", "aria-label": "Copies"}, ...page.copies.map(copyLine)),
+    el("ul", {class: "copies", "aria-label": "Replicas"}, ...page.copies.map(copyLine)),
     pairs([["Cache", cache], ["Slot", `${page.slot}, in partition ${page.partition}`],
-      ["Stand-ins", page.standIns.map(node => node.name).join(", ") || "none"], ["Ring epoch", `${page.epoch}`]]));
+      ["Fallback nodes", page.standIns.map(node => node.name).join(", ") || "none"], ["Ring epoch", `${page.epoch}`]]));
 }
 
 function copyLine(copy) {
-  const what = !copy.answered ? el("span", {class: "bad"}, `no answer: ${copy.why}`)
-    : copy.kind === "none" ? "nothing"
+  const what = !copy.answered ? el("span", {class: "bad"}, `no response: ${copy.why}`)
+    : copy.kind === "none" ? "not found"
     : copy.kind === "tombstone" ? "deleted"
     : copy.kind === "evicted" ? "evicted"
     : `${bytes(copy.bytes)}${copy.expires ? `, ${copy.expired ? "expired" : "expires"} ${copy.expires}` : ""}`;
-  return el("li", {}, mini(copy.id), el("b", {}, copy.name, copy.role === "owner" ? "" : ` (${copy.role})`),
-    el("div", {}, el("div", {class: "what"}, what, copy.answered && !copy.agrees ? el("b", {class: "warn"}, " · older or missing") : ""),
+  return el("li", {}, nodeIcon(copy.id), el("b", {}, copy.name, copy.role === "owner" ? "" : ` (${copy.role})`),
+    el("div", {}, el("div", {class: "what"}, what, copy.answered && !copy.agrees ? el("b", {class: "warn"}, " · stale or missing") : ""),
       copy.version ? el("div", {class: "version"}, `written ${copy.written} · version ${copy.version}`) : null));
 }
 
@@ -748,7 +748,7 @@ function drawFigures() {
   const head = model.head;
   const nodes = [...model.nodes.values()];
   const members = nodes.filter(node => node.role !== "none");
-  const alive = members.filter(counts);
+  const alive = members.filter(isUp);
   figure("nodes", `${alive.length} of ${members.length}`, alive.length < members.length ? "bad" : "");
   figure("requests", count(alive.reduce((sum, node) => sum + (node.requestsPerSecond ?? 0), 0)));
   figure("p99", duration(Math.max(0, ...alive.map(node => node.p99Seconds ?? 0))));
@@ -761,13 +761,13 @@ function drawFigures() {
     figure("owners", share(full / model.ring.partitions), few > 0 ? "bad" : some > 0 ? "warn" : "",
       few > 0 ? el("small", {}, `${share(few / model.ring.partitions)} without a majority`) : null);
   }
-  say($("cluster"), head.cluster);
-  say($("seen-by"), `as ${head.node} sees it`);
+  setText($("cluster"), head.cluster);
+  setText($("seen-by"), `as seen by ${head.node}`);
   const title = `${head.cluster} · Murmur`;
   if (document.title !== title) document.title = title;
   drawChange(head);
   set($("awaited"), "hidden", !head.awaited);
-  say($("awaited"), head.awaited ? `${head.node} does not serve yet: ${head.awaited}` : "");
+  setText($("awaited"), head.awaited ? `${head.node} is not ready: ${head.awaited}` : "");
   const caches = $("lookup-cache");
   const names = head.caches.map(cache => cache.name);
   if ([...caches.options].map(option => option.value).join("\n") !== names.join("\n")) {
@@ -777,7 +777,7 @@ function drawFigures() {
   }
 }
 
-/** Never rounded to all or to nothing. */
+/** Formats a percentage without ever rounding to 0 % or 100 %. */
 const share = part => part === 0 || part === 1 ? `${part * 100} %` : percent(Math.min(.999, Math.max(.001, part)));
 
 function figure(name, text, tone = "", note = null) {
@@ -785,7 +785,7 @@ function figure(name, text, tone = "", note = null) {
   set($(`figure-${name}`), "class", tone || null);
 }
 
-/** Of how many partitions all owners live, most of them, or no more than half. */
+/** Counts the partitions with all replicas up, with a majority up, and without a majority. */
 function ownersAlive() {
   const found = {full: 0, some: 0, few: 0};
   for (let partition = 0; partition < model.ring.partitions; partition++) {
@@ -802,15 +802,15 @@ function drawChange(head) {
   const behind = [...model.nodes.values()].filter(node => node.catchUp);
   const inAll = behind.reduce((sum, node) => sum + node.catchUp.inAll, 0);
   const done = behind.reduce((sum, node) => sum + (node.catchUp.done ?? 0), 0);
-  say($("change-what"), change.what);
-  say($("change-how"), `${number.format(done)} of ${plural(inAll, "partition")} caught up with${change.behind.length > 0 ? `; behind: ${change.behind.join(", ")}` : ""}`);
+  setText($("change-what"), change.what);
+  setText($("change-how"), `${number.format(done)} of ${plural(inAll, "partition")} transferred${change.behind.length > 0 ? `; waiting for: ${change.behind.join(", ")}` : ""}`);
   $("change-progress").value = inAll === 0 ? 0 : done / inAll;
 }
 
 function drawZones() {
   show($("zones"), ...model.zones.map((zone, index) => {
-    const ids = model.order.filter(id => model.looks.get(id).zone === index);
-    const alive = ids.filter(id => counts(model.nodes.get(id))).length;
+    const ids = model.order.filter(id => model.palette.get(id).zone === index);
+    const alive = ids.filter(id => isUp(model.nodes.get(id))).length;
     const shades = Math.min(ids.length, 4);
     return el("li", {}, svg("svg", {class: "swatch wide", viewBox: "0 0 30 15", "aria-hidden": "true"},
       ...Array.from({length: shades}, (ignored, shade) => svg("rect", {class: `own z${index % 6} s${shade}`, x: 30 / shades * shade, width: 30 / shades, height: 15})),
@@ -821,16 +821,16 @@ function drawZones() {
 function drawSelfHealing() {
   const {sync, hints} = model.head;
   const entries = [
-    ["Rounds under way", number.format(sync.roundsUnderWay)],
-    ["Catching up with", plural(sync.catchUps, "partition")],
+    ["Repairs in progress", number.format(sync.roundsUnderWay)],
+    ["Bootstrapping", plural(sync.catchUps, "partition")],
     ["Rebuilding", plural(sync.rebuilds, "partition")],
-    ["Serving others", plural(sync.serving, "request")],
-    ["Compared", `${plural(sync.sinceStart.partitionsCompleted, "partition")}, ${number.format(sync.sinceStart.partitionsDiffering)} differed, ${number.format(sync.sinceStart.partitionsIncomplete)} without some owner`],
-    ["Mended by rounds", plural(sync.sinceStart.keysMendedByRounds, "key")],
-    ["Longest not compared", sync.oldestUnsynced ? `partition ${sync.oldestUnsynced.partition}, ${duration(sync.oldestUnsynced.ageSeconds)}` : "–"],
-    ["Hints held", `${number.format(hints.hints)}, ${bytes(hints.bytes)}`],
-    ...hints.targets.map(target => [`For ${target.name}`, `${number.format(target.hints)}${target.delivering ? `, handing over at ${bytes(target.bytesPerSecond)}/s` : target.alive ? "" : ", waiting for it"}`]),
-    ["Owed to rounds", plural(hints.owedPartitions.length, "partition")],
+    ["Serving other nodes", plural(sync.serving, "request")],
+    ["Compared", `${plural(sync.sinceStart.partitionsCompleted, "partition")}, ${number.format(sync.sinceStart.partitionsDiffering)} differed, ${number.format(sync.sinceStart.partitionsIncomplete)} incomplete`],
+    ["Repaired", plural(sync.sinceStart.keysRepairedByRounds, "key")],
+    ["Least recently repaired", sync.oldestUnsynced ? `partition ${sync.oldestUnsynced.partition}, ${duration(sync.oldestUnsynced.ageSeconds)}` : "–"],
+    ["Pending hints", `${number.format(hints.hints)}, ${bytes(hints.bytes)}`],
+    ...hints.targets.map(target => [`Hints for ${target.name}`, `${number.format(target.hints)}${target.delivering ? `, delivering at ${bytes(target.bytesPerSecond)}/s` : target.alive ? "" : ", node is down"}`]),
+    ["Awaiting repair", plural(hints.owedPartitions.length, "partition")],
   ];
   show($("healing"), ...entries.flatMap(([term, value]) => [el("dt", {}, term), el("dd", {}, value)]));
 }
@@ -847,7 +847,7 @@ function drawCaches() {
   }));
 }
 
-/** Neighbours with the same owners are one line. */
+/** Draws the partition table, merging adjacent partitions that have the same owners. */
 function drawTable() {
   if (!$("table").open || model.ring === null) return;
   const {owners, nextOwners, partitions, slotsPerPartition: slots} = model.ring;
@@ -871,38 +871,38 @@ function log(text) {
   while ($("log").children.length > LOG_LINES) $("log").lastElementChild.remove();
 }
 
-// ---- what the node tells
+// ---- event handlers
 
-function hearRing(ring) {
-  const former = model.ring;
+function onRing(ring) {
+  const previous = model.ring;
   model.ring = ring;
   drawn = null;
   if (model.head !== null) drawAll();
-  if (former !== null && former.epoch !== ring.epoch) {
-    log(`Ring of epoch ${ring.epoch}`);
-    // Its owners may be others now.
+  if (previous !== null && previous.epoch !== ring.epoch) {
+    log(`Ring changed to epoch ${ring.epoch}`);
+    // The selected key may have new replicas.
     if (model.selection?.kind === "key") lookUp(model.selection);
   }
 }
 
-function hearState(state) {
+function onState(state) {
   const isFirst = model.head === null;
   const before = new Map([...model.nodes].map(([id, node]) => [id, condition(node).word]));
   if (state.whole) model.nodes = new Map();
   for (const id of state.gone ?? []) model.nodes.delete(id);
   for (const node of state.nodes) model.nodes.set(node.id, node);
-  const former = model.head;
+  const previous = model.head;
   model.head = state;
   for (const node of model.nodes.values()) sample(node);
-  // So that who has gone does not go on to set the scale of the others.
+  // Drop the samples of removed nodes, which would otherwise affect the charts' scale.
   for (const id of [...model.samples.keys()]) if (!model.nodes.has(id)) model.samples.delete(id);
   const isSame = !state.whole && state.nodes.length === 0 && (state.gone ?? []).length === 0;
   const places = [...model.nodes.values()].map(node => [node.id, node.name, node.zone, node.region].join("\n")).sort().join("\n");
-  if (places !== hearState.places) {
-    hearState.places = places;
+  if (places !== onState.places) {
+    onState.places = places;
     drawn = null;
   }
-  if (drawn === null || !isSame || former.epoch !== state.epoch || Boolean(former.change) !== Boolean(state.change)) drawAll();
+  if (drawn === null || !isSame || previous.epoch !== state.epoch || Boolean(previous.change) !== Boolean(state.change)) drawAll();
   else {
     drawFigures();
     drawSelfHealing();
@@ -910,19 +910,19 @@ function hearState(state) {
     drawPlots();
   }
   if (isFirst) {
-    log(`${[...model.nodes.values()].filter(counts).length} of ${plural(model.nodes.size, "node")} alive`);
+    log(`${[...model.nodes.values()].filter(isUp).length} of ${plural(model.nodes.size, "node")} alive`);
     return;
   }
   for (const [id, node] of model.nodes) {
     const {word} = condition(node);
     if (before.get(id) !== word) log(`${node.name} is ${word}`);
   }
-  for (const [id] of before) if (!model.nodes.has(id)) log(`${nameOf(id)} is not known any more`);
-  // A change may be over within the second.
-  if (state.lastChange && state.lastChange.epoch !== former.lastChange?.epoch) {
-    log(`${state.lastChange.what}: ${state.lastChange.done ? "done" : "given up"}`);
+  for (const [id] of before) if (!model.nodes.has(id)) log(`${nameOf(id)} is no longer known`);
+  // A change can start and finish between two updates.
+  if (state.lastChange && state.lastChange.epoch !== previous.lastChange?.epoch) {
+    log(`${state.lastChange.what}: ${state.lastChange.done ? "done" : "aborted"}`);
   }
-  if (state.change && former.change?.what !== state.change.what) log(`${state.change.what}: begun`);
+  if (state.change && previous.change?.what !== state.change.what) log(`${state.change.what}: started`);
 }
 
 function drawAll() {
@@ -942,7 +942,7 @@ function drawAll() {
   if (model.selection !== null && model.selection.kind !== "key") drawDetails();
 }
 
-// ---- the link to the node: it comes back by itself, and what is old is marked until then
+// ---- connection: reconnects automatically, and greys out stale data meanwhile
 
 let source = null;
 let triedAt = 0;
@@ -951,37 +951,37 @@ function connect() {
   triedAt = Date.now();
   source?.close();
   source = new EventSource("events");
-  const on = (name, hear) => source.addEventListener(name, event => {
-    model.heardAt = Date.now();
-    hear(JSON.parse(event.data));
-    linked("live");
+  const on = (name, handler) => source.addEventListener(name, event => {
+    model.lastEventAt = Date.now();
+    handler(JSON.parse(event.data));
+    setConnectionState("live");
   });
-  on("ring", hearRing);
-  on("state", hearState);
+  on("ring", onRing);
+  on("state", onState);
   source.addEventListener("error", () => {
-    // The browser tries again by itself, unless it was refused.
-    linked("lost", "Disconnected");
+    // EventSource reconnects automatically, unless the node returned an HTTP error.
+    setConnectionState("lost", "Disconnected");
   });
 }
 
-function linked(link, what = "") {
-  if (link === "lost" && model.link === "opening" && model.heardAt === 0) {
-    say($("link-text"), "The node does not answer; trying again");
+function setConnectionState(link, what = "") {
+  if (link === "lost" && model.link === "opening" && model.lastEventAt === 0) {
+    setText($("link-text"), "The node is not responding; reconnecting");
     return;
   }
   if (model.link === link) return;
   if (link === "lost") log(`${what}: ${model.head?.node ?? "the node"}`);
-  if (link === "live" && model.link === "lost") log("Connected again");
+  if (link === "live" && model.link === "lost") log("Reconnected");
   model.link = link;
   document.body.dataset.link = link;
-  say($("link-text"), link === "live" ? "Live" : `${what} since ${clockTime(model.heardAt)}; trying again`);
+  setText($("link-text"), link === "live" ? "Live" : `${what} since ${clockTime(model.lastEventAt)}; reconnecting`);
 }
 
 setInterval(() => {
   const now = Date.now();
-  if (now - model.heardAt <= SILENCE_MILLIS || now - triedAt <= SILENCE_MILLIS) return;
-  linked("lost", "No news");
-  // One that has broken without a word is open for the browser for ever, and one that was refused is not tried again.
+  if (now - model.lastEventAt <= SILENCE_MILLIS || now - triedAt <= SILENCE_MILLIS) return;
+  setConnectionState("lost", "No updates");
+  // EventSource neither detects a silently broken connection nor retries after an HTTP error.
   connect();
 }, 1000);
 
@@ -991,10 +991,10 @@ function colours(choice) {
   const root = document.documentElement;
   if (choice === "auto") delete root.dataset.theme;
   else root.dataset.theme = choice;
-  say($("theme"), `Colours: ${choice}`);
+  setText($("theme"), `Theme: ${choice}`);
 }
 
-function kept() {
+function savedTheme() {
   try {
     return localStorage.getItem("colours") ?? "auto";
   } catch {
@@ -1008,15 +1008,15 @@ $("theme").addEventListener("click", () => {
   try {
     localStorage.setItem("colours", next);
   } catch {
-    // The choice lasts as long as the page.
+    // Without local storage, the choice lasts until the page is reloaded.
   }
 });
 
-colours(["light", "dark"].includes(kept()) ? kept() : "auto");
+colours(["light", "dark"].includes(savedTheme()) ? savedTheme() : "auto");
 
 let width = 0;
 new ResizeObserver(() => {
-  // On a frame of its own, since drawing changes the size that is observed.
+  // Defer to the next frame, because drawing changes the observed size.
   requestAnimationFrame(() => {
     if (stage.clientWidth !== width && model.ring !== null) {
       width = stage.clientWidth;

@@ -1,50 +1,50 @@
 package io.murmur.redis.command.admin;
 
-import io.murmur.redis.command.CommandRights;
+import io.murmur.redis.command.CommandPermissions;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.session.Command;
-import io.murmur.security.Right;
+import io.murmur.security.Permission;
 import io.murmur.security.User;
 
 /**
- * Rights of a user in the words of Redis' access lists.
+ * A user's permissions in Redis ACL syntax.
  *
- * @param keys that may be read and written
- * @param commands that may be run
+ * @param keys the rule for key access
+ * @param commands the rules for commands
  */
 record AclRules(String keys, String commands) {
 
-    /** Whoever may use the port may use all channels. */
+    /** Every authenticated user may access all channels. */
     static final String CHANNELS = "&*";
 
     static final AclRules EVERYTHING = new AclRules("~*", "+@all");
 
     /**
-     * Returns what a user may do with a cache.
+     * Returns the rules that describe a user's permissions on a cache.
      *
-     * @param cache {@link User#ANY_CACHE} for what he may do with each
+     * @param cache the cache name, or {@link User#ANY_CACHE} for permissions that apply to all caches
      */
     static AclRules of(User user, String cache, Commands all) {
-        if (user.may(Right.ADMIN, User.ANY_CACHE)) {
+        if (user.hasPermission(Permission.ADMIN, User.ANY_CACHE)) {
             return EVERYTHING;
         }
         StringBuilder permitted = new StringBuilder("+@all -@admin");
         StringBuilder forbidden = new StringBuilder();
         for (Command command : all.allWithSubcommands()) {
-            if (command.holdsOthersAlone()) {
+            if (command.requiresSubcommand()) {
                 continue;
             }
-            boolean isPermitted = CommandRights.refusal(command, user, cache) == null;
-            boolean isOfAdmins = CommandCategories.of(command, all).contains("@admin");
-            if (isPermitted && isOfAdmins) {
+            boolean isPermitted = CommandPermissions.denialMessage(command, user, cache) == null;
+            boolean isAdminCommand = CommandCategories.of(command, all).contains("@admin");
+            if (isPermitted && isAdminCommand) {
                 permitted.append(" +").append(command.name());
-            } else if (!isPermitted && !isOfAdmins && !command.keys().areAny()) {
-                // Of those with keys the rule for keys says it.
+            } else if (!isPermitted && !isAdminCommand && !command.keys().hasKeys()) {
+                // Commands with keys are already covered by the key rule.
                 forbidden.append(" -").append(command.name());
             }
         }
         return new AclRules(
-                keys(user.may(Right.READ, cache), user.may(Right.WRITE, cache)),
+                keys(user.hasPermission(Permission.READ, cache), user.hasPermission(Permission.WRITE, cache)),
                 permitted.append(forbidden).toString());
     }
 
@@ -55,7 +55,7 @@ record AclRules(String keys, String commands) {
         return mayRead ? "%R~*" : mayWrite ? "%W~*" : "";
     }
 
-    /** In one line, as in a file of Redis. */
+    /** Formats the rules as one line of a Redis ACL file. */
     String text() {
         return (keys.isEmpty() ? "resetkeys" : keys) + " " + CHANNELS + " " + commands;
     }

@@ -6,48 +6,49 @@ import io.murmur.model.ring.Caches;
 import io.murmur.redis.backend.CacheCounts;
 import io.murmur.redis.backend.NodeFacts.StoredKeys;
 import io.murmur.redis.backend.NodeFacts.Usage;
-import io.murmur.security.Right;
+import io.murmur.security.Permission;
 import io.murmur.security.User;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lines of INFO about caches: sums for the node under Redis' names, and a line for each cache that the client may read.
+ * Builds the cache-related INFO fields: node totals under Redis' field names, and one line for each cache that the
+ * client may read.
  *
- * @param own the client's cache
- * @param user null without security
- * @param counts of what this node holds, by cache
- * @param uses through this node, by cache
+ * @param selected the client's selected cache
+ * @param user the client's user, or null if security is off
+ * @param counts the keys stored on this node, by cache
+ * @param usage this node's usage statistics, by cache
  * @param sinceReset counts since the last CONFIG RESETSTAT, by cache
  */
 record CacheInfo(
         Caches caches,
-        CacheSettings own,
+        CacheSettings selected,
         @Nullable User user,
         Map<String, StoredKeys> counts,
-        Map<String, Usage> uses,
+        Map<String, Usage> usage,
         Map<String, CacheCounts> sinceReset) {
 
-    /** Returns the budget of the client's cache. */
-    MemoryWords budget() {
-        return new MemoryWords(caches, own);
+    /** Returns the size limit and eviction policy of the client's cache. */
+    MaxMemoryConfig memoryConfig() {
+        return new MaxMemoryConfig(caches, selected);
     }
 
-    /** Returns the bytes that count against {@link MemoryWords#maxMemory}. */
-    long budgetedBytes() {
-        return budget().hasOwnMaxMemory()
-                ? bytes(own)
+    /** Returns the bytes that count against {@link MaxMemoryConfig#maxMemory}. */
+    long bytesTowardLimit() {
+        return memoryConfig().hasOwnMaxMemory()
+                ? bytes(selected)
                 : caches.all().stream().mapToLong(this::bytes).sum();
     }
 
     void addMemory(Map<String, Object> lines) {
         for (CacheSettings cache : readable()) {
-            MemoryWords budget = new MemoryWords(caches, cache);
+            MaxMemoryConfig memoryConfig = new MaxMemoryConfig(caches, cache);
             lines.put(
                     "murmur_cache_memory_" + cache.name(),
-                    "keys=" + held(cache).keys() + ",bytes=" + bytes(cache) + ",maxmemory=" + budget.maxMemory()
-                            + ",policy=" + budget.policy());
+                    "keys=" + storedKeys(cache).keys() + ",bytes=" + bytes(cache) + ",maxmemory="
+                            + memoryConfig.maxMemory() + ",policy=" + memoryConfig.policy());
         }
     }
 
@@ -68,9 +69,9 @@ record CacheInfo(
 
     /** Adds a line for each database of the client's cache that has keys. */
     void addKeyspace(Map<String, Object> lines) {
-        for (CacheSettings cache : caches.databases(own.name())) {
-            StoredKeys keys = held(cache);
-            if (keys.keys() > 0 && (user == null || user.may(Right.READ, cache.name()))) {
+        for (CacheSettings cache : caches.databases(selected.name())) {
+            StoredKeys keys = storedKeys(cache);
+            if (keys.keys() > 0 && (user == null || user.hasPermission(Permission.READ, cache.name()))) {
                 lines.put(
                         "db" + Database.of(cache.name()).index(),
                         "keys=" + keys.keys() + ",expires=" + keys.expiring() + ",avg_ttl=" + keys.meanLifeMillis());
@@ -78,20 +79,20 @@ record CacheInfo(
         }
     }
 
-    /** Of a bounded cache it is the figure that eviction goes by. */
+    /** Returns a cache's size in bytes. For a bounded cache, this is the size that eviction uses. */
     private long bytes(CacheSettings cache) {
         return caches.isBounded(cache)
-                ? uses.getOrDefault(cache.name(), Usage.NONE).bytes()
-                : held(cache).bytes();
+                ? usage.getOrDefault(cache.name(), Usage.NONE).bytes()
+                : storedKeys(cache).bytes();
     }
 
-    private StoredKeys held(CacheSettings cache) {
+    private StoredKeys storedKeys(CacheSettings cache) {
         return counts.getOrDefault(cache.name(), StoredKeys.NONE);
     }
 
     private List<CacheSettings> readable() {
         return caches.all().stream()
-                .filter(cache -> user == null || user.may(Right.READ, cache.name()))
+                .filter(cache -> user == null || user.hasPermission(Permission.READ, cache.name()))
                 .toList();
     }
 }

@@ -8,10 +8,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Categories of commands in the access lists of Redis 7. */
+/** Assigns commands to the ACL categories of Redis 7. */
 final class CommandCategories {
 
-    /** All that Redis has, in its order; some hold no command here. */
+    /** All Redis categories, in Redis' order. Some are empty in Murmur. */
     static final List<String> NAMES = List.of(
             "keyspace",
             "read",
@@ -35,7 +35,7 @@ final class CommandCategories {
             "transaction",
             "scripting");
 
-    /** Commands that Redis keeps for administrators, and that every user may run here. */
+    /** Commands that Redis restricts to administrators but Murmur allows for every user. */
     private static final Set<String> ADMIN_IN_REDIS = Set.of(
             "client|no-evict",
             "client|pause",
@@ -48,23 +48,23 @@ final class CommandCategories {
     private static final Set<String> DANGEROUS =
             Set.of("flushall", "flushdb", "info", "keys", "restore", "restore-asking", "sort", "sort_ro");
 
-    /** Commands about a connection that are of other families. */
-    private static final Set<String> OF_CONNECTIONS = Set.of("asking", "command", "readonly", "readwrite", "wait");
+    /** Commands in the connection category that belong to another command family. */
+    private static final Set<String> CONNECTION_COMMANDS = Set.of("asking", "command", "readonly", "readwrite", "wait");
 
     private static final Set<String> SORTING = Set.of("sort", "sort_ro");
 
     private CommandCategories() {}
 
-    /** Returns the categories of a command, each with an at sign before its name. */
+    /** Returns the ACL categories of a command, each prefixed with an at sign. */
     static Set<String> of(Command command, Commands all) {
-        if (command.holdsOthersAlone()) {
+        if (command.requiresSubcommand()) {
             return Set.of("@slow");
         }
         String name = command.name();
         Set<Flag> flags = command.flags();
         CommandFamily family = all.family(command);
         Set<String> categories = new LinkedHashSet<>();
-        if (isOfKeys(command, family)) {
+        if (accessesDataDirectly(command, family)) {
             if (flags.contains(Flag.WRITE)) {
                 categories.add("@write");
             } else if (flags.contains(Flag.READONLY)) {
@@ -81,13 +81,13 @@ final class CommandCategories {
         if (flags.contains(Flag.BLOCKING)) {
             categories.add("@blocking");
         }
-        categories.addAll(ofFamily(name, family));
+        categories.addAll(familyCategories(name, family));
         categories.add(flags.contains(Flag.FAST) ? "@fast" : "@slow");
         return categories;
     }
 
-    /** Returns whether a command itself reads or writes: what scripts and transactions do is judged by their commands. */
-    private static boolean isOfKeys(Command command, CommandFamily family) {
+    /** Returns whether a command accesses data directly, unlike scripts and transactions, which use nested commands. */
+    private static boolean accessesDataDirectly(Command command, CommandFamily family) {
         return switch (family) {
             case TRANSACTION -> false;
             case SCRIPT -> command.name().startsWith("function|") && !command.isReadOnly();
@@ -95,12 +95,12 @@ final class CommandCategories {
         };
     }
 
-    private static List<String> ofFamily(String name, CommandFamily family) {
+    private static List<String> familyCategories(String name, CommandFamily family) {
         if (SORTING.contains(name)) {
             return List.of("@set", "@sortedset", "@list");
         }
         int bar = name.indexOf('|');
-        if (OF_CONNECTIONS.contains(bar < 0 ? name : name.substring(0, bar))) {
+        if (CONNECTION_COMMANDS.contains(bar < 0 ? name : name.substring(0, bar))) {
             return List.of("@connection");
         }
         return family.category().isEmpty() ? List.of() : List.of(family.category());

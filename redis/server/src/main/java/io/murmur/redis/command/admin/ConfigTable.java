@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** CONFIG: what tools ask for under Redis' names, as it is here. */
+/** Maps Murmur's configuration to the Redis parameters that tools read with CONFIG GET. */
 final class ConfigTable {
 
-    /** How Redis lays out small collections, with its defaults. Tools set them; here they have no effect. */
-    private static final Map<String, String> LAYOUT = Map.ofEntries(
+    /** Redis' encoding parameters for small collections, with their defaults. Tools set them; Murmur ignores them. */
+    private static final Map<String, String> ENCODING_DEFAULTS = Map.ofEntries(
             Map.entry("hash-max-listpack-entries", "128"),
             Map.entry("hash-max-listpack-value", "64"),
             Map.entry("hash-max-ziplist-entries", "128"),
@@ -32,18 +32,18 @@ final class ConfigTable {
 
     private ConfigTable() {}
 
-    /** Whether any value is taken, and changes nothing. */
-    static boolean isWithoutEffect(String name) {
-        return LAYOUT.containsKey(name);
+    /** Returns whether CONFIG SET accepts and ignores any value for this parameter. */
+    static boolean isIgnored(String name) {
+        return ENCODING_DEFAULTS.containsKey(name);
     }
 
-    /** Returns the error of a CONFIG SET that one of its settings has kept from all. */
-    static String failure(String name, String why) {
-        return "ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + why;
+    /** Formats the error for a CONFIG SET that failed because of the named parameter. */
+    static String failure(String name, String reason) {
+        return "ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + reason;
     }
 
     static SortedMap<String, String> of(NodeFacts facts, Clients clients, CacheSettings cache) {
-        SortedMap<String, String> table = new TreeMap<>(LAYOUT);
+        SortedMap<String, String> table = new TreeMap<>(ENCODING_DEFAULTS);
         table.put("appendfsync", cache.durability() == Durability.FSYNC ? "always" : "everysec");
         table.put("appendonly", "yes");
         table.put("bind", facts.profile().host());
@@ -56,9 +56,9 @@ final class ConfigTable {
         table.put("latency-tracking", "yes");
         table.put("latency-tracking-info-percentiles", "50 99 99.9");
         table.put("maxclients", Integer.toString(clients.maxCount()));
-        MemoryWords memory = new MemoryWords(facts.caches(), cache);
-        table.put(MemoryWords.MAX_MEMORY, Long.toString(memory.maxMemory()));
-        table.put(MemoryWords.POLICY, memory.policy());
+        MaxMemoryConfig memory = new MaxMemoryConfig(facts.caches(), cache);
+        table.put(MaxMemoryConfig.MAX_MEMORY, Long.toString(memory.maxMemory()));
+        table.put(MaxMemoryConfig.POLICY, memory.policy());
         table.put("min-replicas-to-write", "0");
         table.put(EVENTS, KeyEvent.letters(cache.events()));
         table.put("port", Integer.toString(facts.respPort()));

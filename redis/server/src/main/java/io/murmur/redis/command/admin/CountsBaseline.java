@@ -9,33 +9,37 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * Counts of the caches at the last CONFIG RESETSTAT. INFO subtracts them; the shards' own counters go on, since the metrics show those. Callable from
- * any thread.
+ * Stores the cache counters as of the last CONFIG RESETSTAT, for INFO to subtract. The shards' counters are not reset,
+ * because metrics also use them. Thread-safe.
  */
 final class CountsBaseline {
 
-    private final Supplier<CompletableFuture<Map<String, Usage>>> uses;
+    private final Supplier<CompletableFuture<Map<String, Usage>>> usage;
     private final AtomicReference<Map<String, CacheCounts>> baseline = new AtomicReference<>(Map.of());
 
-    /** @param uses asks the shards how each cache has been used */
-    CountsBaseline(Supplier<CompletableFuture<Map<String, Usage>>> uses) {
-        this.uses = uses;
+    /**
+     * Creates a baseline of zero.
+     *
+     * @param usage collects each cache's usage statistics from the shards
+     */
+    CountsBaseline(Supplier<CompletableFuture<Map<String, Usage>>> usage) {
+        this.usage = usage;
     }
 
-    /** Counts anew from the moment at which the shards answer. */
+    /** Sets the baseline to the shards' current counters. */
     CompletableFuture<Void> reset() {
         return counts().thenAccept(baseline::set);
     }
 
-    /** Returns by cache what was counted since the last reset; never a negative number. */
+    /** Returns each cache's counts since the last reset. Counts are never negative. */
     CompletableFuture<Map<String, CacheCounts>> sinceReset() {
-        // Read before the shards are asked, so that a smaller count can only be of a counter that has begun again.
+        // Read the baseline before querying the shards, so that a lower count can only mean a restarted counter.
         Map<String, CacheCounts> before = baseline.get();
         return counts().thenApply(now -> {
             Map<String, CacheCounts> valid = new HashMap<>();
             Map<String, CacheCounts> since = new HashMap<>();
             now.forEach((cache, counts) -> {
-                CacheCounts base = before.getOrDefault(cache, CacheCounts.NONE).stillIn(counts);
+                CacheCounts base = before.getOrDefault(cache, CacheCounts.NONE).asBaselineFor(counts);
                 valid.put(cache, base);
                 since.put(cache, counts.minus(base));
             });
@@ -45,7 +49,7 @@ final class CountsBaseline {
     }
 
     private CompletableFuture<Map<String, CacheCounts>> counts() {
-        return uses.get().thenApply(all -> {
+        return usage.get().thenApply(all -> {
             Map<String, CacheCounts> counts = new HashMap<>();
             all.forEach((cache, use) -> counts.put(cache, use.counts()));
             return counts;

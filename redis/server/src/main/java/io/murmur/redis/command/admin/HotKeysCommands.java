@@ -3,13 +3,13 @@ package io.murmur.redis.command.admin;
 import io.murmur.model.Slots;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
-import io.murmur.redis.command.ServerWords;
+import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.monitor.HotKeys;
-import io.murmur.redis.monitor.HotKeys.Found;
-import io.murmur.redis.monitor.HotKeys.Wanted;
+import io.murmur.redis.monitor.HotKeys.ProfileOptions;
+import io.murmur.redis.monitor.HotKeys.Report;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.monitor.TopKeys;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
@@ -24,20 +24,20 @@ import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** HOTKEYS, as of Redis 8.6: the keys on which this node spends most time and most bytes. */
+/** Implements HOTKEYS (Redis 8.6), which finds the keys that account for the most time and traffic on this node. */
 public final class HotKeysCommands implements CommandGroup {
 
-    private static final int USUAL_COUNT = 10;
+    private static final int DEFAULT_COUNT = 10;
 
     private final Supplier<Statistics> statistics;
 
-    /** @param statistics asked when a command comes */
+    /** Creates the commands. The supplier is not called until a command runs. */
     public HotKeysCommands(Supplier<Statistics> statistics) {
         this.statistics = statistics;
     }
 
     private HotKeys hotKeys() {
-        return statistics.get().watch().hotKeys();
+        return statistics.get().observer().hotKeys();
     }
 
     @Override
@@ -47,31 +47,31 @@ public final class HotKeysCommands implements CommandGroup {
 
     @Override
     public List<Command> commands() {
-        return List.of(Command.holding(
+        return List.of(Command.container(
                 "hotkeys",
                 "8.6.0",
-                "The keys on which this node spends most.",
+                "Finds the most heavily used keys on this node.",
                 List.of(
-                        of("start", -2, "Begins to search for them.", this::start),
-                        of("stop", 2, "Ends the search.", this::stop),
-                        of("get", 2, "What has been found.", this::get),
-                        of("reset", 2, "Forgets what was found.", this::reset),
+                        of("start", -2, "Starts tracking hot keys.", this::start),
+                        of("stop", 2, "Stops tracking hot keys.", this::stop),
+                        of("get", 2, "Returns the hot keys found so far.", this::get),
+                        of("reset", 2, "Discards the hot key results.", this::reset),
                         Command.help(
                                 "hotkeys",
                                 "8.6.0",
                                 "START METRICS <count> [CPU] [NET] [COUNT <keys>] [DURATION <seconds>] [SAMPLE <ratio>] [SLOTS <count> <slot> ...]",
-                                "    Search for the keys whose commands take most time (CPU) or most bytes (NET):",
-                                "    10 keys, until STOP, and by all commands unless said otherwise.",
+                                "    Track the keys that account for the most time (CPU) or traffic (NET).",
+                                "    By default, track 10 keys, sample every command and run until STOP.",
                                 "STOP",
-                                "    End the search.",
+                                "    Stop tracking.",
                                 "GET",
-                                "    Return what has been found so far.",
+                                "    Return the hot keys found so far.",
                                 "RESET",
-                                "    Forget what was found."))));
+                                "    Discard the results."))));
     }
 
     private static Command of(String name, int arity, String summary, Command.Handler handler) {
-        return Command.plain("hotkeys|" + name, arity, "8.6.0", summary, handler)
+        return Command.keyless("hotkeys|" + name, arity, "8.6.0", summary, handler)
                 .with(Flag.ADMIN, Flag.NOSCRIPT);
     }
 
@@ -79,19 +79,19 @@ public final class HotKeysCommands implements CommandGroup {
 
     private void start(CommandCall call) {
         if (!hotKeys().start(() -> new Options(call.request()).read())) {
-            throw new CommandRefusal("ERR hotkey tracking session already in progress");
+            throw new CommandException("ERR hotkey tracking session already in progress");
         }
-        call.answer(Reply.OK);
+        call.reply(Reply.OK);
     }
 
-    /** Words behind HOTKEYS START. */
+    /** Parses the options of HOTKEYS START. */
     private static final class Options {
 
         private final CommandRequest request;
-        private int place = 2;
+        private int index = 2;
         private boolean byTime;
         private boolean byBytes;
-        private int count = USUAL_COUNT;
+        private int count = DEFAULT_COUNT;
         private long seconds;
         private int sample = 1;
         private @Nullable BitSet slots;
@@ -100,151 +100,158 @@ public final class HotKeysCommands implements CommandGroup {
             this.request = request;
         }
 
-        Wanted read() {
+        ProfileOptions read() {
             if (request.size() < 4 || !request.is(2, "METRICS")) {
-                throw new CommandRefusal("ERR METRICS parameter is required");
+                throw new CommandException("ERR METRICS parameter is required");
             }
             readMetrics((int) number(3, 1, 2, "ERR METRICS count must be > 0 and <= 2"));
-            while (place < request.size()) {
-                boolean hasValue = place + 1 < request.size();
-                if (hasValue && request.is(place, "COUNT")) {
-                    count = (int) number(place + 1, 1, 64, "ERR COUNT must be between 1 and 64");
-                } else if (hasValue && request.is(place, "DURATION")) {
-                    seconds = number(place + 1, 0, 1_000_000, "ERR DURATION must be between 0 and 1000000");
-                } else if (hasValue && request.is(place, "SAMPLE")) {
-                    sample = (int) number(place + 1, 1, Integer.MAX_VALUE, "ERR SAMPLE ratio must be positive");
-                } else if (hasValue && request.is(place, "SLOTS")) {
+            while (index < request.size()) {
+                boolean hasValue = index + 1 < request.size();
+                if (hasValue && request.is(index, "COUNT")) {
+                    count = (int) number(index + 1, 1, 64, "ERR COUNT must be between 1 and 64");
+                } else if (hasValue && request.is(index, "DURATION")) {
+                    seconds = number(index + 1, 0, 1_000_000, "ERR DURATION must be between 0 and 1000000");
+                } else if (hasValue && request.is(index, "SAMPLE")) {
+                    sample = (int) number(index + 1, 1, Integer.MAX_VALUE, "ERR SAMPLE ratio must be positive");
+                } else if (hasValue && request.is(index, "SLOTS")) {
                     readSlots();
                 } else {
-                    throw new CommandRefusal("ERR syntax error");
+                    throw new CommandException("ERR syntax error");
                 }
-                place += 2;
+                index += 2;
             }
-            return new Wanted(byTime, byBytes, count, TimeUnit.SECONDS.toMillis(seconds), sample, slots);
+            return new ProfileOptions(byTime, byBytes, count, TimeUnit.SECONDS.toMillis(seconds), sample, slots);
         }
 
-        private long number(int at, long least, long most, String error) {
-            long number = CommandRequest.integer(request.word(at), error);
-            if (number < least || number > most) {
-                throw new CommandRefusal(error);
+        private long number(int at, long min, long max, String error) {
+            long number = CommandRequest.integer(request.argument(at), error);
+            if (number < min || number > max) {
+                throw new CommandException(error);
             }
             return number;
         }
 
         private void readMetrics(int metrics) {
-            place = 4 + metrics;
-            if (place > request.size()) {
-                throw new CommandRefusal("ERR METRICS count does not match number of metric types provided");
+            index = 4 + metrics;
+            if (index > request.size()) {
+                throw new CommandException("ERR METRICS count does not match number of metric types provided");
             }
-            for (int at = 4; at < place; at++) {
+            for (int at = 4; at < index; at++) {
                 boolean isTime = request.is(at, "CPU");
                 boolean isBytes = request.is(at, "NET");
                 if ((isTime && byTime) || (isBytes && byBytes)) {
-                    throw new CommandRefusal("ERR METRICS " + (isTime ? "CPU" : "NET") + " defined more than once!");
+                    throw new CommandException("ERR METRICS " + (isTime ? "CPU" : "NET") + " defined more than once!");
                 }
                 byTime |= isTime;
                 byBytes |= isBytes;
             }
             if (!byTime && !byBytes) {
-                throw new CommandRefusal("ERR METRICS no valid metrics passed. Supported: CPU|NET");
+                throw new CommandException("ERR METRICS no valid metrics passed. Supported: CPU|NET");
             }
         }
 
         private void readSlots() {
             if (slots != null) {
-                throw new CommandRefusal("ERR SLOTS parameter already specified");
+                throw new CommandException("ERR SLOTS parameter already specified");
             }
-            int named = (int) number(place + 1, 1, Slots.COUNT, "ERR SLOTS count must be between 1 and " + Slots.COUNT);
-            if (place + 1 + named >= request.size()) {
-                throw new CommandRefusal("ERR not enough slot numbers provided");
+            int slotCount =
+                    (int) number(index + 1, 1, Slots.COUNT, "ERR SLOTS count must be between 1 and " + Slots.COUNT);
+            if (index + 1 + slotCount >= request.size()) {
+                throw new CommandException("ERR not enough slot numbers provided");
             }
             BitSet all = new BitSet();
-            for (int at = place + 2; at < place + 2 + named; at++) {
+            for (int at = index + 2; at < index + 2 + slotCount; at++) {
                 int slot = (int) number(at, 0, Slots.COUNT - 1, "ERR Invalid or out of range slot");
                 if (all.get(slot)) {
-                    throw new CommandRefusal("ERR duplicate slot number");
+                    throw new CommandException("ERR duplicate slot number");
                 }
                 all.set(slot);
             }
             slots = all;
-            place += named;
+            index += slotCount;
         }
     }
 
-    // ---- the others
+    // ---- STOP, RESET and GET
 
     private void stop(CommandCall call) {
-        call.answer(hotKeys().stop() ? Reply.OK : Reply.NIL);
+        call.reply(hotKeys().stop() ? Reply.OK : Reply.NIL);
     }
 
     private void reset(CommandCall call) {
-        if (!hotKeys().forget()) {
-            throw new CommandRefusal("ERR hotkey tracking session in progress, stop tracking first");
+        if (!hotKeys().reset()) {
+            throw new CommandException("ERR hotkey tracking session in progress, stop tracking first");
         }
-        call.answer(Reply.OK);
+        call.reply(Reply.OK);
     }
 
     private void get(CommandCall call) {
-        Found found = hotKeys().found();
-        call.answer(found == null ? Reply.NIL : new Reply.Items(List.of(new Reply.Pairs(lines(found)))));
+        Report report = hotKeys().report();
+        call.reply(report == null ? Reply.NIL : new Reply.Array(List.of(new Reply.Pairs(lines(report)))));
     }
 
-    private static List<Map.Entry<Reply, Reply>> lines(Found found) {
-        Wanted wanted = found.wanted();
-        boolean areSampled = wanted.slots() != null && wanted.sample() > 1;
+    private static List<Map.Entry<Reply, Reply>> lines(Report report) {
+        ProfileOptions options = report.options();
+        boolean areSampled = options.slots() != null && options.sample() > 1;
         List<Map.Entry<Reply, Reply>> lines = new ArrayList<>();
-        add(lines, "tracking-active", found.isActive() ? 1 : 0);
-        add(lines, "sample-ratio", wanted.sample());
-        lines.add(ServerWords.pair("selected-slots", ranges(wanted.slots())));
+        add(lines, "tracking-active", report.isActive() ? 1 : 0);
+        add(lines, "sample-ratio", options.sample());
+        lines.add(CommandSupport.pair("selected-slots", ranges(options.slots())));
         if (areSampled) {
             add(
                     lines,
                     "sampled-commands-selected-slots-us",
-                    micros(found.sampled().nanos()));
+                    micros(report.sampled().nanos()));
         }
-        if (wanted.slots() != null) {
-            add(lines, "all-commands-selected-slots-us", micros(found.selected().nanos()));
+        if (options.slots() != null) {
+            add(
+                    lines,
+                    "all-commands-selected-slots-us",
+                    micros(report.selected().nanos()));
         }
-        add(lines, "all-commands-all-slots-us", micros(found.all().nanos()));
+        add(lines, "all-commands-all-slots-us", micros(report.all().nanos()));
         if (areSampled) {
             add(
                     lines,
                     "net-bytes-sampled-commands-selected-slots",
-                    found.sampled().bytes());
+                    report.sampled().bytes());
         }
-        if (wanted.slots() != null) {
-            add(lines, "net-bytes-all-commands-selected-slots", found.selected().bytes());
+        if (options.slots() != null) {
+            add(
+                    lines,
+                    "net-bytes-all-commands-selected-slots",
+                    report.selected().bytes());
         }
-        add(lines, "net-bytes-all-commands-all-slots", found.all().bytes());
-        add(lines, "collection-start-time-unix-ms", found.startMillis());
-        add(lines, "collection-duration-ms", found.durationMillis());
-        if (wanted.byTime()) {
-            // The JVM does not tell them apart.
-            add(lines, "total-cpu-time-user-ms", found.processMillis());
+        add(lines, "net-bytes-all-commands-all-slots", report.all().bytes());
+        add(lines, "collection-start-time-unix-ms", report.startMillis());
+        add(lines, "collection-duration-ms", report.durationMillis());
+        if (options.byTime()) {
+            // The JVM does not report user and system CPU time separately.
+            add(lines, "total-cpu-time-user-ms", report.processMillis());
             add(lines, "total-cpu-time-sys-ms", 0);
         }
-        if (wanted.byBytes()) {
-            add(lines, "total-net-bytes", found.sampled().bytes() * wanted.sample());
+        if (options.byBytes()) {
+            add(lines, "total-net-bytes", report.sampled().bytes() * options.sample());
         }
-        if (wanted.byTime()) {
-            lines.add(ServerWords.pair(
-                    "by-cpu-time-us", keys(found.byTime(), nanos -> micros(nanos * wanted.sample()))));
+        if (options.byTime()) {
+            lines.add(CommandSupport.pair(
+                    "by-cpu-time-us", keys(report.byTime(), nanos -> micros(nanos * options.sample()))));
         }
-        if (wanted.byBytes()) {
-            lines.add(ServerWords.pair("by-net-bytes", keys(found.byBytes(), bytes -> bytes * wanted.sample())));
+        if (options.byBytes()) {
+            lines.add(CommandSupport.pair("by-net-bytes", keys(report.byBytes(), bytes -> bytes * options.sample())));
         }
         return lines;
     }
 
     private static void add(List<Map.Entry<Reply, Reply>> lines, String name, long number) {
-        lines.add(ServerWords.pair(name, Reply.number(number)));
+        lines.add(CommandSupport.pair(name, Reply.number(number)));
     }
 
     private static long micros(long nanos) {
         return TimeUnit.NANOSECONDS.toMicros(nanos);
     }
 
-    /** Every node serves all slots. */
+    /** Formats the selected slots as ranges. Null means all slots, because every node serves every slot. */
     private static Reply ranges(@Nullable BitSet slots) {
         BitSet all = new BitSet();
         all.set(0, Slots.COUNT);
@@ -252,10 +259,10 @@ public final class HotKeysCommands implements CommandGroup {
         List<Reply> ranges = new ArrayList<>();
         for (int from = shown.nextSetBit(0); from >= 0; from = shown.nextSetBit(shown.nextClearBit(from))) {
             int to = shown.nextClearBit(from) - 1;
-            ranges.add(new Reply.Items(
+            ranges.add(new Reply.Array(
                     from == to ? List.of(Reply.number(from)) : List.of(Reply.number(from), Reply.number(to))));
         }
-        return new Reply.Items(ranges);
+        return new Reply.Array(ranges);
     }
 
     private static Reply keys(List<TopKeys.Sum> sums, LongUnaryOperator shown) {
@@ -264,6 +271,6 @@ public final class HotKeysCommands implements CommandGroup {
             all.add(new Reply.Bulk(sum.key()));
             all.add(Reply.number(shown.applyAsLong(sum.sum())));
         }
-        return new Reply.Items(all);
+        return new Reply.Array(all);
     }
 }

@@ -2,13 +2,13 @@ package io.murmur.redis.command.admin;
 
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
-import io.murmur.redis.command.ServerWords;
-import io.murmur.redis.monitor.CommandTimes;
-import io.murmur.redis.monitor.CommandWatch;
+import io.murmur.redis.command.CommandSupport;
+import io.murmur.redis.monitor.CommandHistogram;
+import io.murmur.redis.monitor.CommandObserver;
 import io.murmur.redis.monitor.LatencyMonitor.Series;
 import io.murmur.redis.monitor.LatencyMonitor.Spike;
 import io.murmur.redis.monitor.Statistics;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
@@ -23,18 +23,18 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** LATENCY: when commands took long at this node, and how long each command takes. */
+/** Implements LATENCY, which reports this node's latency spikes and per-command histograms. */
 public final class LatencyCommands implements CommandGroup {
 
     private final Supplier<Statistics> statistics;
 
-    /** @param statistics asked when a command comes */
+    /** Creates the commands. The supplier is not called until a command runs. */
     public LatencyCommands(Supplier<Statistics> statistics) {
         this.statistics = statistics;
     }
 
-    private CommandWatch watch() {
-        return statistics.get().watch();
+    private CommandObserver watch() {
+        return statistics.get().observer();
     }
 
     private Map<String, Series> series() {
@@ -48,17 +48,17 @@ public final class LatencyCommands implements CommandGroup {
 
     @Override
     public List<Command> commands() {
-        return List.of(Command.holding(
+        return List.of(Command.container(
                 "latency",
                 "2.8.13",
-                "How long commands take at this node.",
+                "Reports command latency on this node.",
                 List.of(
-                        of("latest", 2, "2.8.13", "The last spike of each kind.", this::latest),
-                        of("history", 3, "2.8.13", "The spikes of a kind.", this::history),
-                        of("graph", 3, "2.8.13", "The spikes of a kind, drawn.", this::graph),
-                        of("doctor", 2, "2.8.13", "What the spikes may come from.", this::doctor),
-                        of("reset", -2, "2.8.13", "Forgets spikes.", this::reset),
-                        of("histogram", -2, "7.0.0", "How many calls took how long.", this::histogram),
+                        of("latest", 2, "2.8.13", "Returns the latest spike of each latency event.", this::latest),
+                        of("history", 3, "2.8.13", "Returns the spikes of a latency event.", this::history),
+                        of("graph", 3, "2.8.13", "Draws the spikes of a latency event.", this::graph),
+                        of("doctor", 2, "2.8.13", "Returns a latency report.", this::doctor),
+                        of("reset", -2, "2.8.13", "Clears recorded latency spikes.", this::reset),
+                        of("histogram", -2, "7.0.0", "Returns latency histograms by command.", this::histogram),
                         Command.help(
                                 "latency",
                                 "2.8.13",
@@ -79,24 +79,25 @@ public final class LatencyCommands implements CommandGroup {
     }
 
     private static Command of(String name, int arity, String since, String summary, Command.Handler handler) {
-        return Command.plain("latency|" + name, arity, since, summary, handler).with(Flag.ADMIN, Flag.NOSCRIPT);
+        return Command.keyless("latency|" + name, arity, since, summary, handler)
+                .with(Flag.ADMIN, Flag.NOSCRIPT);
     }
 
     private void latest(CommandCall call) {
         List<Reply> rows = new ArrayList<>();
-        series().forEach((event, series) -> rows.add(new Reply.Items(List.of(
+        series().forEach((event, series) -> rows.add(new Reply.Array(List.of(
                 Reply.bulk(event),
                 Reply.number(series.last().unixSeconds()),
                 Reply.number(series.last().millis()),
                 Reply.number(series.worstMillis())))));
-        call.answer(new Reply.Items(rows));
+        call.reply(new Reply.Array(rows));
     }
 
     private void history(CommandCall call) {
         Series series = series().get(call.request().text(2));
         List<Spike> spikes = series == null ? List.of() : series.spikes();
-        call.answer(new Reply.Items(spikes.stream()
-                .map(spike -> new Reply.Items(List.of(Reply.number(spike.unixSeconds()), Reply.number(spike.millis()))))
+        call.reply(new Reply.Array(spikes.stream()
+                .map(spike -> new Reply.Array(List.of(Reply.number(spike.unixSeconds()), Reply.number(spike.millis()))))
                 .toList()));
     }
 
@@ -104,9 +105,9 @@ public final class LatencyCommands implements CommandGroup {
         String event = call.request().text(2);
         Series series = series().get(event);
         if (series == null) {
-            throw new CommandRefusal("ERR No samples available for event '" + event + "'");
+            throw new CommandException("ERR No samples available for event '" + event + "'");
         }
-        call.answer(new Reply.Verbatim(LatencyGraph.of(event, series, nowSeconds())));
+        call.reply(new Reply.Verbatim(LatencyGraph.of(event, series, nowSeconds())));
     }
 
     private static long nowSeconds() {
@@ -115,69 +116,69 @@ public final class LatencyCommands implements CommandGroup {
 
     private void doctor(CommandCall call) {
         if (watch().spikeMillis() == 0) {
-            call.answer(new Reply.Verbatim("Nobody looks for spikes of latency at this node. Have it done with"
+            call.reply(new Reply.Verbatim("Latency monitoring is disabled on this node. Enable it with"
                     + " CONFIG SET latency-monitor-threshold <milliseconds>.\n"));
             return;
         }
         StringBuilder report = new StringBuilder();
         series().forEach((event, series) ->
-                report.append(event).append(": ").append(described(series)).append('\n'));
-        call.answer(new Reply.Verbatim(
+                report.append(event).append(": ").append(describe(series)).append('\n'));
+        call.reply(new Reply.Verbatim(
                 report.isEmpty()
                         ? "No command took " + watch().spikeMillis() + " ms or longer.\n"
                         : report
-                                + "\nSLOWLOG GET names the slow commands, and the node's HTTP page /requests/slow the nodes that each has waited"
-                                + " for.\nLATENCY HISTOGRAM tells how long each command takes.\n"));
+                                + "\nSLOWLOG GET lists slow commands. The HTTP endpoint /requests/slow shows which"
+                                + " nodes they waited for.\nLATENCY HISTOGRAM shows latency by command.\n"));
     }
 
-    private static String described(Series series) {
+    private static String describe(Series series) {
         List<Spike> spikes = series.spikes();
         double mean = spikes.stream().mapToLong(Spike::millis).average().orElse(0);
         return String.format(
                 Locale.ROOT,
-                "%d spikes in the last %d s, %.0f ms in the mean, %d ms at worst",
+                "%d spikes in the last %d s, mean %.0f ms, worst %d ms",
                 spikes.size(),
                 Math.max(0, nowSeconds() - spikes.get(0).unixSeconds()),
                 mean,
                 series.worstMillis());
     }
 
-    /** Of all kinds unless some are named. */
+    /** Resets the named latency events, or all events if none is named. */
     private void reset(CommandCall call) {
         CommandRequest request = call.request();
         List<String> events = request.size() == 2 ? List.copyOf(series().keySet()) : new ArrayList<>();
-        for (int place = 2; place < request.size(); place++) {
-            events.add(request.text(place));
+        for (int index = 2; index < request.size(); index++) {
+            events.add(request.text(index));
         }
-        call.answer(
-                Reply.number(events.stream().filter(watch().latencies()::forget).count()));
+        call.reply(
+                Reply.number(events.stream().filter(watch().latencies()::reset).count()));
     }
 
-    /** Of a command that holds others its subcommands are told. */
+    /** Handles LATENCY HISTOGRAM. A container command such as CONFIG selects all its subcommands. */
     private void histogram(CommandCall call) {
         CommandRequest request = call.request();
-        SortedMap<String, Statistics.OfCommand> all = statistics.get().commands();
-        SortedMap<String, Statistics.OfCommand> wanted = new TreeMap<>();
-        for (int place = 2; place < request.size(); place++) {
-            String name = request.text(place).toLowerCase(Locale.ROOT);
+        SortedMap<String, Statistics.CommandStats> all = statistics.get().commands();
+        SortedMap<String, Statistics.CommandStats> wanted = new TreeMap<>();
+        for (int index = 2; index < request.size(); index++) {
+            String name = request.text(index).toLowerCase(Locale.ROOT);
             all.forEach((command, counts) -> {
                 if (command.equals(name) || command.startsWith(name + "|")) {
                     wanted.put(command, counts);
                 }
             });
         }
-        call.answer(new Reply.Pairs((request.size() == 2 ? all : wanted)
+        call.reply(new Reply.Pairs((request.size() == 2 ? all : wanted)
                 .entrySet().stream()
                         .filter(entry -> entry.getValue().calls() > 0)
-                        .map(entry -> ServerWords.pair(
-                                entry.getKey(), histogram(entry.getValue().times())))
+                        .map(entry -> CommandSupport.pair(
+                                entry.getKey(), histogram(entry.getValue().histogram())))
                         .toList()));
     }
 
-    private static Reply histogram(CommandTimes times) {
+    private static Reply histogram(CommandHistogram times) {
         return new Reply.Pairs(List.of(
-                ServerWords.pair("calls", Reply.number(times.calls())),
-                ServerWords.pair(
+                CommandSupport.pair("calls", Reply.number(times.calls())),
+                CommandSupport.pair(
                         "histogram_usec",
                         new Reply.Pairs(times.cumulative().entrySet().stream()
                                 .map(entry -> Map.entry(Reply.number(entry.getKey()), Reply.number(entry.getValue())))

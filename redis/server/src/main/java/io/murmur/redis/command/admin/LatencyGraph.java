@@ -4,14 +4,16 @@ import io.murmur.redis.monitor.LatencyMonitor.Series;
 import io.murmur.redis.monitor.LatencyMonitor.Spike;
 import java.util.List;
 
-/** Drawing of spikes as Redis has it: a column for each, four lines high, with its age written downwards below. */
+/**
+ * Draws the ASCII chart of LATENCY GRAPH: one column per spike, four lines high, with its age printed vertically below.
+ */
 final class LatencyGraph {
 
     private static final int MAX_COLUMNS = 80;
     private static final int LINES = 4;
 
-    /** Ends of a column, the lower ones first: each line is divided by them. */
-    private static final String ENDS = "_o#";
+    /** Characters for the top of a column, lowest first. They divide each line into three levels. */
+    private static final String COLUMN_TOPS = "_o#";
 
     private final long low;
     private final long high;
@@ -48,7 +50,7 @@ final class LatencyGraph {
     private void draw(List<Spike> spikes) {
         for (int line = LINES - 1; line >= 0; line--) {
             for (Spike spike : spikes) {
-                drawing.append(sign(height(spike), line));
+                drawing.append(symbol(height(spike), line));
             }
             drawing.append('\n');
         }
@@ -57,22 +59,22 @@ final class LatencyGraph {
                 .map(spike -> age(nowSeconds - spike.unixSeconds()))
                 .toList();
         int longest = ages.stream().mapToInt(String::length).max().orElse(0);
-        for (int place = 0; place < longest; place++) {
+        for (int index = 0; index < longest; index++) {
             for (String age : ages) {
-                drawing.append(place < age.length() ? age.charAt(place) : ' ');
+                drawing.append(index < age.length() ? age.charAt(index) : ' ');
             }
             drawing.append('\n');
         }
     }
 
     private int height(Spike spike) {
-        int steps = LINES * ENDS.length();
+        int steps = LINES * COLUMN_TOPS.length();
         return (int) Math.min(steps - 1, (spike.millis() - low) * steps / Math.max(1, high - low));
     }
 
-    private static char sign(int height, int line) {
-        int end = height / ENDS.length();
-        return line > end ? ' ' : line < end ? '|' : ENDS.charAt(height % ENDS.length());
+    private static char symbol(int height, int line) {
+        int end = height / COLUMN_TOPS.length();
+        return line > end ? ' ' : line < end ? '|' : COLUMN_TOPS.charAt(height % COLUMN_TOPS.length());
     }
 
     private static String age(long seconds) {

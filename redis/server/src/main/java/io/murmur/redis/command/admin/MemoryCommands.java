@@ -4,16 +4,16 @@ import io.murmur.redis.backend.NodeFacts;
 import io.murmur.redis.backend.NodeFacts.StoredKeys;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
-import io.murmur.redis.command.ServerWords;
+import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.pubsub.Clients;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.ClientLine;
+import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.KeyPositions;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
@@ -22,17 +22,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-/** MEMORY: how many bytes a key has, and how full the node's heap is. */
+/** Implements MEMORY, which reports the size of a key and the node's heap usage. */
 public final class MemoryCommands implements CommandGroup {
 
-    /** Of the heap; beyond it, garbage is collected all the time. */
-    private static final double MOST_USED = 0.9;
+    /** The fraction of the heap above which the garbage collector runs almost continuously. */
+    private static final double MAX_HEAP_FRACTION = 0.9;
 
     private final Keyspace keyspace;
     private final NodeFacts facts;
     private final Supplier<Clients> clients;
 
-    /** @param clients asked when a command comes */
+    /** Creates the commands. The supplier is not called until a command runs. */
     public MemoryCommands(Keyspace keyspace, NodeFacts facts, Supplier<Clients> clients) {
         this.keyspace = keyspace;
         this.facts = facts;
@@ -46,37 +46,37 @@ public final class MemoryCommands implements CommandGroup {
 
     @Override
     public List<Command> commands() {
-        return List.of(Command.holding(
+        return List.of(Command.container(
                 "memory",
                 "4.0.0",
-                "Tells about memory.",
+                "Reports memory usage.",
                 List.of(
                         Command.reading(
                                 "memory|usage",
                                 -3,
-                                KeyPlaces.OF_SUBCOMMAND,
+                                KeyPositions.AFTER_SUBCOMMAND,
                                 "4.0.0",
-                                "Returns how many bytes a key and its value have together.",
+                                "Returns the size of a key and its value, in bytes.",
                                 this::usage),
-                        Command.plain("memory|stats", 2, "4.0.0", "How this node uses its heap.", this::stats),
-                        Command.plain(
+                        Command.keyless("memory|stats", 2, "4.0.0", "Returns this node's memory usage.", this::stats),
+                        Command.keyless(
                                 "memory|doctor",
                                 2,
                                 "4.0.0",
-                                "Whether this node's heap is large enough.",
-                                call -> call.answer(new Reply.Verbatim(verdict(heap())))),
-                        Command.plain(
+                                "Reports whether this node's heap is large enough.",
+                                call -> call.reply(new Reply.Verbatim(diagnosis(heap())))),
+                        Command.keyless(
                                 "memory|purge",
                                 2,
                                 "4.0.0",
-                                "OK: the JVM gives memory back by itself.",
-                                call -> call.answer(Reply.OK)),
-                        Command.plain(
+                                "Has no effect: the JVM manages memory.",
+                                call -> call.reply(Reply.OK)),
+                        Command.keyless(
                                 "memory|malloc-stats",
                                 2,
                                 "4.0.0",
-                                "That there are none.",
-                                call -> call.answer(Reply.bulk("Stats not supported for the current allocator"))),
+                                "Reports that allocator statistics are unavailable.",
+                                call -> call.reply(Reply.bulk("Stats not supported for the current allocator"))),
                         Command.help(
                                 "memory",
                                 "4.0.0",
@@ -96,27 +96,30 @@ public final class MemoryCommands implements CommandGroup {
     private void usage(CommandCall call) {
         CommandRequest request = call.request();
         if (request.size() != 3 && !(request.size() == 5 && request.is(3, "SAMPLES"))) {
-            throw CommandRefusal.syntax();
+            throw CommandException.syntax();
         }
-        byte[] key = request.word(2);
+        byte[] key = request.argument(2);
         keyspace.get(
                 call,
                 key,
-                found -> call.answer(found == null ? Reply.NIL : Reply.number(key.length + found.value().length)));
+                found -> call.reply(found == null ? Reply.NIL : Reply.number(key.length + found.value().length)));
     }
 
     private static MemoryUsage heap() {
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     }
 
-    /** Returns the use of the heap together with the buffers beside it, of which the row cache has most. */
+    /** Returns the combined usage of the heap and direct buffers. Most direct memory belongs to the row cache. */
     static MemoryUsage heapAndBuffers() {
         MemoryUsage heap = heap();
         long buffers = bufferBytes();
         return new MemoryUsage(-1, heap.getUsed() + buffers, heap.getCommitted() + buffers, -1);
     }
 
-    /** Asks the JVM what INFO asks it: the first time that takes a tenth of a second, which no shard is to spend. From any thread. */
+    /**
+     * Initializes the JVM management beans that INFO uses. This takes about 100 ms, which would otherwise block a
+     * shard's event loop. Thread-safe.
+     */
     public static void warmUp() {
         peakBytes();
         ManagementFactory.getOperatingSystemMXBean();
@@ -130,7 +133,7 @@ public final class MemoryCommands implements CommandGroup {
                 .sum();
     }
 
-    /** Returns how many bytes of the heap were used at most, garbage included, and those of the buffers beside it. */
+    /** Returns the peak heap usage, including garbage, plus the current size of the direct buffers. */
     static long peakBytes() {
         return bufferBytes()
                 + ManagementFactory.getMemoryPoolMXBeans().stream()
@@ -141,44 +144,40 @@ public final class MemoryCommands implements CommandGroup {
 
     private void stats(CommandCall call) {
         String cache = call.session().cache().name();
-        ServerWords.when(
+        CommandSupport.onResult(
                 facts.keys()
                         .thenApply(counts -> counts.getOrDefault(cache, StoredKeys.NONE))
-                        .thenCombine(clients.get().seen(), (keys, lines) -> {
-                            long ofClients = lines.stream()
-                                    .mapToLong(ClientLine::heldBytes)
+                        .thenCombine(clients.get().list(), (keys, lines) -> {
+                            long clientBytes = lines.stream()
+                                    .mapToLong(ClientInfo::bufferedBytes)
                                     .sum();
-                            return stats(keys.keys(), ofClients);
+                            return stats(keys.keys(), clientBytes);
                         }),
                 call,
-                call::answer);
+                call::reply);
     }
 
-    private Reply stats(long keys, long ofClients) {
+    private Reply stats(long keys, long clientBytes) {
         MemoryUsage memory = heapAndBuffers();
         long peak = peakBytes();
         long stored = facts.storedBytes();
         return new Reply.Pairs(List.of(
-                ServerWords.pair("peak.allocated", Reply.number(peak)),
-                ServerWords.pair("total.allocated", Reply.number(memory.getUsed())),
-                ServerWords.pair("clients.normal", Reply.number(ofClients)),
-                ServerWords.pair("keys.count", Reply.number(keys)),
-                ServerWords.pair("keys.bytes-per-key", Reply.number(keys == 0 ? 0 : stored / keys)),
-                ServerWords.pair("dataset.bytes", Reply.number(stored)),
-                ServerWords.pair("peak.percentage", new Reply.Real(100.0 * memory.getUsed() / peak)),
-                ServerWords.pair("allocator.allocated", Reply.number(memory.getUsed())),
-                ServerWords.pair("allocator.resident", Reply.number(memory.getCommitted()))));
+                CommandSupport.pair("peak.allocated", Reply.number(peak)),
+                CommandSupport.pair("total.allocated", Reply.number(memory.getUsed())),
+                CommandSupport.pair("clients.normal", Reply.number(clientBytes)),
+                CommandSupport.pair("keys.count", Reply.number(keys)),
+                CommandSupport.pair("keys.bytes-per-key", Reply.number(keys == 0 ? 0 : stored / keys)),
+                CommandSupport.pair("dataset.bytes", Reply.number(stored)),
+                CommandSupport.pair("peak.percentage", new Reply.Real(100.0 * memory.getUsed() / peak)),
+                CommandSupport.pair("allocator.allocated", Reply.number(memory.getUsed())),
+                CommandSupport.pair("allocator.resident", Reply.number(memory.getCommitted()))));
     }
 
-    private static String verdict(MemoryUsage heap) {
+    private static String diagnosis(MemoryUsage heap) {
         String used = String.format(
-                Locale.ROOT,
-                "%d MiB of the node's heap of %d MiB are in use",
-                heap.getUsed() >> 20,
-                heap.getMax() >> 20);
-        return heap.getUsed() > MOST_USED * heap.getMax()
-                ? used
-                        + ": that is too much, unless most of it is garbage. Give the node a larger one (MURMUR_JAVA_OPTIONS=-Xmx...).\n"
-                : used + ", garbage included: that is enough.\n";
+                Locale.ROOT, "%d MiB of the %d MiB heap are in use", heap.getUsed() >> 20, heap.getMax() >> 20);
+        return heap.getUsed() > MAX_HEAP_FRACTION * heap.getMax()
+                ? used + ". Unless most of it is garbage, increase the heap (MURMUR_JAVA_OPTIONS=-Xmx...).\n"
+                : used + ", including garbage. The heap is large enough.\n";
     }
 }

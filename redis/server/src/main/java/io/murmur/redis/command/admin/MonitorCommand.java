@@ -10,12 +10,12 @@ import io.murmur.redis.session.CommandCall;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** MONITOR: shows a connection the commands of all clients of this node. */
+/** Implements MONITOR, which streams the commands of all this node's clients to a connection. */
 public final class MonitorCommand implements CommandGroup {
 
     private final Supplier<Statistics> statistics;
 
-    /** @param statistics asked when a command comes */
+    /** Creates the command. The supplier is not called until the command runs. */
     public MonitorCommand(Supplier<Statistics> statistics) {
         this.statistics = statistics;
     }
@@ -27,12 +27,13 @@ public final class MonitorCommand implements CommandGroup {
 
     @Override
     public List<Command> commands() {
-        return List.of(Command.plain("monitor", 1, "1.0.0", "Shows what clients do at this node.", this::monitor)
-                .with(Flag.ADMIN, Flag.NOSCRIPT));
+        return List.of(
+                Command.keyless("monitor", 1, "1.0.0", "Streams the commands that this node receives.", this::monitor)
+                        .with(Flag.ADMIN, Flag.NOSCRIPT));
     }
 
     private void monitor(CommandCall call) {
-        statistics.get().watch().monitors().add(call.session());
-        call.answer(Reply.OK);
+        statistics.get().observer().monitors().add(call.session());
+        call.reply(Reply.OK);
     }
 }

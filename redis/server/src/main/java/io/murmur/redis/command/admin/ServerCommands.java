@@ -8,10 +8,10 @@ import io.murmur.redis.backend.NodeFacts;
 import io.murmur.redis.backend.NodeFacts.Usage;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
-import io.murmur.redis.command.ServerWords;
+import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Clients;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Glob;
 import io.murmur.redis.resp.Reply;
@@ -33,7 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Commands about what the node is, does and goes by. */
+/** Implements INFO, CONFIG, TIME and other commands that report the node's state and configuration. */
 public final class ServerCommands implements CommandGroup {
 
     private final NodeFacts facts;
@@ -43,9 +43,9 @@ public final class ServerCommands implements CommandGroup {
     private final CountsBaseline baseline;
 
     /**
-     * @param clients asked when a command comes
-     * @param statistics asked when a command comes
-     * @param cluster changes the budget of a connection's cache
+     * Creates the commands. The suppliers are not called until a command runs.
+     *
+     * @param cluster applies CONFIG SET changes to the connection's cache
      */
     public ServerCommands(
             NodeFacts facts, Supplier<Clients> clients, Supplier<Statistics> statistics, ClusterBackend cluster) {
@@ -64,42 +64,52 @@ public final class ServerCommands implements CommandGroup {
     @Override
     public List<Command> commands() {
         return List.of(
-                Command.plain("info", -1, "1.0.0", "How the node is.", this::info),
-                Command.plain("time", 1, "2.6.0", "The node's time.", this::time)
+                Command.keyless("info", -1, "1.0.0", "Returns this node's status and statistics.", this::info),
+                Command.keyless("time", 1, "2.6.0", "Returns this node's time.", this::time)
                         .with(Flag.FAST),
-                Command.plain("role", 1, "2.8.12", "master: no node copies from another.", ServerCommands::role)
+                Command.keyless("role", 1, "2.8.12", "Returns master: replication is leaderless.", ServerCommands::role)
                         .with(Flag.FAST),
-                Command.plain("lolwut", -1, "5.0.0", "What this is.", call -> call.answer(new Reply.Verbatim(lolwut())))
+                Command.keyless(
+                                "lolwut",
+                                -1,
+                                "5.0.0",
+                                "Returns the Murmur version.",
+                                call -> call.reply(new Reply.Verbatim(lolwut())))
                         .with(Flag.READONLY, Flag.FAST),
-                Command.plain(
-                                "debug",
-                                -2,
-                                "1.0.0",
-                                "Refused: nothing is done to a node for tests.",
-                                call -> call.refuse("ERR DEBUG is not supported"))
+                Command.keyless("debug", -2, "1.0.0", "Not supported.", call -> call.fail("ERR DEBUG is not supported"))
                         .with(Flag.ADMIN),
-                Command.holding(
+                Command.container(
                         "config",
                         "2.0.0",
-                        "What the node goes by.",
+                        "Reads and changes settings.",
                         List.of(
-                                Command.plain("config|get", -3, "2.0.0", "Settings under Redis' names.", this::get)
+                                Command.keyless(
+                                                "config|get",
+                                                -3,
+                                                "2.0.0",
+                                                "Returns settings under their Redis names.",
+                                                this::get)
                                         .with(Flag.ADMIN),
-                                Command.plain(
+                                Command.keyless(
                                                 "config|set",
                                                 -4,
                                                 "2.0.0",
-                                                "Changes the memory and events of the connection's cache, in the whole cluster, and what this node watches.",
+                                                "Sets the cache's size limit or events cluster-wide, or this node's monitoring options.",
                                                 this::set)
                                         .with(Flag.ADMIN),
-                                Command.plain("config|resetstat", 2, "2.0.0", "Counts anew.", this::resetStatistics)
+                                Command.keyless(
+                                                "config|resetstat",
+                                                2,
+                                                "2.0.0",
+                                                "Resets the INFO statistics.",
+                                                this::resetStatistics)
                                         .with(Flag.ADMIN),
-                                Command.plain(
+                                Command.keyless(
                                                 "config|rewrite",
                                                 2,
                                                 "2.8.0",
-                                                "Refused: the file is not written by the node.",
-                                                call -> call.refuse("ERR The server is running without a config file"))
+                                                "Not supported: a node never writes its configuration file.",
+                                                call -> call.fail("ERR The server is running without a config file"))
                                         .with(Flag.ADMIN),
                                 Command.help(
                                         "config",
@@ -107,7 +117,7 @@ public final class ServerCommands implements CommandGroup {
                                         "GET <pattern>",
                                         "    Return parameters matching the glob-like <pattern> and their values.",
                                         "SET <directive> <value>",
-                                        "    Set maxmemory, maxmemory-policy, notify-keyspace-events, slowlog-* or latency-monitor-threshold; all else is fixed.",
+                                        "    Set maxmemory, maxmemory-policy, notify-keyspace-events, slowlog-* or latency-monitor-threshold; most others are read-only.",
                                         "RESETSTAT",
                                         "    Reset statistics reported by the INFO command."))));
     }
@@ -119,37 +129,37 @@ public final class ServerCommands implements CommandGroup {
     private void info(CommandCall call) {
         CommandRequest request = call.request();
         List<String> sections = new ArrayList<>();
-        for (int place = 1; place < request.size(); place++) {
-            sections.add(request.text(place).toLowerCase(Locale.ROOT));
+        for (int index = 1; index < request.size(); index++) {
+            sections.add(request.text(index).toLowerCase(Locale.ROOT));
         }
         ClientSession session = call.session();
-        CompletableFuture<Map<String, Usage>> inUse = facts.uses();
+        CompletableFuture<Map<String, Usage>> usageFuture = facts.uses();
         CompletableFuture<Map<String, CacheCounts>> sinceReset = baseline.sinceReset();
-        CompletableFuture<CacheInfo> ofCache = facts.keys()
-                .thenCompose(keys -> inUse.thenCombine(
+        CompletableFuture<CacheInfo> cacheInfo = facts.keys()
+                .thenCompose(keys -> usageFuture.thenCombine(
                         sinceReset,
                         (uses, counts) ->
                                 new CacheInfo(facts.caches(), session.cache(), session.user(), keys, uses, counts)));
-        ServerWords.when(
+        CommandSupport.onResult(
                 facts.pendingCalls()
                         .thenCombine(
-                                clients.get().seen(),
-                                (pending, lines) -> ofCache.thenApply(known ->
-                                        new InfoPage(facts, clients.get(), lines, statistics.get(), pending, known)))
+                                clients.get().list(),
+                                (pending, lines) -> cacheInfo.thenApply(known ->
+                                        new InfoReport(facts, clients.get(), lines, statistics.get(), pending, known)))
                         .thenCompose(page -> page),
                 call,
-                page -> call.answer(new Reply.Verbatim(page.text(sections))));
+                page -> call.reply(new Reply.Verbatim(page.text(sections))));
     }
 
     private void time(CommandCall call) {
         long millis = facts.clock().unixMillis();
-        call.answer(new Reply.Items(List.of(
-                ServerWords.bulk(Long.toString(millis / 1000)),
-                ServerWords.bulk(Long.toString(millis % 1000 * 1000)))));
+        call.reply(new Reply.Array(List.of(
+                CommandSupport.bulk(Long.toString(millis / 1000)),
+                CommandSupport.bulk(Long.toString(millis % 1000 * 1000)))));
     }
 
     private static void role(CommandCall call) {
-        call.answer(new Reply.Items(List.of(ServerWords.bulk("master"), Reply.ZERO, Reply.NONE)));
+        call.reply(new Reply.Array(List.of(CommandSupport.bulk("master"), Reply.ZERO, Reply.EMPTY_ARRAY)));
     }
 
     // ---- CONFIG
@@ -160,24 +170,24 @@ public final class ServerCommands implements CommandGroup {
         return table;
     }
 
-    private NodeSettings nodeSettings() {
-        return new NodeSettings(statistics.get().watch(), clients.get().tracking());
+    private NodeLocalConfig nodeSettings() {
+        return new NodeLocalConfig(statistics.get().observer(), clients.get().tracking());
     }
 
     private void get(CommandCall call) {
         CommandRequest request = call.request();
         SortedMap<String, Reply> found = new TreeMap<>();
         SortedMap<String, String> table = table(call.session().cache());
-        for (int place = 2; place < request.size(); place++) {
-            Glob pattern = new Glob(request.text(place).toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
+        for (int index = 2; index < request.size(); index++) {
+            Glob pattern = new Glob(request.text(index).toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
             table.forEach((name, value) -> {
                 if (pattern.matches(name.getBytes(StandardCharsets.UTF_8))) {
-                    found.put(name, ServerWords.bulk(value));
+                    found.put(name, CommandSupport.bulk(value));
                 }
             });
         }
-        call.answer(new Reply.Pairs(found.entrySet().stream()
-                .map(entry -> ServerWords.pair(entry.getKey(), entry.getValue()))
+        call.reply(new Reply.Pairs(found.entrySet().stream()
+                .map(entry -> CommandSupport.pair(entry.getKey(), entry.getValue()))
                 .toList()));
     }
 
@@ -185,58 +195,58 @@ public final class ServerCommands implements CommandGroup {
         CommandRequest request = call.request();
         Map<String, String> table = table(call.session().cache());
         if (request.size() % 2 != 0) {
-            throw CommandRefusal.syntax();
+            throw CommandException.syntax();
         }
-        Map<String, String> budget = new TreeMap<>();
-        List<String> said = new ArrayList<>();
-        List<Runnable> ofNode = new ArrayList<>();
-        Set<String> named = new HashSet<>();
-        for (int place = 2; place < request.size(); place += 2) {
-            String name = request.text(place).toLowerCase(Locale.ROOT);
+        Map<String, String> memoryParameters = new TreeMap<>();
+        List<String> cacheSettings = new ArrayList<>();
+        List<Runnable> localChanges = new ArrayList<>();
+        Set<String> seenNames = new HashSet<>();
+        for (int index = 2; index < request.size(); index += 2) {
+            String name = request.text(index).toLowerCase(Locale.ROOT);
             String value = table.get(name);
             if (value == null) {
-                throw new CommandRefusal(
-                        "ERR Unknown option or number of arguments for CONFIG SET - '" + request.text(place) + "'");
+                throw new CommandException(
+                        "ERR Unknown option or number of arguments for CONFIG SET - '" + request.text(index) + "'");
             }
-            if (!named.add(name)) {
-                throw new CommandRefusal(ConfigTable.failure(name, "duplicate parameter"));
+            if (!seenNames.add(name)) {
+                throw new CommandException(ConfigTable.failure(name, "duplicate parameter"));
             }
-            Runnable change = nodeSettings().change(name, request.word(place + 1));
+            Runnable change = nodeSettings().change(name, request.argument(index + 1));
             if (change != null) {
-                ofNode.add(change);
-            } else if (name.equals(MemoryWords.MAX_MEMORY) || name.equals(MemoryWords.POLICY)) {
-                budget.put(name, request.text(place + 1));
+                localChanges.add(change);
+            } else if (name.equals(MaxMemoryConfig.MAX_MEMORY) || name.equals(MaxMemoryConfig.POLICY)) {
+                memoryParameters.put(name, request.text(index + 1));
             } else if (name.equals(ConfigTable.EVENTS)) {
-                said.add("events=" + events(request.text(place + 1)));
-            } else if (!ConfigTable.isWithoutEffect(name) && !value.equals(request.text(place + 1))) {
-                throw new CommandRefusal(ConfigTable.failure(name, "can't set immutable config"));
+                cacheSettings.add("events=" + events(request.text(index + 1)));
+            } else if (!ConfigTable.isIgnored(name) && !value.equals(request.text(index + 1))) {
+                throw new CommandException(ConfigTable.failure(name, "can't set immutable config"));
             }
         }
-        if (said.isEmpty() && budget.isEmpty()) {
-            ofNode.forEach(Runnable::run);
-            call.answer(Reply.OK);
+        if (cacheSettings.isEmpty() && memoryParameters.isEmpty()) {
+            localChanges.forEach(Runnable::run);
+            call.reply(Reply.OK);
             return;
         }
-        alterDatabases(call.session().cache(), said, budget)
+        alterDatabases(call.session().cache(), cacheSettings, memoryParameters)
                 .thenAcceptAsync(
-                        failure -> call.goOn(() -> {
+                        failure -> call.runStep(() -> {
                             if (failure.isPresent()) {
-                                throw new CommandRefusal("ERR CONFIG SET failed - " + failure.get());
+                                throw new CommandException("ERR CONFIG SET failed - " + failure.get());
                             }
-                            ofNode.forEach(Runnable::run);
-                            call.answer(Reply.OK);
+                            localChanges.forEach(Runnable::run);
+                            call.reply(Reply.OK);
                         }),
                         call.session().loop());
     }
 
     /** Changes all databases of a cache, because these settings apply to the whole server in Redis. */
     private CompletableFuture<Optional<String>> alterDatabases(
-            CacheSettings selected, List<String> settings, Map<String, String> budget) {
+            CacheSettings selected, List<String> settings, Map<String, String> memoryParameters) {
         Map<String, List<String>> changes = new LinkedHashMap<>();
         for (CacheSettings cache : facts.caches().databases(selected.name())) {
             List<String> all = new ArrayList<>(settings);
-            if (!budget.isEmpty()) {
-                all.addAll(new MemoryWords(facts.caches(), cache).budget(budget));
+            if (!memoryParameters.isEmpty()) {
+                all.addAll(new MaxMemoryConfig(facts.caches(), cache).toCacheSettings(memoryParameters));
             }
             changes.put(cache.name(), all);
         }
@@ -255,12 +265,12 @@ public final class ServerCommands implements CommandGroup {
             String known = KeyEvent.letters(KeyEvent.parse(letters));
             return known.isEmpty() ? "none" : known;
         } catch (IllegalArgumentException e) {
-            throw new CommandRefusal(ConfigTable.failure(ConfigTable.EVENTS, String.valueOf(e.getMessage())));
+            throw new CommandException(ConfigTable.failure(ConfigTable.EVENTS, String.valueOf(e.getMessage())));
         }
     }
 
     private void resetStatistics(CommandCall call) {
         statistics.get().reset();
-        ServerWords.when(baseline.reset(), call, ignored -> call.answer(Reply.OK));
+        CommandSupport.onResult(baseline.reset(), call, ignored -> call.reply(Reply.OK));
     }
 }

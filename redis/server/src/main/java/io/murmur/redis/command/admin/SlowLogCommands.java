@@ -4,7 +4,7 @@ import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.monitor.SlowLog;
 import io.murmur.redis.monitor.Statistics;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
@@ -13,21 +13,21 @@ import io.murmur.redis.session.CommandCall;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** SLOWLOG: the commands that took longest at this node. */
+/** Implements SLOWLOG, which reports recent slow commands on this node. */
 public final class SlowLogCommands implements CommandGroup {
 
     private static final String BAD_COUNT = "ERR count should be greater than or equal to -1";
-    private static final int USUAL_COUNT = 10;
+    private static final int DEFAULT_COUNT = 10;
 
     private final Supplier<Statistics> statistics;
 
-    /** @param statistics asked when a command comes */
+    /** Creates the commands. The supplier is not called until a command runs. */
     public SlowLogCommands(Supplier<Statistics> statistics) {
         this.statistics = statistics;
     }
 
     private SlowLog log() {
-        return statistics.get().watch().slowLog();
+        return statistics.get().observer().slowLog();
     }
 
     @Override
@@ -37,21 +37,26 @@ public final class SlowLogCommands implements CommandGroup {
 
     @Override
     public List<Command> commands() {
-        return List.of(Command.holding(
+        return List.of(Command.container(
                 "slowlog",
                 "2.2.12",
-                "Commands that took long at this node.",
+                "Reports slow commands on this node.",
                 List.of(
-                        Command.plain("slowlog|get", -2, "2.2.12", "The latest slow commands.", this::get)
+                        Command.keyless(
+                                        "slowlog|get",
+                                        -2,
+                                        "2.2.12",
+                                        "Returns the most recent slow commands.",
+                                        this::get)
                                 .with(Flag.ADMIN),
-                        Command.plain(
+                        Command.keyless(
                                         "slowlog|len",
                                         2,
                                         "2.2.12",
-                                        "How many slow commands are kept.",
-                                        call -> call.answer(Reply.number(log().length())))
+                                        "Returns the number of slow log entries.",
+                                        call -> call.reply(Reply.number(log().length())))
                                 .with(Flag.ADMIN),
-                        Command.plain("slowlog|reset", 2, "2.2.12", "Forgets the slow commands.", this::reset)
+                        Command.keyless("slowlog|reset", 2, "2.2.12", "Clears the slow log.", this::reset)
                                 .with(Flag.ADMIN),
                         Command.help(
                                 "slowlog",
@@ -70,30 +75,30 @@ public final class SlowLogCommands implements CommandGroup {
     private void get(CommandCall call) {
         CommandRequest request = call.request();
         if (request.size() > 3) {
-            throw new CommandRefusal("ERR unknown subcommand or wrong number of arguments for '" + request.text(1)
+            throw new CommandException("ERR unknown subcommand or wrong number of arguments for '" + request.text(1)
                     + "'. Try SLOWLOG HELP.");
         }
-        long count = request.size() == 3 ? CommandRequest.integer(request.word(2), BAD_COUNT) : USUAL_COUNT;
+        long count = request.size() == 3 ? CommandRequest.integer(request.argument(2), BAD_COUNT) : DEFAULT_COUNT;
         if (count < -1) {
-            throw new CommandRefusal(BAD_COUNT);
+            throw new CommandException(BAD_COUNT);
         }
-        call.answer(new Reply.Items(log().latest(count == -1 ? Long.MAX_VALUE : count).stream()
+        call.reply(new Reply.Array(log().latest(count == -1 ? Long.MAX_VALUE : count).stream()
                 .map(SlowLogCommands::row)
                 .toList()));
     }
 
     private static Reply row(SlowLog.Entry entry) {
-        return new Reply.Items(List.of(
+        return new Reply.Array(List.of(
                 Reply.number(entry.id()),
                 Reply.number(entry.unixSeconds()),
                 Reply.number(entry.micros()),
-                new Reply.Items(entry.words().stream().map(Reply.Bulk::new).toList()),
+                new Reply.Array(entry.arguments().stream().map(Reply.Bulk::new).toList()),
                 Reply.bulk(entry.address()),
                 Reply.bulk(entry.client())));
     }
 
     private void reset(CommandCall call) {
         log().clear();
-        call.answer(Reply.OK);
+        call.reply(Reply.OK);
     }
 }

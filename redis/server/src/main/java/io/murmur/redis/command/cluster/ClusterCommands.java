@@ -3,17 +3,17 @@ package io.murmur.redis.command.cluster;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.redis.backend.RedisTopology;
-import io.murmur.redis.backend.RedisTopology.Place;
+import io.murmur.redis.backend.RedisTopology.NodeEndpoint;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
-import io.murmur.redis.command.ServerWords;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.command.CommandSupport;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.security.Right;
+import io.murmur.security.Permission;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -25,35 +25,39 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
-/** CLUSTER: who owns what, as clients that route by themselves ask for it. */
+/** Implements CLUSTER, from which cluster-aware clients learn which nodes serve each slot. */
 public final class ClusterCommands implements CommandGroup {
 
     private static final int MAX_KEYS = 10_000;
     private static final int MAX_KEY_BYTES = 1 << 20;
 
-    /** What this node itself holds. */
-    public interface OwnKeys {
+    /** Provides access to the keys stored on this node. */
+    public interface LocalKeys {
 
         /**
-         * The keys of a slot that this node holds and that are alive; completes on any loop.
+         * Visits the live keys that this node stores for a slot. The future may complete on any event loop.
          *
-         * @param each given one after another, on one loop at a time; says whether it wants more
-         * @return whether it has been given all
+         * @param visitor called for each key, never concurrently; returns false to stop
+         * @return whether all keys were visited
          */
-        CompletableFuture<Boolean> ofSlot(String cache, int slot, Predicate<byte[]> each);
+        CompletableFuture<Boolean> ofSlot(String cache, int slot, Predicate<byte[]> visitor);
     }
 
     private final RedisTopology.Source source;
-    private final OwnKeys ownKeys;
+    private final LocalKeys localKeys;
     private final boolean isTls;
 
-    /** Of each kind and number of replicas the last. */
-    private final Map<String, Made> pages = new ConcurrentHashMap<>();
+    /** The latest reply for each combination of subcommand and replication factor. */
+    private final Map<String, CachedReply> cachedReplies = new ConcurrentHashMap<>();
 
-    /** @param isTls whether the ports for Redis clients speak TLS */
-    public ClusterCommands(RedisTopology.Source source, OwnKeys ownKeys, boolean isTls) {
+    /**
+     * Creates the CLUSTER commands.
+     *
+     * @param isTls whether the Redis ports use TLS
+     */
+    public ClusterCommands(RedisTopology.Source source, LocalKeys localKeys, boolean isTls) {
         this.source = source;
-        this.ownKeys = ownKeys;
+        this.localKeys = localKeys;
         this.isTls = isTls;
     }
 
@@ -65,60 +69,81 @@ public final class ClusterCommands implements CommandGroup {
     @Override
     public List<Command> commands() {
         return List.of(
-                Command.holding("cluster", "3.0.0", "Who owns what.", subcommands()),
-                Command.plain(
+                Command.container("cluster", "3.0.0", "Describes the cluster topology.", subcommands()),
+                Command.keyless(
                                 "readonly",
                                 1,
                                 "3.0.0",
-                                "OK: every node serves reads of every key.",
+                                "Not needed: every node serves reads of every key.",
                                 call -> readOnly(call, true))
                         .with(Flag.FAST),
-                Command.plain(
+                Command.keyless(
                                 "readwrite",
                                 1,
                                 "3.0.0",
-                                "OK: every node serves reads and writes of every key.",
+                                "Not needed: every node serves reads and writes of every key.",
                                 call -> readOnly(call, false))
                         .with(Flag.FAST),
-                Command.plain("asking", 1, "3.0.0", "OK: no node asks for it.", call -> call.answer(Reply.OK))
+                Command.keyless(
+                                "asking",
+                                1,
+                                "3.0.0",
+                                "Has no effect: nodes never send ASK redirects.",
+                                call -> call.reply(Reply.OK))
                         .with(Flag.FAST));
     }
 
     private List<Command> subcommands() {
         List<Command> all = new ArrayList<>(List.of(
-                Command.plain(
+                Command.keyless(
                         "cluster|slots",
                         2,
                         "3.0.0",
-                        "Ranges of slots and their owners.",
-                        paged("slots", ClusterCommands::slots)),
-                Command.plain(
+                        "Lists slot ranges and their nodes.",
+                        caching("slots", ClusterCommands::slots)),
+                Command.keyless(
                         "cluster|shards",
                         2,
                         "7.0.0",
-                        "Groups of owners and their slots.",
-                        paged("shards", this::shards)),
-                Command.plain(
-                        "cluster|nodes", 2, "3.0.0", "The nodes, in lines.", paged("nodes", ClusterCommands::nodes)),
-                Command.plain("cluster|info", 2, "3.0.0", "How the cluster is.", paged("info", ClusterCommands::info)),
-                Command.plain("cluster|myid", 2, "3.0.0", "The id of this node.", this::myId),
-                Command.plain(
+                        "Lists replica groups and their slots.",
+                        caching("shards", this::shards)),
+                Command.keyless(
+                        "cluster|nodes",
+                        2,
+                        "3.0.0",
+                        "Lists the live nodes and their slots.",
+                        caching("nodes", ClusterCommands::nodes)),
+                Command.keyless(
+                        "cluster|info",
+                        2,
+                        "3.0.0",
+                        "Returns the cluster's state.",
+                        caching("info", ClusterCommands::info)),
+                Command.keyless("cluster|myid", 2, "3.0.0", "Returns this node's ID.", this::myId),
+                Command.keyless(
                         "cluster|keyslot",
                         3,
                         "3.0.0",
-                        "The slot of a key.",
-                        call -> call.answer(Reply.number(Slots.of(call.request().word(2))))),
-                reading("cluster|countkeysinslot", 3, "How many keys of a slot this node holds.", this::countKeys),
-                reading("cluster|getkeysinslot", 4, "Keys of a slot that this node holds.", this::getKeys),
-                Command.plain("cluster|replicas", 3, "5.0.0", "None: owners are alike.", this::replicas),
-                Command.plain("cluster|slaves", 3, "3.0.0", "None: owners are alike.", this::replicas),
-                Command.plain("cluster|links", 2, "7.0.0", "None are shown.", call -> call.answer(Reply.NONE)),
-                Command.plain(
+                        "Returns the hash slot of a key.",
+                        call -> call.reply(Reply.number(Slots.of(call.request().argument(2))))),
+                reading("cluster|countkeysinslot", 3, "Counts this node's keys in a slot.", this::countKeys),
+                reading("cluster|getkeysinslot", 4, "Lists this node's keys in a slot.", this::getKeys),
+                Command.keyless(
+                        "cluster|replicas",
+                        3,
+                        "5.0.0",
+                        "Returns an empty list: all nodes are masters.",
+                        this::replicas),
+                Command.keyless(
+                        "cluster|slaves", 3, "3.0.0", "Returns an empty list: all nodes are masters.", this::replicas),
+                Command.keyless(
+                        "cluster|links", 2, "7.0.0", "Returns an empty list.", call -> call.reply(Reply.EMPTY_ARRAY)),
+                Command.keyless(
                         "cluster|count-failure-reports",
                         3,
                         "3.0.0",
-                        "0: nodes are convicted otherwise.",
-                        call -> call.answer(Reply.ZERO)),
+                        "Returns 0: failure detection does not use reports.",
+                        call -> call.reply(Reply.ZERO)),
                 Command.help(
                         "cluster",
                         "5.0.0",
@@ -153,62 +178,58 @@ public final class ClusterCommands implements CommandGroup {
                 "bumpepoch",
                 "flushslots",
                 "set-config-epoch")) {
-            all.add(Command.plain(
+            all.add(Command.keyless(
                             "cluster|" + name,
                             -2,
                             "3.0.0",
-                            "Refused: nodes agree on the ring by themselves.",
-                            call -> call.refuse("ERR CLUSTER " + name.toUpperCase(Locale.ROOT)
-                                    + " is not supported: nodes agree on the ring by themselves; './murmur ring' and its like"
-                                    + " change it"))
+                            "Not supported: Murmur manages the ring itself.",
+                            call -> call.fail("ERR CLUSTER " + name.toUpperCase(Locale.ROOT)
+                                    + " is not supported: Murmur manages the ring itself; use the './murmur'"
+                                    + " command-line tool to change it"))
                     .with(Flag.ADMIN));
         }
         return all;
     }
 
     private static Command reading(String name, int arity, String summary, Command.Handler handler) {
-        Command plain = Command.plain(name, arity, "3.0.0", summary, handler);
+        Command plain = Command.keyless(name, arity, "3.0.0", summary, handler);
         return new Command(
                 name,
                 arity,
                 plain.flags(),
                 plain.keys(),
-                EnumSet.of(Right.READ),
+                EnumSet.of(Permission.READ),
                 plain.since(),
                 summary,
                 List.of(),
                 handler);
     }
 
-    private static void readOnly(CommandCall call, boolean is) {
-        call.session().readOnly(is);
-        call.answer(Reply.OK);
+    private static void readOnly(CommandCall call, boolean isReadOnly) {
+        call.session().readOnly(isReadOnly);
+        call.reply(Reply.OK);
     }
 
-    // ---- who owns what
+    // ---- topology
 
-    /** Makes a page of the cluster for a client. */
-    private interface Page {
+    /** Formats the cluster topology as a reply. */
+    private interface TopologyFormatter {
         Reply of(RedisTopology topology, List<SlotMap.Range> ranges);
     }
 
-    /**
-     * A page that was made.
-     *
-     * @param topology that it is of
-     */
-    private record Made(RedisTopology topology, Reply page) {}
+    /** A cached reply and the topology from which it was built. */
+    private record CachedReply(RedisTopology topology, Reply reply) {}
 
-    /** Answers with a page, made anew when the cluster has changed since it was made last: clients ask for it every few seconds. */
-    private Command.Handler paged(String name, Page page) {
-        return call -> ServerWords.when(source.look(), call, topology -> {
+    /** Returns a handler that caches its reply until the topology changes, because clients poll every few seconds. */
+    private Command.Handler caching(String name, TopologyFormatter formatter) {
+        return call -> CommandSupport.onResult(source.fetch(), call, topology -> {
             int replicas = call.session().cache().replicas();
-            Made made = pages.compute(
+            CachedReply cached = cachedReplies.compute(
                     name + replicas,
                     (key, last) -> last != null && last.topology().equals(topology)
                             ? last
-                            : new Made(topology, page.of(topology, SlotMap.of(topology, replicas))));
-            call.answer(made.page());
+                            : new CachedReply(topology, formatter.of(topology, SlotMap.of(topology, replicas))));
+            call.reply(cached.reply());
         });
     }
 
@@ -221,20 +242,20 @@ public final class ClusterCommands implements CommandGroup {
             List<Reply> line = new ArrayList<>();
             line.add(Reply.number(range.first()));
             line.add(Reply.number(range.last()));
-            for (Place owner : range.owners()) {
-                line.add(new Reply.Items(List.of(
-                        ServerWords.bulk(owner.member().host()),
+            for (NodeEndpoint owner : range.owners()) {
+                line.add(new Reply.Array(List.of(
+                        CommandSupport.bulk(owner.member().host()),
                         Reply.number(owner.respPort()),
-                        ServerWords.bulk(owner.id()),
-                        Reply.NONE)));
+                        CommandSupport.bulk(owner.id()),
+                        Reply.EMPTY_ARRAY)));
             }
-            lines.add(new Reply.Items(line));
+            lines.add(new Reply.Array(line));
         }
-        return new Reply.Items(lines);
+        return new Reply.Array(lines);
     }
 
     private Reply shards(RedisTopology topology, List<SlotMap.Range> ranges) {
-        Map<List<Place>, List<Reply>> slotsOf = new LinkedHashMap<>();
+        Map<List<NodeEndpoint>, List<Reply>> slotsOf = new LinkedHashMap<>();
         for (SlotMap.Range range : ranges) {
             if (!range.owners().isEmpty()) {
                 List<Reply> slots = slotsOf.computeIfAbsent(range.owners(), owners -> new ArrayList<>());
@@ -244,73 +265,74 @@ public final class ClusterCommands implements CommandGroup {
         }
         List<Reply> shards = new ArrayList<>();
         slotsOf.forEach((owners, slots) -> shards.add(new Reply.Pairs(List.of(
-                ServerWords.pair("slots", new Reply.Items(slots)),
-                ServerWords.pair(
+                CommandSupport.pair("slots", new Reply.Array(slots)),
+                CommandSupport.pair(
                         "nodes",
-                        new Reply.Items(owners.stream()
+                        new Reply.Array(owners.stream()
                                 .map(owner -> shardNode(owner, owner.equals(owners.get(0))))
                                 .toList()))))));
-        return new Reply.Items(shards);
+        return new Reply.Array(shards);
     }
 
-    private Reply shardNode(Place node, boolean isMaster) {
+    private Reply shardNode(NodeEndpoint node, boolean isMaster) {
         String host = node.member().host();
         return new Reply.Pairs(List.of(
-                ServerWords.pair("id", ServerWords.bulk(node.id())),
-                ServerWords.pair(isTls ? "tls-port" : "port", Reply.number(node.respPort())),
-                ServerWords.pair("ip", ServerWords.bulk(host)),
-                ServerWords.pair("endpoint", ServerWords.bulk(host)),
-                ServerWords.pair("role", ServerWords.bulk(isMaster ? "master" : "replica")),
-                ServerWords.pair("replication-offset", Reply.ZERO),
-                ServerWords.pair("health", ServerWords.bulk(node.isAlive() ? "online" : "failed"))));
+                CommandSupport.pair("id", CommandSupport.bulk(node.id())),
+                CommandSupport.pair(isTls ? "tls-port" : "port", Reply.number(node.respPort())),
+                CommandSupport.pair("ip", CommandSupport.bulk(host)),
+                CommandSupport.pair("endpoint", CommandSupport.bulk(host)),
+                CommandSupport.pair("role", CommandSupport.bulk(isMaster ? "master" : "replica")),
+                CommandSupport.pair("replication-offset", Reply.ZERO),
+                CommandSupport.pair("health", CommandSupport.bulk(node.isAlive() ? "online" : "failed"))));
     }
 
     /**
-     * Only those that serve, and, without slots, those that are stopping. Redis shows a node that has failed as such; but Lettuce then stays with it, and lets
-     * calls wait until it is back. Of a node that is not named any more it closes the connection at once, and fails what is under way on it.
+     * Builds the CLUSTER NODES reply. Lists serving nodes, and stopping nodes without slots. Unlike Redis, it omits
+     * failed nodes: Lettuce would queue commands for a node marked as failed until it recovers. When a node is no
+     * longer listed, Lettuce closes the connection immediately and fails the commands in flight.
      *
-     * <p>A node has to name itself, and of several answers Lettuce takes the one that names most of the nodes it knows. So a node whose address the others do
-     * not know yet gives none.
+     * <p>A node must list itself, and Lettuce prefers the reply that lists the most nodes it knows. A node therefore
+     * replies with an error until its peers know its address.
      */
     private static Reply nodes(RedisTopology topology, List<SlotMap.Range> ranges) {
-        Place self = topology.places().get(topology.self());
+        NodeEndpoint self = topology.endpoints().get(topology.self());
         if (self != null && !self.isAlive() && !self.isStopping()) {
             return new Reply.Failed(
-                    "CLUSTERDOWN this node has just started, and the others do not know it yet; ask another one");
+                    "CLUSTERDOWN this node has just started and is not yet known to its peers; try another node");
         }
         Map<NodeId, List<SlotMap.Range>> owned = SlotMap.byMaster(ranges);
-        StringBuilder page = new StringBuilder();
-        for (Place place : topology.places().values()) {
-            NodeId id = place.member().id();
+        StringBuilder text = new StringBuilder();
+        for (NodeEndpoint node : topology.endpoints().values()) {
+            NodeId id = node.member().id();
             boolean isSelf = id.equals(topology.self());
-            if (!isSelf && !place.serves() && !place.isStopping()) {
+            if (!isSelf && !node.serves() && !node.isStopping()) {
                 continue;
             }
-            page.append(place.id())
+            text.append(node.id())
                     .append(' ')
-                    .append(place.member().host())
+                    .append(node.member().host())
                     .append(':')
-                    .append(place.respPort())
+                    .append(node.respPort())
                     .append('@')
-                    .append(place.member().port())
+                    .append(node.member().port())
                     .append(isSelf ? " myself,master" : " master")
                     .append(" - 0 0 ")
                     .append(topology.epoch())
                     .append(" connected");
             for (SlotMap.Range range : owned.getOrDefault(id, List.of())) {
-                page.append(' ').append(range.first());
+                text.append(' ').append(range.first());
                 if (range.last() > range.first()) {
-                    page.append('-').append(range.last());
+                    text.append('-').append(range.last());
                 }
             }
-            page.append('\n');
+            text.append('\n');
         }
-        return new Reply.Verbatim(page.toString());
+        return new Reply.Verbatim(text.toString());
     }
 
     private static Reply info(RedisTopology topology, List<SlotMap.Range> ranges) {
         int served = ranges.stream()
-                .filter(range -> range.owners().stream().anyMatch(Place::serves))
+                .filter(range -> range.owners().stream().anyMatch(NodeEndpoint::serves))
                 .mapToInt(range -> range.last() - range.first() + 1)
                 .sum();
         int assigned = topology.ring() == null ? 0 : Slots.COUNT;
@@ -320,88 +342,88 @@ public final class ClusterCommands implements CommandGroup {
         lines.put("cluster_slots_ok", served);
         lines.put("cluster_slots_pfail", 0);
         lines.put("cluster_slots_fail", assigned - served);
-        lines.put("cluster_known_nodes", topology.places().size());
+        lines.put("cluster_known_nodes", topology.endpoints().size());
         lines.put("cluster_size", SlotMap.byMaster(ranges).size());
         lines.put("cluster_current_epoch", topology.epoch());
         lines.put("cluster_my_epoch", topology.epoch());
         lines.put("cluster_stats_messages_sent", 0);
         lines.put("cluster_stats_messages_received", 0);
         lines.put("total_cluster_links_buffer_limit_exceeded", 0);
-        StringBuilder page = new StringBuilder();
+        StringBuilder text = new StringBuilder();
         lines.forEach(
-                (name, value) -> page.append(name).append(':').append(value).append("\r\n"));
-        return new Reply.Verbatim(page.toString());
+                (name, value) -> text.append(name).append(':').append(value).append("\r\n"));
+        return new Reply.Verbatim(text.toString());
     }
 
     private void myId(CommandCall call) {
-        ServerWords.when(
-                source.look(), call, topology -> call.answer(ServerWords.bulk(RedisTopology.id(topology.self()))));
+        CommandSupport.onResult(
+                source.fetch(), call, topology -> call.reply(CommandSupport.bulk(RedisTopology.id(topology.self()))));
     }
 
-    /** Every node is a master, of the slots whose first living owner it is. */
+    /** Handles CLUSTER REPLICAS. The list is always empty, because every node is presented as a master. */
     private void replicas(CommandCall call) {
-        ServerWords.when(source.look(), call, topology -> {
-            String asked = call.request().text(2);
-            boolean isKnown = topology.places().values().stream()
-                    .anyMatch(place -> place.id().equals(asked));
-            call.answer(
+        CommandSupport.onResult(source.fetch(), call, topology -> {
+            String nodeId = call.request().text(2);
+            boolean isKnown = topology.endpoints().values().stream()
+                    .anyMatch(node -> node.id().equals(nodeId));
+            call.reply(
                     isKnown
-                            ? Reply.NONE
+                            ? Reply.EMPTY_ARRAY
                             : new Reply.Failed(
-                                    "ERR Unknown node " + call.request().clipped(2)));
+                                    "ERR Unknown node " + call.request().truncated(2)));
         });
     }
 
-    // ---- what this node holds
+    // ---- local keys
 
     private void countKeys(CommandCall call) {
         int slot = slot(call.request(), "ERR Invalid slot");
         AtomicLong count = new AtomicLong();
-        ServerWords.when(
-                ownKeys.ofSlot(call.session().cache().name(), slot, key -> count.incrementAndGet() > 0),
+        CommandSupport.onResult(
+                localKeys.ofSlot(call.session().cache().name(), slot, key -> count.incrementAndGet() > 0),
                 call,
-                all -> call.answer(Reply.number(count.get())));
+                all -> call.reply(Reply.number(count.get())));
     }
 
     private void getKeys(CommandCall call) {
         int slot = slot(call.request(), "ERR Invalid slot or number of keys");
-        long most = call.request().integer(3);
-        if (most < 0) {
-            throw new CommandRefusal("ERR Invalid slot or number of keys");
+        long max = call.request().integer(3);
+        if (max < 0) {
+            throw new CommandException("ERR Invalid slot or number of keys");
         }
-        if (most == 0) {
-            call.answer(Reply.NONE);
+        if (max == 0) {
+            call.reply(Reply.EMPTY_ARRAY);
             return;
         }
-        KeysFound found = new KeysFound(Math.min(most, MAX_KEYS));
-        ServerWords.when(
-                ownKeys.ofSlot(call.session().cache().name(), slot, found::take),
+        KeyCollector found = new KeyCollector(Math.min(max, MAX_KEYS));
+        CommandSupport.onResult(
+                localKeys.ofSlot(call.session().cache().name(), slot, found::add),
                 call,
-                all -> call.answer(new Reply.Items(found.keys)));
+                all -> call.reply(new Reply.Array(found.keys)));
     }
 
-    /** Keys, as many as one answer may have. */
-    private static final class KeysFound {
-        private final long most;
+    /** Collects keys up to the count and size limits of one reply. */
+    private static final class KeyCollector {
+        private final long max;
         private final List<Reply> keys = new ArrayList<>();
         private long bytes;
 
-        KeysFound(long most) {
-            this.most = most;
+        KeyCollector(long max) {
+            this.max = max;
         }
 
-        /** Whether more would be taken. */
-        boolean take(byte[] key) {
+        /** Adds a key and returns whether the reply can hold more. */
+        boolean add(byte[] key) {
             keys.add(new Reply.Bulk(key));
             bytes += key.length;
-            return keys.size() < most && bytes < MAX_KEY_BYTES;
+            return keys.size() < max && bytes < MAX_KEY_BYTES;
         }
     }
 
     private static int slot(CommandRequest request, String error) {
         long slot = request.integer(2);
         if (slot < 0 || slot >= Slots.COUNT) {
-            throw new CommandRefusal(error);
+            throw new CommandException(error);
         }
         return (int) slot;
     }

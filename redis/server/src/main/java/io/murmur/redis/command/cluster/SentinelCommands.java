@@ -1,11 +1,11 @@
 package io.murmur.redis.command.cluster;
 
 import io.murmur.redis.backend.RedisTopology;
-import io.murmur.redis.backend.RedisTopology.Place;
+import io.murmur.redis.backend.RedisTopology.NodeEndpoint;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
-import io.murmur.redis.command.ServerWords;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.command.CommandSupport;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
@@ -19,9 +19,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SENTINEL: each node answers as a Redis Sentinel, and names the node that this client is to go to as the master ({@link MasterChoice}), the
- * others as its replicas. So clients that know one address move on by themselves; those that wait to be told are told by {@link
- * MasterNotices}. Whatever name a client has for its master is right.
+ * Emulates Redis Sentinel, so that clients without cluster support can fail over. Each client is assigned one node as
+ * its master ({@link SentinelMasterSelector}) and sees the others as replicas. {@link SentinelNotifier} notifies
+ * subscribers of failovers. Any master name is accepted.
  */
 public final class SentinelCommands implements CommandGroup {
 
@@ -30,7 +30,11 @@ public final class SentinelCommands implements CommandGroup {
     private final RedisTopology.Source source;
     private final LongSupplier wallMillis;
 
-    /** @param wallMillis since the Unix epoch */
+    /**
+     * Creates the SENTINEL commands.
+     *
+     * @param wallMillis supplies the time in milliseconds since the Unix epoch
+     */
     public SentinelCommands(RedisTopology.Source source, LongSupplier wallMillis) {
         this.source = source;
         this.wallMillis = wallMillis;
@@ -44,81 +48,87 @@ public final class SentinelCommands implements CommandGroup {
     @Override
     public List<Command> commands() {
         List<Command> all = new ArrayList<>(List.of(
-                asking("get-master-addr-by-name", "Where the node is that this client is to go to.", this::address),
-                asking("master", "The node that this client is to go to.", this::master),
-                asking("replicas", "The other living nodes; each takes reads and writes.", this::replicas),
-                asking("slaves", "The other living nodes; each takes reads and writes.", this::replicas),
-                asking("sentinels", "The other nodes, each of which answers SENTINEL.", this::sentinels),
-                asking("ckquorum", "Whether at least half of the nodes are alive.", this::checkQuorum),
-                Command.plain("sentinel|masters", 2, "2.8.4", "The node that this client is to go to.", this::masters),
-                Command.plain("sentinel|myid", 2, "6.2.0", "The id of this node.", this::myId),
+                masterQuery(
+                        "get-master-addr-by-name",
+                        "Returns the address of this client's assigned node.",
+                        this::address),
+                masterQuery("master", "Describes this client's assigned node.", this::master),
+                masterQuery(
+                        "replicas", "Lists the other live nodes, which all accept reads and writes.", this::replicas),
+                masterQuery("slaves", "Lists the other live nodes, which all accept reads and writes.", this::replicas),
+                masterQuery("sentinels", "Lists the other nodes, which all act as sentinels.", this::sentinels),
+                masterQuery("ckquorum", "Checks that at least half of the nodes are alive.", this::checkQuorum),
+                Command.keyless(
+                        "sentinel|masters", 2, "2.8.4", "Describes this client's assigned node.", this::masters),
+                Command.keyless("sentinel|myid", 2, "6.2.0", "Returns this node's ID.", this::myId),
                 Command.help(
                         "sentinel",
                         "6.2.0",
                         "CKQUORUM <master-name>",
                         "    Check whether at least half of the nodes are alive.",
                         "GET-MASTER-ADDR-BY-NAME <master-name>",
-                        "    Return the ip and port of the node that this client is to go to.",
+                        "    Return the ip and port of the node assigned to this client.",
                         "MASTER <master-name>",
                         "MASTERS",
                         "    Show the state of that node.",
                         "MYID",
                         "    Show the id of this node.",
                         "REPLICAS <master-name>",
-                        "    Show the other living nodes.",
+                        "    Show the other live nodes.",
                         "SENTINELS <master-name>",
-                        "    Show the other nodes, each of which answers SENTINEL.")));
+                        "    Show the other nodes, which all act as sentinels.")));
         for (String name : List.of("config", "failover", "flushconfig", "monitor", "remove", "reset", "set")) {
-            all.add(Command.plain(
+            all.add(Command.keyless(
                     "sentinel|" + name,
                     -2,
                     "2.8.4",
-                    "Refused: nodes are alike, and there is nothing to fail over.",
-                    call -> call.refuse("ERR SENTINEL " + name.toUpperCase(Locale.ROOT)
-                            + " is not supported: nodes are alike, and there is nothing to fail over")));
+                    "Not supported: there is no leader to monitor or fail over.",
+                    call -> call.fail("ERR SENTINEL " + name.toUpperCase(Locale.ROOT)
+                            + " is not supported: there is no leader to monitor or fail over")));
         }
-        return List.of(Command.holding("sentinel", "2.8.4", "Which node to go to, as Redis Sentinel tells it.", all));
+        return List.of(Command.container("sentinel", "2.8.4", "Emulates Redis Sentinel for client failover.", all));
     }
 
-    private Command asking(String name, String summary, BiConsumer<CommandCall, RedisTopology> answer) {
-        return Command.plain("sentinel|" + name, 3, "2.8.4", summary, call -> {
-            call.session().askedFor(call.request().clipped(2));
-            ServerWords.when(source.look(), call, topology -> answer.accept(call, topology));
+    private Command masterQuery(String name, String summary, BiConsumer<CommandCall, RedisTopology> handler) {
+        return Command.keyless("sentinel|" + name, 3, "2.8.4", summary, call -> {
+            call.session().setMasterName(call.request().truncated(2));
+            CommandSupport.onResult(source.fetch(), call, topology -> handler.accept(call, topology));
         });
     }
 
-    private @Nullable Place masterOf(ClientSession session, RedisTopology topology) {
-        return MasterChoice.of(topology, session.masterName(), session.line().host(), wallMillis.getAsLong());
+    private @Nullable NodeEndpoint masterOf(ClientSession session, RedisTopology topology) {
+        return SentinelMasterSelector.of(
+                topology, session.masterName(), session.connection().host(), wallMillis.getAsLong());
     }
 
     private void address(CommandCall call, RedisTopology topology) {
-        Place master = masterOf(call.session(), topology);
-        call.answer(
+        NodeEndpoint master = masterOf(call.session(), topology);
+        call.reply(
                 master == null
-                        ? Reply.NIL_ITEMS
-                        : ServerWords.items(List.of(
-                                ServerWords.bulk(master.member().host()),
-                                ServerWords.bulk(Integer.toString(master.respPort())))));
+                        ? Reply.NIL_ARRAY
+                        : CommandSupport.items(List.of(
+                                CommandSupport.bulk(master.member().host()),
+                                CommandSupport.bulk(Integer.toString(master.respPort())))));
     }
 
     private void master(CommandCall call, RedisTopology topology) {
-        Place master = masterOf(call.session(), topology);
+        NodeEndpoint master = masterOf(call.session(), topology);
         if (master == null) {
-            throw new CommandRefusal(NO_MASTER);
+            throw new CommandException(NO_MASTER);
         }
-        call.answer(describe(master, call.session().masterName(), topology));
+        call.reply(describe(master, call.session().masterName(), topology));
     }
 
     private void masters(CommandCall call) {
-        ServerWords.when(source.look(), call, topology -> {
-            Place master = masterOf(call.session(), topology);
-            String name = MasterNotices.nameFor(call.session());
-            call.answer(ServerWords.items(master == null ? List.of() : List.of(describe(master, name, topology))));
+        CommandSupport.onResult(source.fetch(), call, topology -> {
+            NodeEndpoint master = masterOf(call.session(), topology);
+            String name = SentinelNotifier.nameFor(call.session());
+            call.reply(CommandSupport.items(master == null ? List.of() : List.of(describe(master, name, topology))));
         });
     }
 
-    private static Reply describe(Place master, String name, RedisTopology topology) {
-        int others = topology.places().size() - 1;
+    private static Reply describe(NodeEndpoint master, String name, RedisTopology topology) {
+        int others = topology.endpoints().size() - 1;
         return node(
                 name,
                 master,
@@ -127,21 +137,22 @@ public final class SentinelCommands implements CommandGroup {
                 Map.entry("config-epoch", Long.toString(topology.epoch())),
                 Map.entry(
                         "num-slaves",
-                        Integer.toString(MasterChoice.serving(topology).size() - 1)),
+                        Integer.toString(
+                                SentinelMasterSelector.serving(topology).size() - 1)),
                 Map.entry("num-other-sentinels", Integer.toString(others)),
-                Map.entry("quorum", Integer.toString(topology.places().size() / 2 + 1)));
+                Map.entry("quorum", Integer.toString(topology.endpoints().size() / 2 + 1)));
     }
 
     private void replicas(CommandCall call, RedisTopology topology) {
-        Place master = masterOf(call.session(), topology);
+        NodeEndpoint master = masterOf(call.session(), topology);
         if (master == null) {
-            throw new CommandRefusal(NO_MASTER);
+            throw new CommandException(NO_MASTER);
         }
-        call.answer(ServerWords.items(MasterChoice.serving(topology).stream()
-                .filter(place -> !place.equals(master))
-                .map(place -> node(
-                        address(place),
-                        place,
+        call.reply(CommandSupport.items(SentinelMasterSelector.serving(topology).stream()
+                .filter(node -> !node.equals(master))
+                .map(node -> node(
+                        address(node),
+                        node,
                         "slave",
                         Map.entry("role-reported", "slave"),
                         Map.entry("master-link-down-time", "0"),
@@ -154,13 +165,13 @@ public final class SentinelCommands implements CommandGroup {
                 .toList()));
     }
 
-    /** The dead too: whoever is given them asks them when they are back. */
+    /** Lists the other nodes as sentinels. Includes dead nodes, so that clients can use them after they recover. */
     private void sentinels(CommandCall call, RedisTopology topology) {
-        call.answer(ServerWords.items(topology.places().values().stream()
-                .filter(place -> !place.member().id().equals(topology.self()) && place.respPort() != 0)
-                .map(place -> node(
-                        place.id(),
-                        place,
+        call.reply(CommandSupport.items(topology.endpoints().values().stream()
+                .filter(node -> !node.member().id().equals(topology.self()) && node.respPort() != 0)
+                .map(node -> node(
+                        node.id(),
+                        node,
                         "sentinel",
                         Map.entry("last-hello-message", "0"),
                         Map.entry("voted-leader", "?"),
@@ -169,9 +180,9 @@ public final class SentinelCommands implements CommandGroup {
     }
 
     private void checkQuorum(CommandCall call, RedisTopology topology) {
-        int alive = MasterChoice.serving(topology).size();
-        call.answer(
-                topology.hasHalf()
+        int alive = SentinelMasterSelector.serving(topology).size();
+        call.reply(
+                topology.isAtLeastHalfAlive()
                         ? new Reply.Simple("OK " + alive + " usable Sentinels. Quorum and failover authorization can be"
                                 + " reached")
                         : new Reply.Failed("NOQUORUM " + alive + " usable Sentinels. Not enough available Sentinels to"
@@ -179,36 +190,36 @@ public final class SentinelCommands implements CommandGroup {
     }
 
     private void myId(CommandCall call) {
-        ServerWords.when(
-                source.look(), call, topology -> call.answer(ServerWords.bulk(RedisTopology.id(topology.self()))));
+        CommandSupport.onResult(
+                source.fetch(), call, topology -> call.reply(CommandSupport.bulk(RedisTopology.id(topology.self()))));
     }
 
-    private static String address(Place place) {
-        return place.member().host() + ":" + place.respPort();
+    private static String address(NodeEndpoint node) {
+        return node.member().host() + ":" + node.respPort();
     }
 
-    /** The fields that Sentinel has of every node, and those of its kind. */
+    /** Describes a node with the common Sentinel fields, followed by the fields specific to its role. */
     @SafeVarargs
-    private static Reply node(String name, Place place, String kind, Map.Entry<String, String>... more) {
+    private static Reply node(String name, NodeEndpoint node, String role, Map.Entry<String, String>... roleFields) {
         List<Map.Entry<Reply, Reply>> fields = new ArrayList<>(List.of(
                 field("name", name),
-                field("ip", place.member().host()),
-                field("port", Integer.toString(place.respPort())),
-                field("runid", place.id()),
-                field("flags", place.isAlive() ? kind : kind + ",s_down,disconnected"),
+                field("ip", node.member().host()),
+                field("port", Integer.toString(node.respPort())),
+                field("runid", node.id()),
+                field("flags", node.isAlive() ? role : role + ",s_down,disconnected"),
                 field("link-pending-commands", "0"),
                 field("link-refcount", "1"),
                 field("last-ping-sent", "0"),
                 field("last-ok-ping-reply", "0"),
                 field("last-ping-reply", "0"),
                 field("down-after-milliseconds", "5000")));
-        for (Map.Entry<String, String> one : more) {
-            fields.add(field(one.getKey(), one.getValue()));
+        for (Map.Entry<String, String> entry : roleFields) {
+            fields.add(field(entry.getKey(), entry.getValue()));
         }
         return new Reply.Pairs(fields);
     }
 
     private static Map.Entry<Reply, Reply> field(String name, String value) {
-        return ServerWords.pair(name, ServerWords.bulk(value));
+        return CommandSupport.pair(name, CommandSupport.bulk(value));
     }
 }

@@ -16,22 +16,26 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ring in the terms of Redis Cluster. All owners of a slot serve it alike; one that is alive is shown as its master, so that a client's
- * map leads around the dead at once, and the others as its replicas. Those of this node's own region come first: whoever asks this node is
- * likely to be near to them. Which of them is the master {@link SlotMasters} chooses.
+ * Presents the ring as a Redis Cluster slot map. All owners of a slot can serve it. One live owner, chosen by
+ * {@link SlotMasters}, is shown as master and the others as replicas, so clients avoid dead nodes immediately. Owners
+ * in the local region come first, because the client is probably close to them.
  */
 public final class SlotMap {
 
     /**
-     * Slots that follow one another and have the same owners.
+     * A range of consecutive slots with the same owners.
      *
-     * @param owners the master first; empty when none of them has a port for Redis clients
+     * @param owners the owners, master first; empty if none has a Redis port
      */
-    record Range(int first, int last, List<RedisTopology.Place> owners) {}
+    record Range(int first, int last, List<RedisTopology.NodeEndpoint> owners) {}
 
     private SlotMap() {}
 
-    /** @param replicas of the cache that the client uses */
+    /**
+     * Returns the slot ranges in ascending order.
+     *
+     * @param replicas the replication factor of the client's cache
+     */
     static List<Range> of(RedisTopology topology, int replicas) {
         Ring ring = topology.ring();
         List<Range> ranges = new ArrayList<>();
@@ -43,15 +47,15 @@ public final class SlotMap {
         for (int partition = 0; partition < ring.partitions(); partition++) {
             owners.add(known.computeIfAbsent(ring.owners(partition, replicas), ids -> Owners.of(topology, ids)));
         }
-        List<RedisTopology.@Nullable Place> masters =
+        List<RedisTopology.@Nullable NodeEndpoint> masters =
                 SlotMasters.choose(owners.stream().map(Owners::near).toList());
         for (int partition = 0; partition < ring.partitions(); partition++) {
-            List<RedisTopology.Place> shown = owners.get(partition).ledBy(masters.get(partition));
+            List<RedisTopology.NodeEndpoint> shown = owners.get(partition).startingWith(masters.get(partition));
             int first = ring.firstSlot(partition);
             int last = first + ring.slotsPerPartition() - 1;
-            Range before = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
-            if (before != null && before.owners().equals(shown)) {
-                ranges.set(ranges.size() - 1, new Range(before.first(), last, shown));
+            Range previous = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
+            if (previous != null && previous.owners().equals(shown)) {
+                ranges.set(ranges.size() - 1, new Range(previous.first(), last, shown));
             } else {
                 ranges.add(new Range(first, last, shown));
             }
@@ -60,26 +64,30 @@ public final class SlotMap {
     }
 
     /**
-     * The owners of a partition whom clients may go to, each part by id.
+     * The owners of a partition that clients can connect to. Both lists are sorted by node ID.
      *
-     * @param near of this node's region, or all where there is none
+     * @param near the owners in the local region, or all owners if none is local
      */
-    private record Owners(List<RedisTopology.Place> near, List<RedisTopology.Place> far) {
+    private record Owners(List<RedisTopology.NodeEndpoint> near, List<RedisTopology.NodeEndpoint> far) {
 
-        /** When none is alive, all are named: a client that finds nobody there asks again, and one that finds a hole gives up. */
+        /**
+         * Selects the live owners, or all owners if none is alive: clients retry a dead node, but give up on an
+         * unassigned slot.
+         */
         static Owners of(RedisTopology topology, List<NodeId> ids) {
-            RedisTopology.Place self = topology.places().get(topology.self());
+            RedisTopology.NodeEndpoint self = topology.endpoints().get(topology.self());
             String region = self == null ? "" : self.member().region();
-            List<RedisTopology.Place> reachable = ids.stream()
-                    .filter(topology.places()::containsKey)
-                    .map(topology.places()::get)
+            List<RedisTopology.NodeEndpoint> reachable = ids.stream()
+                    .filter(topology.endpoints()::containsKey)
+                    .map(topology.endpoints()::get)
                     .filter(place -> place.respPort() != 0)
                     .sorted(Comparator.comparing(place -> place.member().id()))
                     .toList();
-            List<RedisTopology.Place> alive =
-                    reachable.stream().filter(RedisTopology.Place::serves).toList();
-            List<RedisTopology.Place> shown = alive.isEmpty() ? reachable : alive;
-            List<RedisTopology.Place> near =
+            List<RedisTopology.NodeEndpoint> alive = reachable.stream()
+                    .filter(RedisTopology.NodeEndpoint::serves)
+                    .toList();
+            List<RedisTopology.NodeEndpoint> shown = alive.isEmpty() ? reachable : alive;
+            List<RedisTopology.NodeEndpoint> near =
                     shown.stream().filter(place -> isIn(region, place.member())).toList();
             return near.isEmpty()
                     ? new Owners(shown, List.of())
@@ -94,18 +102,21 @@ public final class SlotMap {
             return member.region().equals(region);
         }
 
-        /** The master, those behind it and then those before it: the first replica is not the same for all, since some clients read from that. */
-        List<RedisTopology.Place> ledBy(RedisTopology.@Nullable Place master) {
-            int at = master == null ? 0 : near.indexOf(master);
-            List<RedisTopology.Place> all = new ArrayList<>(near.subList(at, near.size()));
-            all.addAll(near.subList(0, at));
+        /**
+         * Rotates the nearby owners so that the master is first. This also varies the first replica, which some clients
+         * read from.
+         */
+        List<RedisTopology.NodeEndpoint> startingWith(RedisTopology.@Nullable NodeEndpoint master) {
+            int index = master == null ? 0 : near.indexOf(master);
+            List<RedisTopology.NodeEndpoint> all = new ArrayList<>(near.subList(index, near.size()));
+            all.addAll(near.subList(0, index));
             all.addAll(far);
             return all;
         }
     }
 
-    /** The slots for which clients are led to the node that is asked. */
-    public static BitSet ledHere(RedisTopology topology, int replicas) {
+    /** Returns the slots for which the local node is shown as master. */
+    public static BitSet localMasterSlots(RedisTopology topology, int replicas) {
         BitSet slots = new BitSet(Slots.COUNT);
         for (Range range : of(topology, replicas)) {
             if (!range.owners().isEmpty() && range.owners().get(0).member().id().equals(topology.self())) {
@@ -115,8 +126,8 @@ public final class SlotMap {
         return slots;
     }
 
-    /** Where clients are to go for each slot, {@code host:port}; empty where there is only the node that is asked. */
-    public static List<String> elsewhere(RedisTopology topology, int replicas) {
+    /** Returns the {@code host:port} of another owner for each slot, or an empty string if there is none. */
+    public static List<String> redirectAddresses(RedisTopology topology, int replicas) {
         List<String> addresses = new ArrayList<>(Collections.nCopies(Slots.COUNT, ""));
         for (Range range : of(topology, replicas)) {
             String address = range.owners().stream()
@@ -129,18 +140,19 @@ public final class SlotMap {
         return addresses;
     }
 
-    /** Of each node the ranges whose master it is. */
+    /** Groups ranges by master and merges adjacent ranges. */
     static Map<NodeId, List<Range>> byMaster(List<Range> ranges) {
         Map<NodeId, List<Range>> byMaster = new LinkedHashMap<>();
         for (Range range : ranges) {
             if (!range.owners().isEmpty()) {
-                List<Range> own =
+                List<Range> masterRanges =
                         byMaster.computeIfAbsent(range.owners().get(0).member().id(), node -> new ArrayList<>());
-                Range before = own.isEmpty() ? null : own.get(own.size() - 1);
-                if (before != null && before.last() + 1 == range.first()) {
-                    own.set(own.size() - 1, new Range(before.first(), range.last(), before.owners()));
+                Range previous = masterRanges.isEmpty() ? null : masterRanges.get(masterRanges.size() - 1);
+                if (previous != null && previous.last() + 1 == range.first()) {
+                    masterRanges.set(
+                            masterRanges.size() - 1, new Range(previous.first(), range.last(), previous.owners()));
                 } else {
-                    own.add(range);
+                    masterRanges.add(range);
                 }
             }
         }

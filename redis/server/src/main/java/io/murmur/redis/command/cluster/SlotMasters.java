@@ -1,6 +1,6 @@
 package io.murmur.redis.command.cluster;
 
-import io.murmur.redis.backend.RedisTopology.Place;
+import io.murmur.redis.backend.RedisTopology.NodeEndpoint;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -8,109 +8,116 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Choice of which owner of each partition clients are told to go to. Any would do; neighbours have the same as often as the ring allows, so that the
- * slots of a node are few long ranges, and each node has its share: what it would have if all owners of a partition shared it.
+ * Chooses which owner of each partition is presented to clients as master. Any owner would work. Adjacent partitions
+ * get the same master where possible, to minimize the number of slot ranges. Each node's target share is the load it
+ * would have if every partition were split equally among its owners.
  */
 final class SlotMasters {
 
-    /** Towards equal shares; what a second leaves is a partition or two. */
+    /** Two passes leave an imbalance of only one or two partitions. */
     private static final int BALANCING_PASSES = 2;
 
-    /** Two nodes are unequal by more than whole partitions make them: then a range is divided. */
-    private static final double WORTH_A_RANGE = 2.01;
+    /** The imbalance, in partitions, that justifies splitting a range. Smaller differences can result from rounding. */
+    private static final double SPLIT_THRESHOLD = 2.01;
 
-    private final List<List<Place>> owners;
-    private final @Nullable Place[] masters;
+    private final List<List<NodeEndpoint>> owners;
+    private final @Nullable NodeEndpoint[] masters;
 
-    /** How many partitions each node is still to have; below 0 when it has too many. */
-    private final Map<Place, Double> missing = new HashMap<>();
+    /** The number of partitions that each node lacks to reach its share; negative if it has too many. */
+    private final Map<NodeEndpoint, Double> deficit = new HashMap<>();
 
-    private SlotMasters(List<List<Place>> owners) {
+    private SlotMasters(List<List<NodeEndpoint>> owners) {
         this.owners = owners;
-        this.masters = new Place[owners.size()];
-        for (List<Place> each : owners) {
-            for (Place owner : each) {
-                missing.merge(owner, 1.0 / each.size(), Double::sum);
+        this.masters = new NodeEndpoint[owners.size()];
+        for (List<NodeEndpoint> candidates : owners) {
+            for (NodeEndpoint owner : candidates) {
+                deficit.merge(owner, 1.0 / candidates.size(), Double::sum);
             }
         }
     }
 
     /**
-     * The master of each partition, null where it has no owner.
+     * Returns the master of each partition, or null for a partition without candidates.
      *
-     * @param owners of each partition those who may be its master
+     * @param owners the candidates for each partition
      */
-    static List<@Nullable Place> choose(List<List<Place>> owners) {
+    static List<@Nullable NodeEndpoint> choose(List<List<NodeEndpoint>> owners) {
         SlotMasters choice = new SlotMasters(owners);
         choice.sweep();
         for (int pass = 0; pass < BALANCING_PASSES; pass++) {
             choice.balance();
         }
-        List<@Nullable Place> masters = new ArrayList<>();
-        for (Place master : choice.masters) {
+        List<@Nullable NodeEndpoint> masters = new ArrayList<>();
+        for (NodeEndpoint master : choice.masters) {
             masters.add(master);
         }
         return masters;
     }
 
-    private double missing(Place node) {
-        return missing.getOrDefault(node, 0.0);
+    private double deficit(NodeEndpoint node) {
+        return deficit.getOrDefault(node, 0.0);
     }
 
-    private void give(int partition, Place master) {
-        Place former = masters[partition];
-        if (former != null) {
-            missing.merge(former, 1.0, Double::sum);
+    private void assign(int partition, NodeEndpoint master) {
+        NodeEndpoint previous = masters[partition];
+        if (previous != null) {
+            deficit.merge(previous, 1.0, Double::sum);
         }
-        missing.merge(master, -1.0, Double::sum);
+        deficit.merge(master, -1.0, Double::sum);
         masters[partition] = master;
     }
 
-    /** Goes on with a master as long as it owns what comes, and has not got its share; then with the one that gets farthest. */
+    /**
+     * Assigns consecutive partitions to one master until it has its share or is not an owner, then switches to the
+     * owner that can take the longest run.
+     */
     private void sweep() {
-        Place current = null;
+        NodeEndpoint current = null;
         for (int partition = 0; partition < masters.length; partition++) {
-            if (current == null || !owners.get(partition).contains(current) || missing(current) <= 0) {
+            if (current == null || !owners.get(partition).contains(current) || deficit(current) <= 0) {
                 current = farthest(partition);
             }
             if (current != null) {
-                give(partition, current);
+                assign(partition, current);
             }
         }
     }
 
-    private @Nullable Place farthest(int partition) {
-        Place best = null;
+    private @Nullable NodeEndpoint farthest(int partition) {
+        NodeEndpoint best = null;
         double farthest = 0;
-        for (Place owner : owners.get(partition)) {
-            // Who has its share already comes last, the fullest last of all.
-            double reach = missing(owner) <= 0 ? missing(owner) - masters.length : reach(partition, owner);
-            if (best == null || reach > farthest) {
+        for (NodeEndpoint owner : owners.get(partition)) {
+            // Nodes that already have their share rank last, and the most overloaded ranks lowest.
+            double runLength = deficit(owner) <= 0 ? deficit(owner) - masters.length : runLength(partition, owner);
+            if (best == null || runLength > farthest) {
                 best = owner;
-                farthest = reach;
+                farthest = runLength;
             }
         }
         return best;
     }
 
-    /** How many partitions from this one on it could have. */
-    private int reach(int partition, Place owner) {
-        int reach = 0;
-        while (partition + reach < masters.length
-                && reach < missing(owner)
-                && owners.get(partition + reach).contains(owner)) {
-            reach++;
+    /** Returns how many consecutive partitions the owner could take, starting at {@code partition}. */
+    private int runLength(int partition, NodeEndpoint owner) {
+        int runLength = 0;
+        while (partition + runLength < masters.length
+                && runLength < deficit(owner)
+                && owners.get(partition + runLength).contains(owner)) {
+            runLength++;
         }
-        return reach;
+        return runLength;
     }
 
-    /** Takes partitions from those who have too many: the last ones found only full owners. */
+    /**
+     * Moves partitions away from overloaded masters. Late in the sweep, all candidates may already have had their
+     * share.
+     */
     private void balance() {
         for (int partition = 0; partition < masters.length; partition++) {
-            for (Place owner : owners.get(partition)) {
-                Place master = masters[partition];
-                if (master != null && missing(owner) - missing(master) > WORTH_A_RANGE) {
-                    give(partition, owner);
+            for (NodeEndpoint owner : owners.get(partition)) {
+                NodeEndpoint master = masters[partition];
+                if (master != null && deficit(owner) - deficit(master) > SPLIT_THRESHOLD) {
+                    assign(partition, owner);
                 }
             }
         }

@@ -1,8 +1,9 @@
 /**
  * Presents the cluster to clients as Redis Cluster ({@link io.murmur.redis.command.cluster.ClusterCommands},
  * {@link io.murmur.redis.command.cluster.SlotMap}) or as Redis Sentinel
- * ({@link io.murmur.redis.command.cluster.SentinelCommands}, {@link io.murmur.redis.command.cluster.MasterChoice},
- * {@link io.murmur.redis.command.cluster.MasterNotices}).
+ * ({@link io.murmur.redis.command.cluster.SentinelCommands},
+ * {@link io.murmur.redis.command.cluster.SentinelMasterSelector},
+ * {@link io.murmur.redis.command.cluster.SentinelNotifier}).
  */
 @NullMarked
 package io.murmur.redis.command.cluster;

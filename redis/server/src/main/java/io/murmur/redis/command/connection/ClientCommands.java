@@ -2,12 +2,12 @@ package io.murmur.redis.command.connection;
 
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
-import io.murmur.redis.command.ServerWords;
+import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.pubsub.Clients;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.ClientLine;
+import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
@@ -23,19 +23,19 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** CLIENT: connections, one's own and others. */
+/** Implements CLIENT, which inspects and manages client connections. */
 public final class ClientCommands implements CommandGroup {
 
     private static final Set<String> TYPES = Set.of("normal", "master", "replica", "slave", "pubsub");
 
-    /** Of a name or of a library's: each connection keeps them, and CLIENT LIST has those of all. */
-    private static final int MAX_NAMED = 256;
+    /** Maximum length of a client or library name. Limits per-connection memory and the size of CLIENT LIST. */
+    private static final int MAX_NAME_LENGTH = 256;
 
     private static final String BAD_ID = "ERR client-id should be greater than 0";
 
     private final Supplier<Clients> clients;
 
-    /** @param clients asked when a command comes */
+    /** Creates the commands. The supplier is not called until a command runs. */
     public ClientCommands(Supplier<Clients> clients) {
         this.clients = clients;
     }
@@ -48,60 +48,65 @@ public final class ClientCommands implements CommandGroup {
     @Override
     public List<Command> commands() {
         List<Command> all = new ArrayList<>(new TrackingCommands(clients).commands());
-        all.addAll(ofConnections());
-        return List.of(Command.holding("client", "2.4.0", "Connections, this one and others.", all));
+        all.addAll(connectionSubcommands());
+        return List.of(Command.container("client", "2.4.0", "Inspects and manages client connections.", all));
     }
 
-    private List<Command> ofConnections() {
+    private List<Command> connectionSubcommands() {
         return List.of(
-                Command.plain(
+                Command.keyless(
                         "client|id",
                         2,
                         "5.0.0",
-                        "The number of this connection.",
-                        call -> call.answer(Reply.number(call.session().id()))),
-                Command.plain("client|getname", 2, "2.6.9", "How this connection calls itself.", this::getName),
-                Command.plain("client|setname", 3, "2.6.9", "Gives this connection a name.", this::setName),
-                Command.plain("client|setinfo", 4, "7.2.0", "Says which library this is.", this::setInfo),
-                Command.plain("client|info", 2, "6.2.0", "How this connection stands.", this::info),
-                Command.plain("client|list", -2, "2.4.0", "How all connections stand.", this::list)
+                        "Returns the connection's ID.",
+                        call -> call.reply(Reply.number(call.session().id()))),
+                Command.keyless("client|getname", 2, "2.6.9", "Returns the connection's name.", this::getName),
+                Command.keyless("client|setname", 3, "2.6.9", "Sets the connection's name.", this::setName),
+                Command.keyless(
+                        "client|setinfo", 4, "7.2.0", "Sets the client library's name or version.", this::setInfo),
+                Command.keyless("client|info", 2, "6.2.0", "Describes this connection.", this::info),
+                Command.keyless("client|list", -2, "2.4.0", "Lists this node's client connections.", this::list)
                         .with(Flag.ADMIN),
-                Command.plain("client|kill", -3, "2.4.0", "Closes connections.", this::kill)
+                Command.keyless("client|kill", -3, "2.4.0", "Closes connections.", this::kill)
                         .with(Flag.ADMIN),
-                Command.plain("client|reply", 3, "3.2.0", "Which answers are wanted.", this::reply),
-                Command.plain(
+                Command.keyless("client|reply", 3, "3.2.0", "Turns replies on or off.", this::reply),
+                Command.keyless(
                         "client|no-evict",
                         3,
                         "7.0.0",
-                        "Noted, without effect: no connection is closed for lack of memory alone.",
-                        call -> onOrOff(call, call.session()::keep)),
-                Command.plain(
+                        "Accepted, but has no effect.",
+                        call -> onOrOff(call, call.session()::setNoEvict)),
+                Command.keyless(
                         "client|no-touch",
                         3,
                         "7.2.0",
-                        "Noted, without effect: nobody is told when a key was read last.",
-                        call -> onOrOff(call, call.session()::untouching)),
-                refused("client|pause", "3.0.0", "no client is made to wait for another"),
-                Command.plain(
-                        "client|unpause", 2, "6.2.0", "OK: nobody is ever paused.", call -> call.answer(Reply.OK)),
-                Command.plain(
+                        "Has no effect: last access times are not reported.",
+                        call -> onOrOff(call, call.session()::setNoTouch)),
+                unsupported("client|pause", "3.0.0", "one client cannot pause others"),
+                Command.keyless(
+                        "client|unpause",
+                        2,
+                        "6.2.0",
+                        "Has no effect: clients are never paused.",
+                        call -> call.reply(Reply.OK)),
+                Command.keyless(
                                 "client|unblock",
                                 -3,
                                 "5.0.0",
-                                "Ends a command of another client that waits for something to come.",
+                                "Unblocks a client that is in a blocking command.",
                                 this::unblock)
                         .with(Flag.ADMIN),
-                Command.plain(
+                Command.keyless(
                         "client|capa",
                         -3,
                         "8.0.0",
-                        "OK, without effect: each node answers for all keys, and nobody is sent elsewhere.",
-                        call -> call.answer(Reply.OK)),
+                        "Has no effect: every node serves all keys.",
+                        call -> call.reply(Reply.OK)),
                 Command.help(
                         "client",
                         "5.0.0",
                         "CAPA <option> ...",
-                        "    Noted, without effect.",
+                        "    Accepted, but has no effect.",
                         "GETNAME",
                         "    Return the name of the current connection.",
                         "ID",
@@ -114,7 +119,7 @@ public final class ClientCommands implements CommandGroup {
                         "    Return information about client connections.",
                         "NO-EVICT (ON|OFF)",
                         "NO-TOUCH (ON|OFF)",
-                        "    Noted, without effect.",
+                        "    Accepted, but has no effect.",
                         "REPLY (ON|OFF|SKIP)",
                         "    Control the replies sent to the current connection.",
                         "SETINFO <option> <value>",
@@ -123,35 +128,35 @@ public final class ClientCommands implements CommandGroup {
                         "    Assign the name <name> to the current connection."));
     }
 
-    private static Command refused(String name, String since, String why) {
+    private static Command unsupported(String name, String since, String reason) {
         String shown = name.replace('|', ' ').toUpperCase(Locale.ROOT);
-        return Command.plain(
+        return Command.keyless(
                 name,
                 -2,
                 since,
-                "Refused: " + why + ".",
-                call -> call.refuse("ERR " + shown + " is not supported: " + why));
+                "Not supported: " + reason + ".",
+                call -> call.fail("ERR " + shown + " is not supported: " + reason));
     }
 
-    /** Such as Redis takes: visible characters of ASCII without spaces. */
-    static String checkedName(String name, String what) {
+    /** Validates a name's length and characters. As in Redis, only printable ASCII without spaces is allowed. */
+    static String checkedName(String name, String label) {
         if (!name.chars().allMatch(c -> c >= '!' && c <= '~')) {
-            throw new CommandRefusal("ERR " + what + " cannot contain spaces, newlines or special characters.");
+            throw new CommandException("ERR " + label + " cannot contain spaces, newlines or special characters.");
         }
-        if (name.length() > MAX_NAMED) {
-            throw new CommandRefusal("ERR " + what + " cannot be longer than " + MAX_NAMED + " characters.");
+        if (name.length() > MAX_NAME_LENGTH) {
+            throw new CommandException("ERR " + label + " cannot be longer than " + MAX_NAME_LENGTH + " characters.");
         }
         return name;
     }
 
     private void getName(CommandCall call) {
         String name = call.session().name();
-        call.answer(name.isEmpty() ? Reply.NIL : ServerWords.bulk(name));
+        call.reply(name.isEmpty() ? Reply.NIL : CommandSupport.bulk(name));
     }
 
     private void setName(CommandCall call) {
-        call.session().call(checkedName(call.request().text(2), "Client names"));
-        call.answer(Reply.OK);
+        call.session().setName(checkedName(call.request().text(2), "Client names"));
+        call.reply(Reply.OK);
     }
 
     private void setInfo(CommandCall call) {
@@ -162,39 +167,39 @@ public final class ClientCommands implements CommandGroup {
         } else if (request.is(2, "lib-ver")) {
             call.session().clientLibraryVersion(checkedName(value, "lib-ver"));
         } else {
-            throw new CommandRefusal("ERR Unrecognized option '" + request.clipped(2) + "'");
+            throw new CommandException("ERR Unrecognized option '" + request.truncated(2) + "'");
         }
-        call.answer(Reply.OK);
+        call.reply(Reply.OK);
     }
 
     private void info(CommandCall call) {
-        call.answer(new Reply.Verbatim(call.session().line().seen().text() + "\n"));
+        call.reply(new Reply.Verbatim(call.session().connection().info().text() + "\n"));
     }
 
-    private static void onOrOff(CommandCall call, Consumer<Boolean> then) {
+    private static void onOrOff(CommandCall call, Consumer<Boolean> callback) {
         CommandRequest request = call.request();
         if (!request.is(2, "on") && !request.is(2, "off")) {
-            throw CommandRefusal.syntax();
+            throw CommandException.syntax();
         }
-        then.accept(request.is(2, "on"));
-        call.answer(Reply.OK);
+        callback.accept(request.is(2, "on"));
+        call.reply(Reply.OK);
     }
 
-    /** What was asked not to be answered, is not answered itself. */
+    /** Handles CLIENT REPLY. The OFF and SKIP commands themselves get no reply. */
     private void reply(CommandCall call) {
         ClientSession session = call.session();
         CommandRequest request = call.request();
         if (request.is(2, "on")) {
-            session.want(ClientSession.Answers.ALL);
-            call.answer(Reply.OK);
+            session.setReplyMode(ClientSession.ReplyMode.ALL);
+            call.reply(Reply.OK);
         } else if (request.is(2, "off")) {
-            session.want(ClientSession.Answers.NONE);
-            call.answer(Reply.SILENCE);
+            session.setReplyMode(ClientSession.ReplyMode.NONE);
+            call.reply(Reply.NO_REPLY);
         } else if (request.is(2, "skip")) {
-            session.skipNext();
-            call.answer(Reply.SILENCE);
+            session.skipNextReply();
+            call.reply(Reply.NO_REPLY);
         } else {
-            throw CommandRefusal.syntax();
+            throw CommandException.syntax();
         }
     }
 
@@ -202,31 +207,31 @@ public final class ClientCommands implements CommandGroup {
 
     private void list(CommandCall call) {
         CommandRequest request = call.request();
-        Predicate<ClientLine> wanted = line -> true;
+        Predicate<ClientInfo> matcher = line -> true;
         if (request.size() == 4 && request.is(2, "type")) {
-            wanted = ofType(request.text(3));
+            matcher = ofType(request.text(3));
         } else if (request.size() > 3 && request.is(2, "id")) {
             Set<Long> ids = new HashSet<>();
-            for (int place = 3; place < request.size(); place++) {
-                ids.add(CommandRequest.integer(request.word(place), "ERR Invalid client ID"));
+            for (int index = 3; index < request.size(); index++) {
+                ids.add(CommandRequest.integer(request.argument(index), "ERR Invalid client ID"));
             }
-            wanted = line -> ids.contains(line.id());
+            matcher = line -> ids.contains(line.id());
         } else if (request.size() > 2) {
-            throw CommandRefusal.syntax();
+            throw CommandException.syntax();
         }
-        Predicate<ClientLine> filter = wanted;
-        ServerWords.when(
-                clients.get().seen(),
+        Predicate<ClientInfo> filter = matcher;
+        CommandSupport.onResult(
+                clients.get().list(),
                 call,
-                lines -> call.answer(new Reply.Verbatim(lines.stream()
+                lines -> call.reply(new Reply.Verbatim(lines.stream()
                         .filter(filter)
                         .map(line -> line.text() + "\n")
                         .collect(Collectors.joining()))));
     }
 
-    private static Predicate<ClientLine> ofType(String type) {
+    private static Predicate<ClientInfo> ofType(String type) {
         if (!TYPES.contains(type.toLowerCase(Locale.ROOT))) {
-            throw new CommandRefusal("ERR Unknown client type '" + type + "'");
+            throw new CommandException("ERR Unknown client type '" + type + "'");
         }
         return line -> type.equalsIgnoreCase(line.isSubscriber() ? "pubsub" : "normal");
     }
@@ -239,92 +244,92 @@ public final class ClientCommands implements CommandGroup {
                     call,
                     line -> line.address().equals(address),
                     false,
-                    killed -> call.answer(killed > 0 ? Reply.OK : new Reply.Failed("ERR No such client")));
+                    killed -> call.reply(killed > 0 ? Reply.OK : new Reply.Failed("ERR No such client")));
             return;
         }
         if (request.size() % 2 != 0) {
-            throw CommandRefusal.syntax();
+            throw CommandException.syntax();
         }
-        Predicate<ClientLine> wanted = line -> true;
+        Predicate<ClientInfo> matcher = line -> true;
         boolean skipsMe = true;
-        for (int place = 2; place < request.size(); place += 2) {
-            String value = request.text(place + 1);
-            if (request.is(place, "id")) {
-                long id = positive(request.word(place + 1), BAD_ID, BAD_ID);
-                wanted = wanted.and(line -> line.id() == id);
-            } else if (request.is(place, "addr")) {
-                wanted = wanted.and(line -> line.address().equals(value));
-            } else if (request.is(place, "laddr")) {
-                wanted = wanted.and(line -> line.localAddress().equals(value));
-            } else if (request.is(place, "maxage")) {
+        for (int index = 2; index < request.size(); index += 2) {
+            String value = request.text(index + 1);
+            if (request.is(index, "id")) {
+                long id = positive(request.argument(index + 1), BAD_ID, BAD_ID);
+                matcher = matcher.and(line -> line.id() == id);
+            } else if (request.is(index, "addr")) {
+                matcher = matcher.and(line -> line.address().equals(value));
+            } else if (request.is(index, "laddr")) {
+                matcher = matcher.and(line -> line.localAddress().equals(value));
+            } else if (request.is(index, "maxage")) {
                 long seconds = positive(
-                        request.word(place + 1),
+                        request.argument(index + 1),
                         "ERR maxage is not an integer or out of range",
                         "ERR maxage should be greater than 0");
-                wanted = wanted.and(line -> line.ageSeconds() >= seconds);
-            } else if (request.is(place, "user")) {
+                matcher = matcher.and(line -> line.ageSeconds() >= seconds);
+            } else if (request.is(index, "user")) {
                 if (!clients.get().isUser(value)) {
-                    throw new CommandRefusal("ERR No such user '" + value + "'");
+                    throw new CommandException("ERR No such user '" + value + "'");
                 }
-                wanted = wanted.and(line -> line.user().equals(value));
-            } else if (request.is(place, "type")) {
-                wanted = wanted.and(ofType(value));
-            } else if (request.is(place, "skipme") && (request.is(place + 1, "yes") || request.is(place + 1, "no"))) {
-                skipsMe = request.is(place + 1, "yes");
+                matcher = matcher.and(line -> line.user().equals(value));
+            } else if (request.is(index, "type")) {
+                matcher = matcher.and(ofType(value));
+            } else if (request.is(index, "skipme") && (request.is(index + 1, "yes") || request.is(index + 1, "no"))) {
+                skipsMe = request.is(index + 1, "yes");
             } else {
-                throw CommandRefusal.syntax();
+                throw CommandException.syntax();
             }
         }
-        killAll(call, wanted, skipsMe, killed -> call.answer(Reply.number(killed)));
+        killAll(call, matcher, skipsMe, killed -> call.reply(Reply.number(killed)));
     }
 
     private static long positive(byte[] word, String noInteger, String tooSmall) {
         long number = CommandRequest.integer(word, noInteger);
         if (number <= 0) {
-            throw new CommandRefusal(tooSmall);
+            throw new CommandException(tooSmall);
         }
         return number;
     }
 
     private void unblock(CommandCall call) {
         CommandRequest request = call.request();
-        long id = CommandRequest.integer(request.word(2), "ERR value is not an integer or out of range");
+        long id = CommandRequest.integer(request.argument(2), "ERR value is not an integer or out of range");
         boolean isError = request.size() == 4 && request.is(3, "error");
         if (request.size() > 4 || (request.size() == 4 && !isError && !request.is(3, "timeout"))) {
-            throw new CommandRefusal("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
+            throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
         }
         Clients all = clients.get();
-        ServerWords.when(all.seen(), call, lines -> {
-            boolean waits = lines.stream().anyMatch(line -> line.id() == id && line.isBlocked());
-            if (waits) {
-                all.each(session -> {
+        CommandSupport.onResult(all.list(), call, lines -> {
+            boolean isBlocked = lines.stream().anyMatch(line -> line.id() == id && line.isBlocked());
+            if (isBlocked) {
+                all.forEachSession(session -> {
                     if (session.id() == id) {
                         session.unblock(isError);
                     }
                 });
             }
-            call.answer(waits ? Reply.ONE : Reply.ZERO);
+            call.reply(isBlocked ? Reply.ONE : Reply.ZERO);
         });
     }
 
-    /** Whoever asks is answered first, and closed then. */
-    private void killAll(CommandCall call, Predicate<ClientLine> wanted, boolean skipsMe, Consumer<Integer> then) {
+    /** Closes the matching connections. The caller's connection is closed only after its reply is sent. */
+    private void killAll(CommandCall call, Predicate<ClientInfo> matcher, boolean skipsMe, Consumer<Integer> callback) {
         Clients all = clients.get();
         ClientSession session = call.session();
-        ServerWords.when(all.seen(), call, (Collection<ClientLine> lines) -> {
+        CommandSupport.onResult(all.list(), call, (Collection<ClientInfo> lines) -> {
             int killed = 0;
-            for (ClientLine line : lines) {
-                if (!wanted.test(line)) {
+            for (ClientInfo line : lines) {
+                if (!matcher.test(line)) {
                     continue;
                 }
                 if (line.id() != session.id()) {
                     killed += all.kill(line.id()) ? 1 : 0;
                 } else if (!skipsMe) {
                     killed++;
-                    session.line().closeBehindAnswers();
+                    session.connection().closeAfterReplies();
                 }
             }
-            then.accept(killed);
+            callback.accept(killed);
         });
     }
 }

@@ -4,12 +4,12 @@ import io.murmur.model.ring.Caches;
 import io.murmur.protocol.Credentials;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
-import io.murmur.redis.command.ServerWords;
-import io.murmur.redis.command.admin.InfoPage;
+import io.murmur.redis.command.CommandSupport;
+import io.murmur.redis.command.admin.InfoReport;
 import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Channels;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Commands by which clients say who they are, and how they want to be spoken to. */
+/** Implements HELLO, AUTH, SELECT, PING and the other commands that set up or check a connection. */
 public final class ConnectionCommands implements CommandGroup {
 
     private final Caches caches;
@@ -34,7 +34,11 @@ public final class ConnectionCommands implements CommandGroup {
     private final Supplier<Statistics> statistics;
     private final @Nullable Security security;
 
-    /** @param security null where whoever comes may do anything */
+    /**
+     * Creates the connection commands.
+     *
+     * @param security null if security is off
+     */
     public ConnectionCommands(
             Caches caches,
             Databases databases,
@@ -56,201 +60,208 @@ public final class ConnectionCommands implements CommandGroup {
     @Override
     public List<Command> commands() {
         return List.of(
-                Command.plain("ping", -1, "1.0.0", "Answers PONG, or what it is given.", this::ping)
+                Command.keyless("ping", -1, "1.0.0", "Returns PONG, or the given message.", this::ping)
                         .with(Flag.FAST),
-                Command.plain(
+                Command.keyless(
                                 "echo",
                                 2,
                                 "1.0.0",
-                                "Answers what it is given.",
-                                call -> call.answer(
-                                        new Reply.Bulk(call.request().word(1))))
+                                "Returns the given message.",
+                                call -> call.reply(new Reply.Bulk(call.request().argument(1))))
                         .with(Flag.FAST),
-                Command.plain("quit", -1, "1.0.0", "Closes the connection.", this::quit)
+                Command.keyless("quit", -1, "1.0.0", "Closes the connection.", this::quit)
                         .with(Flag.FAST, Flag.NO_AUTH),
-                Command.plain("reset", 1, "6.2.0", "Makes the connection as it was in the beginning.", this::reset)
+                Command.keyless("reset", 1, "6.2.0", "Resets the connection's state.", this::reset)
                         .with(Flag.FAST, Flag.NO_AUTH),
-                Command.plain(
+                Command.keyless(
                                 "select",
                                 2,
                                 "1.0.0",
                                 "Selects a database from 0 to 15, or a cache by its name.",
                                 this::select)
                         .with(Flag.FAST),
-                Command.plain("hello", -1, "6.0.0", "Chooses the protocol, and says who somebody is.", this::hello)
+                Command.keyless("hello", -1, "6.0.0", "Selects the protocol and optionally authenticates.", this::hello)
                         .with(Flag.FAST, Flag.NO_AUTH),
-                Command.plain("auth", -2, "1.0.0", "Says who somebody is.", this::auth)
+                Command.keyless("auth", -2, "1.0.0", "Authenticates the connection.", this::auth)
                         .with(Flag.FAST, Flag.NO_AUTH));
     }
 
     private void ping(CommandCall call) {
         CommandRequest request = call.request();
-        if (call.session().protocol() == 2 && call.session().subscriptions().areAny() && request.size() <= 2) {
-            // In the form of a message, which is all that such a client reads.
-            Reply said = request.size() == 1 ? ServerWords.bulk("") : new Reply.Bulk(request.word(1));
-            call.answer(new Reply.Items(List.of(ServerWords.bulk("pong"), said)));
+        if (call.session().protocol() == 2 && call.session().subscriptions().isSubscribed() && request.size() <= 2) {
+            // A subscribed RESP2 client expects the reply in the format of a pub/sub message.
+            Reply message = request.size() == 1 ? CommandSupport.bulk("") : new Reply.Bulk(request.argument(1));
+            call.reply(new Reply.Array(List.of(CommandSupport.bulk("pong"), message)));
             return;
         }
         switch (request.size()) {
-            case 1 -> call.answer(new Reply.Simple("PONG"));
-            case 2 -> call.answer(new Reply.Bulk(request.word(1)));
-            default -> throw new CommandRefusal("ERR wrong number of arguments for 'ping' command");
+            case 1 -> call.reply(new Reply.Simple("PONG"));
+            case 2 -> call.reply(new Reply.Bulk(request.argument(1)));
+            default -> throw new CommandException("ERR wrong number of arguments for 'ping' command");
         }
     }
 
     private void quit(CommandCall call) {
-        call.session().line().closeBehindAnswers();
-        call.answer(Reply.OK);
+        call.session().connection().closeAfterReplies();
+        call.reply(Reply.OK);
     }
 
     private void reset(CommandCall call) {
         channels.get().removeAll(call.session());
         call.session().reset();
-        call.session().line().known(null);
-        call.answer(new Reply.Simple("RESET"));
+        call.session().connection().setUser(null);
+        call.reply(new Reply.Simple("RESET"));
     }
 
     private void select(CommandCall call) {
         String name = call.request().text(1);
         ClientSession session = call.session();
         if (!call.isStaged() && !name.matches("-?\\d+")) {
-            session.use(ServerWords.cache(name, caches));
+            session.selectCache(CommandSupport.cache(name, caches));
         } else if (!Databases.isCurrent(call, call.request().integer(1))) {
-            session.use(databases.get(session.cache(), call.request().integer(1)));
+            session.selectCache(databases.get(session.cache(), call.request().integer(1)));
         }
-        call.answer(Reply.OK);
+        call.reply(Reply.OK);
     }
 
     // ---- HELLO and AUTH
 
     private void hello(CommandCall call) {
         CommandRequest request = call.request();
-        int place = 1;
+        int index = 1;
         int protocol = call.session().protocol();
         if (request.size() > 1) {
-            long asked =
-                    CommandRequest.integer(request.word(1), "ERR Protocol version is not an integer or out of range");
-            if (asked != 2 && asked != 3) {
-                throw new CommandRefusal("NOPROTO unsupported protocol version");
+            long requested = CommandRequest.integer(
+                    request.argument(1), "ERR Protocol version is not an integer or out of range");
+            if (requested != 2 && requested != 3) {
+                throw new CommandException("NOPROTO unsupported protocol version");
             }
-            protocol = (int) asked;
-            place = 2;
+            protocol = (int) requested;
+            index = 2;
         }
         String user = null;
         String password = null;
         String name = null;
-        while (place < request.size()) {
-            int left = request.size() - place - 1;
-            if (request.is(place, "auth") && left >= 2) {
-                user = request.text(place + 1);
-                password = request.text(place + 2);
-                place += 3;
-            } else if (request.is(place, "setname") && left >= 1) {
-                name = ClientCommands.checkedName(request.text(place + 1), "Client names");
-                place += 2;
+        while (index < request.size()) {
+            int left = request.size() - index - 1;
+            if (request.is(index, "auth") && left >= 2) {
+                user = request.text(index + 1);
+                password = request.text(index + 2);
+                index += 3;
+            } else if (request.is(index, "setname") && left >= 1) {
+                name = ClientCommands.checkedName(request.text(index + 1), "Client names");
+                index += 2;
             } else {
-                throw new CommandRefusal("ERR Syntax error in HELLO option '" + request.clipped(place) + "'");
+                throw new CommandException("ERR Syntax error in HELLO option '" + request.truncated(index) + "'");
             }
         }
         int chosen = protocol;
-        String called = name;
-        Runnable then = () -> {
+        String clientName = name;
+        Runnable callback = () -> {
             ClientSession session = call.session();
-            session.speak(chosen);
-            if (called != null) {
-                session.call(called);
+            session.setProtocol(chosen);
+            if (clientName != null) {
+                session.setName(clientName);
             }
-            call.answer(greeting(session));
+            call.reply(helloReply(session));
         };
         if (user != null && password != null) {
-            logIn(call, user, password, then);
+            logIn(call, user, password, callback);
         } else if (security != null && call.session().user() == null) {
-            throw new CommandRefusal(SessionErrors.HELLO_NO_AUTH);
+            throw new CommandException(SessionErrors.HELLO_NO_AUTH);
         } else {
-            then.run();
+            callback.run();
         }
     }
 
-    private static Reply greeting(ClientSession session) {
+    private static Reply helloReply(ClientSession session) {
         return new Reply.Pairs(List.of(
-                ServerWords.pair("server", ServerWords.bulk("redis")),
-                ServerWords.pair("version", ServerWords.bulk(InfoPage.REDIS_VERSION)),
-                ServerWords.pair("proto", Reply.number(session.protocol())),
-                ServerWords.pair("id", Reply.number(session.id())),
-                ServerWords.pair("mode", ServerWords.bulk("cluster")),
-                ServerWords.pair("role", ServerWords.bulk("master")),
-                ServerWords.pair("modules", Reply.NONE)));
+                CommandSupport.pair("server", CommandSupport.bulk("redis")),
+                CommandSupport.pair("version", CommandSupport.bulk(InfoReport.REDIS_VERSION)),
+                CommandSupport.pair("proto", Reply.number(session.protocol())),
+                CommandSupport.pair("id", Reply.number(session.id())),
+                CommandSupport.pair("mode", CommandSupport.bulk("cluster")),
+                CommandSupport.pair("role", CommandSupport.bulk("master")),
+                CommandSupport.pair("modules", Reply.EMPTY_ARRAY)));
     }
 
     private void auth(CommandCall call) {
         CommandRequest request = call.request();
         if (request.size() > 3) {
-            throw new CommandRefusal(CommandRefusal.SYNTAX);
+            throw new CommandException(CommandException.SYNTAX);
         }
-        Runnable then = () -> call.answer(Reply.OK);
+        Runnable callback = () -> call.reply(Reply.OK);
         if (request.size() == 3) {
-            logIn(call, request.text(1), request.text(2), then);
+            logIn(call, request.text(1), request.text(2), callback);
         } else if (security == null) {
-            throw new CommandRefusal(SessionErrors.NO_PASSWORD);
+            throw new CommandException(SessionErrors.NO_PASSWORD);
         } else {
-            check(call, new Credentials.Token(request.text(1)), user -> {
-                call.session().line().known(user);
-                then.run();
+            authenticate(call, new Credentials.Token(request.text(1)), user -> {
+                call.session().connection().setUser(user);
+                callback.run();
             });
         }
     }
 
-    /** Where nobody is asked who they are, whoever they say they are is right. */
-    private void logIn(CommandCall call, String said, String password, Runnable then) {
-        Consumer<@Nullable User> known = user -> {
+    /** Authenticates the user and applies the login options. Accepts any credentials if security is off. */
+    private void logIn(CommandCall call, String userWithOptions, String password, Runnable callback) {
+        Consumer<@Nullable User> onAuthenticated = user -> {
             ClientSession session = call.session();
-            Login login = Login.of(said, session.levels(), caches);
-            session.line().known(user);
-            session.goBy(login.levels());
+            UsernameOptions login = UsernameOptions.of(userWithOptions, session.levels(), caches);
+            session.connection().setUser(user);
+            session.setLevels(login.levels());
             if (login.cache() != null) {
-                session.use(login.cache());
+                session.selectCache(login.cache());
             }
-            then.run();
+            callback.run();
         };
         if (security == null) {
-            known.accept(null);
+            onAuthenticated.accept(null);
         } else {
-            check(call, new Credentials.Password(Login.user(said), password), known);
+            authenticate(
+                    call, new Credentials.Password(UsernameOptions.user(userWithOptions), password), onAuthenticated);
         }
     }
 
-    /** @param then may refuse */
-    private void check(CommandCall call, Credentials shown, Consumer<? super User> then) {
+    /**
+     * Verifies credentials and, if they are valid, runs the callback on the connection's event loop.
+     *
+     * @param callback may throw {@code CommandException} to reject the command
+     */
+    private void authenticate(CommandCall call, Credentials credentials, Consumer<? super User> callback) {
         ClientSession session = call.session();
-        String host = session.line().host();
+        String host = session.connection().host();
         if (security == null) {
-            throw new IllegalStateException("nobody to check it");
+            throw new IllegalStateException("cannot authenticate while security is off");
         }
-        // The verdict comes at once, or on a thread that checks passwords.
+        // The result arrives either synchronously or on a password-checking thread.
         security.authenticator()
                 .check(
-                        shown,
+                        credentials,
                         host,
                         verdict -> session.loop().execute(() -> {
                             switch (verdict) {
-                                case Authenticator.Verdict.Known known -> {
+                                case Authenticator.Verdict.Authenticated known -> {
                                     try {
-                                        then.accept(known.user());
-                                    } catch (CommandRefusal e) {
-                                        call.answer(e.reply());
+                                        callback.accept(known.user());
+                                    } catch (CommandException e) {
+                                        call.reply(e.reply());
                                     }
                                 }
                                 case Authenticator.Verdict.Refused refused -> {
-                                    note(call, shown);
-                                    call.refuse(refused.lasts() ? SessionErrors.WRONG_PASS : "ERR " + refused.reason());
+                                    logFailedLogin(call, credentials);
+                                    call.fail(
+                                            refused.isPermanent()
+                                                    ? SessionErrors.WRONG_PASS
+                                                    : "ERR " + refused.reason());
                                 }
                             }
                         }));
     }
 
-    /** Adds to ACL LOG who was not let in; of a token no user is known. */
-    private void note(CommandCall call, Credentials shown) {
-        String user = shown instanceof Credentials.Password password ? password.user() : "";
-        statistics.get().watch().aclLog().addLogin(call.request().name(), user, call.session());
+    /** Records a failed login in ACL LOG. The user name is empty for a token. */
+    private void logFailedLogin(CommandCall call, Credentials credentials) {
+        String user = credentials instanceof Credentials.Password password ? password.user() : "";
+        statistics.get().observer().aclLog().addLogin(call.request().name(), user, call.session());
     }
 }

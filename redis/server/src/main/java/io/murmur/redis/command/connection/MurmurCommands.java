@@ -4,9 +4,9 @@ import io.murmur.model.Level;
 import io.murmur.model.ring.Caches;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
-import io.murmur.redis.command.LevelWords;
-import io.murmur.redis.command.ServerWords;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.command.CommandSupport;
+import io.murmur.redis.command.LevelOptions;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
@@ -16,7 +16,7 @@ import io.murmur.redis.session.Levels;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** MURMUR: what Redis has no words for. */
+/** Implements MURMUR, the extension command that selects consistency levels and caches. */
 public final class MurmurCommands implements CommandGroup {
 
     private final Caches caches;
@@ -32,94 +32,89 @@ public final class MurmurCommands implements CommandGroup {
 
     @Override
     public List<Command> commands() {
-        return List.of(Command.holding(
+        return List.of(Command.container(
                 "murmur",
                 "",
-                "What Redis has no words for: levels and caches.",
+                "Selects consistency levels and caches (Murmur extension).",
                 List.of(
-                        Command.plain(
+                        Command.keyless(
                                 "murmur|level",
                                 -2,
                                 "",
-                                "At which levels this connection reads and writes; tells or changes it.",
+                                "Gets or sets the connection's consistency levels.",
                                 this::level),
-                        Command.plain(
+                        Command.keyless(
                                         "murmur|with",
                                         -5,
                                         "",
-                                        "Runs one command at other levels, as MURMUR WITH LEVEL one GET key.",
-                                        call -> call.refuse("ERR MURMUR WITH within another command"))
+                                        "Runs one command at the given consistency levels: MURMUR WITH LEVEL one GET key.",
+                                        call -> call.fail("ERR MURMUR WITH cannot be nested in another command"))
                                 .with(Command.Flag.MOVABLEKEYS),
-                        Command.plain(
-                                "murmur|cache",
-                                -2,
-                                "",
-                                "Which cache this connection's keys are of; tells or changes it.",
-                                this::cache),
-                        Command.plain("murmur|caches", 2, "", "Which caches there are.", this::caches),
+                        Command.keyless("murmur|cache", -2, "", "Gets or sets the connection's cache.", this::cache),
+                        Command.keyless("murmur|caches", 2, "", "Lists the caches.", this::caches),
                         Command.help(
                                 "murmur",
                                 "",
                                 "LEVEL",
-                                "    Tells at which levels this connection reads and writes.",
+                                "    Return the connection's read and write consistency levels.",
                                 "LEVEL (LEVEL <level> | READ <level> | WRITE <level>) ...",
-                                "    From now on; LEVEL DEFAULT for those of the cache.",
+                                "    Set the connection's levels. LEVEL DEFAULT restores the cache's defaults.",
                                 "WITH (LEVEL <level> | READ <level> | WRITE <level>) ... <command> [<arg> ...]",
-                                "    Runs one command at these levels.",
+                                "    Run one command at the given levels.",
                                 "CACHE [<name>]",
-                                "    Tells or chooses the cache of this connection's keys.",
+                                "    Return or select the connection's cache.",
                                 "CACHES",
-                                "    Tells which caches there are."))));
+                                "    List the caches."))));
     }
 
     private void level(CommandCall call) {
         CommandRequest request = call.request();
         ClientSession session = call.session();
         if (request.size() == 2) {
-            call.answer(levels(session));
+            call.reply(levels(session));
             return;
         }
         if (request.size() == 3 && request.is(2, "default")) {
-            session.goBy(Levels.OF_CACHE);
+            session.setLevels(Levels.CACHE_DEFAULTS);
         } else {
-            LevelWords said = LevelWords.of(request, 2);
-            if (said.end() != request.size()) {
-                throw CommandRefusal.syntax();
+            LevelOptions requested = LevelOptions.of(request, 2);
+            if (requested.end() != request.size()) {
+                throw CommandException.syntax();
             }
-            if (Level.ANY.equals(said.read())) {
-                throw new CommandRefusal("ERR level ANY is for writes; read at ONE or above");
+            if (Level.ANY.equals(requested.read())) {
+                throw new CommandException("ERR level ANY is for writes; read at ONE or above");
             }
-            session.goBy(said.over(session.levels()));
+            session.setLevels(requested.applyTo(session.levels()));
         }
-        call.answer(Reply.OK);
+        call.reply(Reply.OK);
     }
 
     private static Reply levels(ClientSession session) {
         return new Reply.Pairs(List.of(
-                ServerWords.pair(
+                CommandSupport.pair(
                         "read", text(session.levels().read(), session.cache().readLevel())),
-                ServerWords.pair(
+                CommandSupport.pair(
                         "write", text(session.levels().write(), session.cache().writeLevel()))));
     }
 
-    private static Reply text(@Nullable Level said, Level ofCache) {
-        return ServerWords.bulk((said == null ? ofCache : said).toString());
+    private static Reply text(@Nullable Level requested, Level cacheDefault) {
+        return CommandSupport.bulk((requested == null ? cacheDefault : requested).toString());
     }
 
     private void cache(CommandCall call) {
         CommandRequest request = call.request();
         if (request.size() == 2) {
-            call.answer(ServerWords.bulk(call.session().cache().name()));
+            call.reply(CommandSupport.bulk(call.session().cache().name()));
         } else if (request.size() == 3) {
-            call.session().use(ServerWords.cache(request.text(2), caches));
-            call.answer(Reply.OK);
+            call.session().selectCache(CommandSupport.cache(request.text(2), caches));
+            call.reply(Reply.OK);
         } else {
-            throw CommandRefusal.syntax();
+            throw CommandException.syntax();
         }
     }
 
     private void caches(CommandCall call) {
-        call.answer(
-                new Reply.Items(caches.names().stream().map(ServerWords::bulk).toList()));
+        call.reply(new Reply.Array(
+                caches.names().stream().map(CommandSupport::bulk).toList()));
     }
 }

@@ -2,17 +2,17 @@ package io.murmur.redis.command.connection;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.murmur.redis.command.ServerWords;
+import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.pubsub.Clients;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
-import io.murmur.redis.session.Tracking;
-import io.murmur.redis.session.Tracking.Choice;
-import io.murmur.security.Right;
+import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.session.TrackingState;
+import io.murmur.redis.session.TrackingState.Mode;
+import io.murmur.security.Permission;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -21,10 +21,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** CLIENT TRACKING and its relatives: clients that keep what they have read, and hear when it has changed. */
+/** Implements CLIENT TRACKING and the related subcommands for client-side caching. */
 final class TrackingCommands {
 
-    private static final int MOST_PREFIXES = 1000;
+    private static final int MAX_PREFIXES = 1000;
 
     private static final String OVERLAP = " Prefixes for a single client must not overlap.";
 
@@ -36,207 +36,218 @@ final class TrackingCommands {
 
     List<Command> commands() {
         return List.of(
-                // Whoever hears which keys there are may read.
+                // Invalidation messages reveal key names, so tracking requires read permission.
                 new Command(
                         "client|tracking",
                         -3,
                         EnumSet.noneOf(Command.Flag.class),
-                        KeyPlaces.NONE,
-                        Set.of(Right.READ),
+                        KeyPositions.NONE,
+                        Set.of(Permission.READ),
                         "6.0.0",
-                        "Tells this connection, or another, when keys that it has read change.",
+                        "Turns invalidation messages for client-side caching on or off.",
                         List.of(),
                         this::track),
-                Command.plain(
+                Command.keyless(
                         "client|caching",
                         3,
                         "6.0.0",
-                        "Says whether keys of the next command are tracked.",
+                        "Sets whether the next command's keys are tracked.",
                         this::caching),
-                Command.plain(
+                Command.keyless(
                         "client|getredir",
                         2,
                         "6.0.0",
-                        "Which connection is told of changes in the place of this one.",
-                        call -> call.answer(
+                        "Returns the ID of the client that receives this connection's invalidations.",
+                        call -> call.reply(
                                 Reply.number(call.session().tracking().target()))),
-                Command.plain(
-                        "client|trackinginfo", 2, "6.2.0", "What this connection has asked to track.", this::info));
+                Command.keyless(
+                        "client|trackinginfo", 2, "6.2.0", "Returns the connection's tracking options.", this::info));
     }
 
-    /** Options behind ON or OFF. */
+    /** Parses the options that follow ON or OFF. */
     private static final class Options {
-        private long target;
+        private long redirectId;
         private boolean isBroadcast;
-        private boolean isWithoutOwn;
+        private boolean isNoLoop;
         private boolean isOptIn;
         private boolean isOptOut;
         private final List<String> prefixes = new ArrayList<>();
 
         Options(CommandRequest request, Clients clients) {
-            for (int place = 3; place < request.size(); place++) {
-                boolean hasMore = place + 1 < request.size();
-                if (request.is(place, "redirect") && hasMore) {
-                    if (target != 0) {
-                        throw new CommandRefusal("ERR A client can only redirect to a single other client");
+            for (int index = 3; index < request.size(); index++) {
+                boolean hasMore = index + 1 < request.size();
+                if (request.is(index, "redirect") && hasMore) {
+                    if (redirectId != 0) {
+                        throw new CommandException("ERR A client can only redirect to a single other client");
                     }
-                    target = CommandRequest.integer(request.word(++place), "ERR Invalid client ID");
-                    if (clients.session(target) == null) {
-                        throw new CommandRefusal("ERR The client ID you want redirect to does not exist");
+                    redirectId = CommandRequest.integer(request.argument(++index), "ERR Invalid client ID");
+                    if (clients.session(redirectId) == null) {
+                        throw new CommandException("ERR The client ID you want redirect to does not exist");
                     }
-                } else if (request.is(place, "prefix") && hasMore) {
-                    prefixes.add(new String(request.word(++place), ISO_8859_1));
-                } else if (request.is(place, "bcast")) {
+                } else if (request.is(index, "prefix") && hasMore) {
+                    prefixes.add(new String(request.argument(++index), ISO_8859_1));
+                } else if (request.is(index, "bcast")) {
                     isBroadcast = true;
-                } else if (request.is(place, "optin")) {
+                } else if (request.is(index, "optin")) {
                     isOptIn = true;
-                } else if (request.is(place, "optout")) {
+                } else if (request.is(index, "optout")) {
                     isOptOut = true;
-                } else if (request.is(place, "noloop")) {
-                    isWithoutOwn = true;
+                } else if (request.is(index, "noloop")) {
+                    isNoLoop = true;
                 } else {
-                    throw CommandRefusal.syntax();
+                    throw CommandException.syntax();
                 }
             }
         }
 
-        private Choice choice() {
-            return isOptIn ? Choice.OPT_IN : isOptOut ? Choice.OPT_OUT : Choice.ALL;
+        private Mode choice() {
+            return isOptIn ? Mode.OPT_IN : isOptOut ? Mode.OPT_OUT : Mode.ALL;
         }
 
-        /** @param former what the connection has asked for before; null for nothing */
-        Tracking.Terms terms(Tracking.@Nullable Terms former) {
+        /**
+         * Validates the options and combines them with the connection's current tracking options.
+         *
+         * @param previous the current options, or null if tracking is off
+         */
+        TrackingState.Options terms(TrackingState.@Nullable Options previous) {
             if (!isBroadcast && !prefixes.isEmpty()) {
-                throw new CommandRefusal("ERR PREFIX option requires BCAST mode to be enabled");
+                throw new CommandException("ERR PREFIX option requires BCAST mode to be enabled");
             }
-            if (former != null && isBroadcast == (former.prefixes() == null)) {
-                throw new CommandRefusal("ERR You can't switch BCAST mode on/off before disabling tracking for this"
+            if (previous != null && isBroadcast == (previous.prefixes() == null)) {
+                throw new CommandException("ERR You can't switch BCAST mode on/off before disabling tracking for this"
                         + " client, and then re-enabling it with a different mode.");
             }
             if (isBroadcast && (isOptIn || isOptOut)) {
-                throw new CommandRefusal("ERR OPTIN and OPTOUT are not compatible with BCAST");
+                throw new CommandException("ERR OPTIN and OPTOUT are not compatible with BCAST");
             }
             if (isOptIn && isOptOut) {
-                throw new CommandRefusal("ERR You can't specify both OPTIN mode and OPTOUT mode");
+                throw new CommandException("ERR You can't specify both OPTIN mode and OPTOUT mode");
             }
-            if (former != null
-                    && former.choice() != Choice.ALL
-                    && choice() != Choice.ALL
-                    && former.choice() != choice()) {
-                throw new CommandRefusal("ERR You can't switch OPTIN/OPTOUT mode before disabling tracking for this"
+            if (previous != null
+                    && previous.mode() != Mode.ALL
+                    && choice() != Mode.ALL
+                    && previous.mode() != choice()) {
+                throw new CommandException("ERR You can't switch OPTIN/OPTOUT mode before disabling tracking for this"
                         + " client, and then re-enabling it with a different mode.");
             }
-            return new Tracking.Terms(target, isBroadcast ? allPrefixes(former) : null, choice(), isWithoutOwn);
+            return new TrackingState.Options(
+                    redirectId, isBroadcast ? allPrefixes(previous) : null, choice(), isNoLoop);
         }
 
-        /** Those before and these; without any, all keys are meant. */
-        private Set<String> allPrefixes(Tracking.@Nullable Terms former) {
-            Set<String> known = former == null || former.prefixes() == null ? Set.of() : former.prefixes();
-            if (known.size() + prefixes.size() > MOST_PREFIXES) {
-                throw new CommandRefusal("ERR a client hears of at most " + MOST_PREFIXES + " prefixes");
+        /**
+         * Returns the existing and new prefixes. If there are none, returns the empty prefix, which matches all keys.
+         */
+        private Set<String> allPrefixes(TrackingState.@Nullable Options previous) {
+            Set<String> existing = previous == null || previous.prefixes() == null ? Set.of() : previous.prefixes();
+            if (existing.size() + prefixes.size() > MAX_PREFIXES) {
+                throw new CommandException("ERR a client can track at most " + MAX_PREFIXES + " prefixes");
             }
             for (int i = 0; i < prefixes.size(); i++) {
-                String one = prefixes.get(i);
-                for (String other : known) {
-                    if (doOverlap(one, other) && !one.equals(other)) {
-                        throw new CommandRefusal(
-                                "ERR Prefix '" + one + "' overlaps with an existing prefix '" + other + "'." + OVERLAP);
+                String prefix = prefixes.get(i);
+                for (String other : existing) {
+                    if (doOverlap(prefix, other) && !prefix.equals(other)) {
+                        throw new CommandException("ERR Prefix '" + prefix + "' overlaps with an existing prefix '"
+                                + other + "'." + OVERLAP);
                     }
                 }
                 for (String other : prefixes.subList(i + 1, prefixes.size())) {
-                    if (doOverlap(one, other)) {
-                        throw new CommandRefusal("ERR Prefix '" + one + "' overlaps with another provided prefix '"
+                    if (doOverlap(prefix, other)) {
+                        throw new CommandException("ERR Prefix '" + prefix + "' overlaps with another provided prefix '"
                                 + other + "'." + OVERLAP);
                     }
                 }
             }
-            Set<String> all = new LinkedHashSet<>(known);
+            Set<String> all = new LinkedHashSet<>(existing);
             all.addAll(prefixes);
             return all.isEmpty() ? Set.of("") : all;
         }
 
-        private static boolean doOverlap(String one, String other) {
-            return one.startsWith(other) || other.startsWith(one);
+        private static boolean doOverlap(String prefix, String other) {
+            return prefix.startsWith(other) || other.startsWith(prefix);
         }
     }
 
     private void track(CommandCall call) {
-        refuseIfStaged(call);
+        rejectIfStaged(call);
         CommandRequest request = call.request();
         Options options = new Options(request, clients.get());
         if (request.is(2, "on")) {
-            Tracking.Terms terms = options.terms(call.session().tracking().terms());
-            clients.get().tracking().start(call.session(), terms, () -> call.answer(Reply.OK));
+            TrackingState.Options terms =
+                    options.terms(call.session().tracking().options());
+            clients.get().tracking().start(call.session(), terms, () -> call.reply(Reply.OK));
         } else if (request.is(2, "off")) {
             call.session().stopTracking();
-            call.answer(Reply.OK);
+            call.reply(Reply.OK);
         } else {
-            throw CommandRefusal.syntax();
+            throw CommandException.syntax();
         }
     }
 
-    /** What is staged may be done several times, and not on the connection's loop. */
-    private static void refuseIfStaged(CommandCall call) {
+    /**
+     * Rejects the command in a transaction or script, which may be retried and may run outside the connection's event
+     * loop.
+     */
+    private static void rejectIfStaged(CommandCall call) {
         if (call.isStaged()) {
-            throw new CommandRefusal("ERR " + call.request().name() + " is not done in a transaction or a script");
+            throw new CommandException("ERR " + call.request().name() + " is not allowed in a transaction or a script");
         }
     }
 
     private void caching(CommandCall call) {
-        refuseIfStaged(call);
-        Tracking tracking = call.session().tracking();
-        Tracking.Terms terms = tracking.terms();
-        if (terms == null || terms.choice() == Choice.ALL) {
-            throw new CommandRefusal("ERR CLIENT CACHING can be called only when the client is in tracking mode with"
+        rejectIfStaged(call);
+        TrackingState tracking = call.session().tracking();
+        TrackingState.Options terms = tracking.options();
+        if (terms == null || terms.mode() == Mode.ALL) {
+            throw new CommandException("ERR CLIENT CACHING can be called only when the client is in tracking mode with"
                     + " OPTIN or OPTOUT mode enabled");
         }
         boolean isYes = call.request().is(2, "yes");
         if (!isYes && !call.request().is(2, "no")) {
-            throw CommandRefusal.syntax();
+            throw CommandException.syntax();
         }
-        if (isYes != (terms.choice() == Choice.OPT_IN)) {
-            throw new CommandRefusal("ERR CLIENT CACHING " + (isYes ? "YES" : "NO")
+        if (isYes != (terms.mode() == Mode.OPT_IN)) {
+            throw new CommandException("ERR CLIENT CACHING " + (isYes ? "YES" : "NO")
                     + " is only valid when tracking is enabled in " + (isYes ? "OPTIN" : "OPTOUT") + " mode.");
         }
-        tracking.cachingSaid();
-        call.answer(Reply.OK);
+        tracking.setCachingOverride();
+        call.reply(Reply.OK);
     }
 
     private void info(CommandCall call) {
-        Tracking tracking = call.session().tracking();
-        Tracking.Terms terms = tracking.terms();
+        TrackingState tracking = call.session().tracking();
+        TrackingState.Options terms = tracking.options();
         Set<String> prefixes = terms == null || terms.prefixes() == null ? Set.of() : terms.prefixes();
-        call.answer(new Reply.Pairs(List.of(
-                ServerWords.pair("flags", new Reply.Distinct(flags(tracking, terms))),
-                ServerWords.pair("redirect", Reply.number(tracking.target())),
-                ServerWords.pair(
+        call.reply(new Reply.Pairs(List.of(
+                CommandSupport.pair("flags", new Reply.Distinct(flags(tracking, terms))),
+                CommandSupport.pair("redirect", Reply.number(tracking.target())),
+                CommandSupport.pair(
                         "prefixes",
-                        new Reply.Items(prefixes.stream()
+                        new Reply.Array(prefixes.stream()
                                 .map(prefix -> new Reply.Bulk(prefix.getBytes(ISO_8859_1)))
                                 .toList())))));
     }
 
-    private static List<Reply> flags(Tracking tracking, Tracking.@Nullable Terms terms) {
+    private static List<Reply> flags(TrackingState tracking, TrackingState.@Nullable Options terms) {
         if (terms == null) {
-            return List.of(ServerWords.bulk("off"));
+            return List.of(CommandSupport.bulk("off"));
         }
         List<String> flags = new ArrayList<>(List.of("on"));
         if (terms.prefixes() != null) {
             flags.add("bcast");
         }
-        if (terms.choice() != Choice.ALL) {
-            boolean isOptIn = terms.choice() == Choice.OPT_IN;
+        if (terms.mode() != Mode.ALL) {
+            boolean isOptIn = terms.mode() == Mode.OPT_IN;
             flags.add(isOptIn ? "optin" : "optout");
-            if (tracking.isCachingSaid()) {
+            if (tracking.hasCachingOverride()) {
                 flags.add(isOptIn ? "caching-yes" : "caching-no");
             }
         }
-        if (terms.isWithoutOwn()) {
+        if (terms.isNoLoop()) {
             flags.add("noloop");
         }
-        if (tracking.isTargetLost()) {
+        if (tracking.isRedirectBroken()) {
             flags.add("broken_redirect");
         }
-        return flags.stream().map(ServerWords::bulk).toList();
+        return flags.stream().map(CommandSupport::bulk).toList();
     }
 }

@@ -16,7 +16,7 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.Transaction;
 import java.util.ArrayList;
@@ -27,10 +27,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * MULTI, EXEC, DISCARD, WATCH and UNWATCH.
+ * Implements MULTI, EXEC, DISCARD, WATCH and UNWATCH.
  *
- * <p>Queued commands whose keys are in one slot take effect together or not at all, and nobody sees a part of them. Those of several slots are parts of their own, done one
- * after another; but when keys are watched, all must be of one slot, as in Redis Cluster.
+ * <p>Queued commands whose keys share a slot are atomic and isolated. A transaction that spans slots is split into
+ * parts that run sequentially. With WATCH, all keys must be in one slot, as in Redis Cluster.
  */
 public final class TransactionCommands implements CommandGroup {
 
@@ -50,65 +50,65 @@ public final class TransactionCommands implements CommandGroup {
     @Override
     public List<Command> commands() {
         return List.of(
-                Command.plain("multi", 1, "1.2.0", "Queues the commands that follow.", TransactionCommands::multi)
+                Command.keyless("multi", 1, "1.2.0", "Starts a transaction.", TransactionCommands::multi)
                         .with(Flag.NOSCRIPT, Flag.FAST),
-                Command.plain("exec", 1, "1.2.0", "Does what was queued, all or nothing of each slot.", this::exec)
+                Command.keyless("exec", 1, "1.2.0", "Runs the queued commands, atomically per slot.", this::exec)
                         .with(Flag.NOSCRIPT, Flag.WRITE),
-                Command.plain("discard", 1, "2.0.0", "Forgets what was queued.", TransactionCommands::discard)
+                Command.keyless("discard", 1, "2.0.0", "Discards the queued commands.", TransactionCommands::discard)
                         .with(Flag.NOSCRIPT, Flag.FAST),
                 Command.reading(
                                 "watch",
                                 -2,
-                                KeyPlaces.ALL,
+                                KeyPositions.ALL,
                                 "2.2.0",
-                                "Has EXEC do nothing if one of these keys has changed by then.",
+                                "Makes EXEC abort if any of the keys changes.",
                                 this::watch)
                         .with(Flag.NOSCRIPT, Flag.FAST),
-                Command.plain("unwatch", 1, "2.2.0", "Watches no key any more.", TransactionCommands::unwatch)
+                Command.keyless("unwatch", 1, "2.2.0", "Stops watching all keys.", TransactionCommands::unwatch)
                         .with(Flag.NOSCRIPT, Flag.FAST));
     }
 
     private static void multi(CommandCall call) {
         Transaction transaction = call.session().transaction();
         if (transaction.isOpen()) {
-            call.refuse("ERR MULTI calls can not be nested");
+            call.fail("ERR MULTI calls can not be nested");
             return;
         }
         transaction.open();
-        call.answer(Reply.OK);
+        call.reply(Reply.OK);
     }
 
     private static void discard(CommandCall call) {
         Transaction transaction = call.session().transaction();
         if (!transaction.isOpen()) {
-            call.refuse("ERR DISCARD without MULTI");
+            call.fail("ERR DISCARD without MULTI");
             return;
         }
         call.session().endTransaction();
-        call.answer(Reply.OK);
+        call.reply(Reply.OK);
     }
 
     private void watch(CommandCall call) {
         Transaction transaction = call.session().transaction();
         if (transaction.isOpen()) {
-            call.refuse("ERR WATCH inside MULTI is not allowed");
+            call.fail("ERR WATCH inside MULTI is not allowed");
             return;
         }
-        List<byte[]> keys = call.request().words(1);
-        long beganMillis = keyspace.wallMillis();
+        List<byte[]> keys = call.request().arguments(1);
+        long startMillis = keyspace.wallMillis();
         ChangeFunction.OfCell<KeySnapshot> snapshot =
-                (current, now) -> new Step.Keep<>(KeySnapshot.of(current, beganMillis));
-        keyspace.changeAll(call, keys, snapshot, seen -> {
-            for (int place = 0; place < keys.size(); place++) {
-                transaction.watch(call.cache(), new Key(call.cache().name(), keys.get(place)), seen.get(place));
+                (current, now) -> new Step.Keep<>(KeySnapshot.of(current, startMillis));
+        keyspace.changeAll(call, keys, snapshot, snapshots -> {
+            for (int index = 0; index < keys.size(); index++) {
+                transaction.watch(call.cache(), new Key(call.cache().name(), keys.get(index)), snapshots.get(index));
             }
-            call.answer(Reply.OK);
+            call.reply(Reply.OK);
         });
     }
 
     private static void unwatch(CommandCall call) {
         call.session().transaction().unwatch();
-        call.answer(Reply.OK);
+        call.reply(Reply.OK);
     }
 
     // ---- EXEC
@@ -116,32 +116,32 @@ public final class TransactionCommands implements CommandGroup {
     private void exec(CommandCall call) {
         Transaction transaction = call.session().transaction();
         if (!transaction.isOpen()) {
-            call.refuse("ERR EXEC without MULTI");
+            call.fail("ERR EXEC without MULTI");
             return;
         }
-        boolean isSpoiled = transaction.isSpoiled();
+        boolean isAborted = transaction.isAborted();
         Map<Key, KeySnapshot> watched = transaction.watched();
         List<ResolvedCommand> commands = call.session().endTransaction();
-        if (isSpoiled) {
-            call.refuse("EXECABORT Transaction discarded because of previous errors.");
+        if (isAborted) {
+            call.fail("EXECABORT Transaction discarded because of previous errors.");
             return;
         }
         List<Part> parts = parts(commands);
         if (!watched.isEmpty()) {
             Part all = new Part(
-                    Objects.requireNonNullElse(transaction.cacheOfWatched(), call.cache()),
+                    Objects.requireNonNullElse(transaction.watchedCache(), call.cache()),
                     slotOf(watched.keySet().stream().map(Key::bytes).toList()));
             watched.keySet().forEach(key -> all.keys.add(key.bytes()));
-            parts.removeIf(all::takes);
+            parts.removeIf(all::tryMerge);
             if (watched.keySet().stream().anyMatch(key -> !key.cache().equals(all.cache.name()))
                     || parts.stream()
-                            .anyMatch(part ->
-                                    part.isAboutKeys() && !part.cache.name().equals(all.cache.name()))) {
-                call.refuse("ERR all keys of a transaction with WATCH must be in one database");
+                            .anyMatch(
+                                    part -> part.hasKeys() && !part.cache.name().equals(all.cache.name()))) {
+                call.fail("ERR all keys of a transaction with WATCH must be in one database");
                 return;
             }
-            if (all.slot == NO_SLOT || parts.stream().anyMatch(part -> part.isAboutKeys())) {
-                call.refuse(CROSS_SLOT);
+            if (all.slot == NO_SLOT || parts.stream().anyMatch(part -> part.hasKeys())) {
+                call.fail(CROSS_SLOT);
                 return;
             }
             parts.add(0, all);
@@ -151,61 +151,64 @@ public final class TransactionCommands implements CommandGroup {
 
     private static final int NO_SLOT = -1;
 
-    /** Commands that are done together. */
+    /** Queued commands that are executed as one unit. */
     private static final class Part {
         final CacheSettings cache;
 
-        /** {@link #NO_SLOT} for a command without keys, or with keys of several slots, which is done as it would be without MULTI. */
+        /**
+         * {@link #NO_SLOT} for a command with no keys or with keys in several slots, which runs as it would outside
+         * MULTI.
+         */
         final int slot;
 
         final List<byte[]> keys = new ArrayList<>();
 
-        /** Their places among all. */
-        final List<Integer> places = new ArrayList<>();
+        /** The indexes of this part's commands in the transaction queue. */
+        final List<Integer> indexes = new ArrayList<>();
 
         Part(CacheSettings cache, int slot) {
             this.cache = cache;
             this.slot = slot;
         }
 
-        boolean isAboutKeys() {
+        boolean hasKeys() {
             return !keys.isEmpty();
         }
 
-        boolean isFor(CacheSettings ofKeys, int slotOfKeys) {
-            return slot != NO_SLOT && slot == slotOfKeys && cache.name().equals(ofKeys.name());
+        boolean isFor(CacheSettings keyCache, int keySlot) {
+            return slot != NO_SLOT && slot == keySlot && cache.name().equals(keyCache.name());
         }
 
-        /** Takes over what another one does, if it is about the same slot. */
-        boolean takes(Part other) {
+        /** Merges another part into this one if both have the same cache and slot, and returns whether it did. */
+        boolean tryMerge(Part other) {
             if (!isFor(other.cache, other.slot)) {
                 return false;
             }
             keys.addAll(other.keys);
-            places.addAll(other.places);
+            indexes.addAll(other.indexes);
             return true;
         }
     }
 
-    /** Those of one slot are one part, unless something that may be about all keys comes between them. */
+    /** Groups commands by slot. A command without a single slot is a barrier, because it may affect any key. */
     private static List<Part> parts(List<ResolvedCommand> commands) {
         List<Part> parts = new ArrayList<>();
-        int since = 0;
-        for (int place = 0; place < commands.size(); place++) {
-            ResolvedCommand command = commands.get(place);
-            List<byte[]> keys = command.keyWords();
-            int slot = Databases.leaves(command.cache(), command.request()) ? NO_SLOT : slotOf(keys);
-            Part part = parts.subList(since, parts.size()).stream()
+        int barrier = 0;
+        for (int index = 0; index < commands.size(); index++) {
+            ResolvedCommand command = commands.get(index);
+            List<byte[]> keys = command.keyArguments();
+            int slot = Databases.targetsOtherDatabase(command.cache(), command.request()) ? NO_SLOT : slotOf(keys);
+            Part part = parts.subList(barrier, parts.size()).stream()
                     .filter(other -> other.isFor(command.cache(), slot))
                     .findFirst()
                     .orElse(null);
             if (part == null) {
                 part = new Part(command.cache(), slot);
                 parts.add(part);
-                since = slot == NO_SLOT ? parts.size() : since;
+                barrier = slot == NO_SLOT ? parts.size() : barrier;
             }
             part.keys.addAll(keys);
-            part.places.add(place);
+            part.indexes.add(index);
         }
         return parts;
     }
@@ -215,7 +218,7 @@ public final class TransactionCommands implements CommandGroup {
         return keys.stream().allMatch(key -> Slots.of(key) == slot) ? slot : NO_SLOT;
     }
 
-    /** What was queued on its way: one part after another. */
+    /** Executes the parts of one transaction sequentially and collects their replies. */
     private final class Execution {
         private final CommandCall call;
         private final List<ResolvedCommand> commands;
@@ -234,52 +237,52 @@ public final class TransactionCommands implements CommandGroup {
 
         void next() {
             if (next == parts.size()) {
-                call.answer(new Reply.Items(Arrays.asList(replies)));
+                call.reply(new Reply.Array(Arrays.asList(replies)));
                 return;
             }
-            if (call.isGivenUp()) {
-                call.refuse(CommandCall.GIVEN_UP);
+            if (call.isAbandoned()) {
+                call.fail(CommandCall.ABANDONED_ERROR);
                 return;
             }
             Part part = parts.get(next++);
             if (part.slot == NO_SLOT) {
-                int place = part.places.get(0);
-                commands.get(place).run(call, reply -> {
-                    replies[place] = reply;
+                int index = part.indexes.get(0);
+                commands.get(index).run(call, reply -> {
+                    replies[index] = reply;
                     next();
                 });
                 return;
             }
-            CommandCall ofPart = call.part(part.cache, failed -> {
+            CommandCall partCall = call.child(part.cache, failed -> {
                 if (parts.size() == 1) {
-                    call.answer(failed);
+                    call.reply(failed);
                 } else {
-                    part.places.forEach(place -> replies[place] = failed);
+                    part.indexes.forEach(index -> replies[index] = failed);
                     next();
                 }
             });
-            ofPart.goOn(() -> keyspace.together(ofPart, part.keys, staged -> replies(part, staged), told -> {
-                if (told.isEmpty()) {
-                    call.answer(Reply.NIL_ITEMS);
+            partCall.runStep(() -> keyspace.transact(partCall, part.keys, staged -> replies(part, staged), results -> {
+                if (results.isEmpty()) {
+                    call.reply(Reply.NIL_ARRAY);
                     return;
                 }
-                for (int i = 0; i < told.get().size(); i++) {
-                    replies[part.places.get(i)] = told.get().get(i);
+                for (int i = 0; i < results.get().size(); i++) {
+                    replies[part.indexes.get(i)] = results.get().get(i);
                 }
                 next();
             }));
         }
 
-        /** Returns nothing when a watched key has changed. */
+        /** Runs a part's commands and returns their replies, or an empty result if a watched key has changed. */
         private Optional<List<Reply>> replies(Part part, StagedKeyspace staged) {
-            boolean isAsSeen =
-                    watched.entrySet().stream().allMatch(each -> each.getValue().matches(staged.found(each.getKey())));
-            if (!isAsSeen) {
+            boolean isUnchanged = watched.entrySet().stream()
+                    .allMatch(each -> each.getValue().matches(staged.currentCell(each.getKey())));
+            if (!isUnchanged) {
                 return Optional.empty();
             }
             ClientSession session = call.session();
-            return Optional.of(part.places.stream()
-                    .map(place -> commands.get(place).runOn(staged, session, false))
+            return Optional.of(part.indexes.stream()
+                    .map(index -> commands.get(index).runOn(staged, session, false))
                     .toList());
         }
     }

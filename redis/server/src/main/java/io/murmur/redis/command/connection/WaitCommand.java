@@ -4,8 +4,8 @@ import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
-import io.murmur.redis.command.ServerWords;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.command.CommandSupport;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
@@ -21,29 +21,30 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * WAIT: how many owners hold what this connection has written. There is no master whose copy is not counted; but Redis counts replicas
- * beside it, so one of the owners is left out of the count: with three owners, 2 is all of them.
+ * Implements WAIT, which waits until enough replicas store this connection's writes. Redis does not count the master,
+ * so the result excludes one replica: with three replicas, 2 means all of them.
  *
- * <p>Owners that acknowledged are known. Those that had not when a write was answered, or of which an atomic command does not tell, are
- * asked for the key: who holds this version or a later one holds it durably, since what is visible is durable.
+ * <p>Acknowledgements received before a write's reply are already counted. If these are too few, or an atomic command
+ * does not report them, the replicas are polled. A replica with the written version or a newer one counts, because
+ * visible data is durable.
  */
 public final class WaitCommand implements CommandGroup {
 
-    private static final long FIRST_PAUSE_MILLIS = 10;
-    private static final long LONGEST_PAUSE_MILLIS = 500;
+    private static final long INITIAL_BACKOFF_MILLIS = 10;
+    private static final long MAX_BACKOFF_MILLIS = 500;
 
-    /** Who knows what owners hold. */
+    /** Queries which replicas store a write. */
     @FunctionalInterface
-    public interface Holders {
+    public interface ReplicaCounter {
 
-        /** How many owners of a key hold this version or a later one; completes on any loop. */
+        /** Counts the replicas of a key that store this version or a newer one. May complete on any event loop. */
         CompletableFuture<Integer> count(Key key, Version version);
     }
 
-    private final Holders holders;
+    private final ReplicaCounter replicaCounter;
 
-    public WaitCommand(Holders holders) {
-        this.holders = holders;
+    public WaitCommand(ReplicaCounter replicaCounter) {
+        this.replicaCounter = replicaCounter;
     }
 
     @Override
@@ -54,137 +55,149 @@ public final class WaitCommand implements CommandGroup {
     @Override
     public List<Command> commands() {
         return List.of(
-                Command.plain("wait", 3, "3.0.0", "How many owners hold what this connection has written.", this::run));
+                Command.keyless("wait", 3, "3.0.0", "Waits until replicas store this connection's writes.", this::run));
     }
 
     private void run(CommandCall call) {
-        long wanted = call.request().integer(1);
+        long requiredReplicas = call.request().integer(1);
         long timeout = timeout(call);
-        new Waiting(call, wanted, timeout).begin();
+        new PendingWait(call, requiredReplicas, timeout).start();
     }
 
     private static long timeout(CommandCall call) {
-        long timeout = CommandRequest.integer(call.request().word(2), "ERR timeout is not an integer or out of range");
+        long timeout =
+                CommandRequest.integer(call.request().argument(2), "ERR timeout is not an integer or out of range");
         if (timeout < 0) {
-            throw new CommandRefusal("ERR timeout is negative");
+            throw new CommandException("ERR timeout is negative");
         }
         return timeout;
     }
 
-    /** One that is under way. On the connection's loop. */
-    private final class Waiting {
+    /** A WAIT command in progress. Confined to the connection's event loop. */
+    private final class PendingWait {
 
         private final CommandCall call;
         private final ClientSession.Writes writes;
-        private final long wanted;
+        private final long requiredReplicas;
         private final long timeoutMillis;
-        private final List<ClientSession.Writes.Write> asked;
-        private final int leastOfOlder;
-        /** How many owners are known to hold each of those asked about. */
-        private final int[] known;
+        private final List<ClientSession.Writes.Write> recentWrites;
+        private final int minAcksOfOlderWrites;
+        /** The number of confirmed replicas for each recent write. */
+        private final int[] confirmedReplicas;
 
-        private int missing;
-        private long pauseMillis = FIRST_PAUSE_MILLIS;
+        private int pendingQueries;
+        private long backoffMillis = INITIAL_BACKOFF_MILLIS;
         private @Nullable Future<?> timer;
 
-        /** @param timeoutMillis 0 for none */
-        Waiting(CommandCall call, long wanted, long timeoutMillis) {
+        /**
+         * Captures the connection's recent writes.
+         *
+         * @param timeoutMillis the timeout, or 0 to wait indefinitely
+         */
+        PendingWait(CommandCall call, long requiredReplicas, long timeoutMillis) {
             this.call = call;
             this.writes = call.session().writes();
-            this.wanted = wanted;
+            this.requiredReplicas = requiredReplicas;
             this.timeoutMillis = timeoutMillis;
-            this.asked = writes.latest();
-            this.leastOfOlder = writes.leastOfOlder();
-            this.known = asked.stream()
+            this.recentWrites = writes.latest();
+            this.minAcksOfOlderWrites = writes.minEvictedAcks();
+            this.confirmedReplicas = recentWrites.stream()
                     .mapToInt(ClientSession.Writes.Write::acknowledged)
                     .toArray();
         }
 
-        void begin() {
-            if (asked.isEmpty()) {
-                // As Redis: nothing that was not written is missed by any; and there is nobody to ask.
-                call.answer(Reply.ZERO);
+        void start() {
+            if (recentWrites.isEmpty()) {
+                // Without writes there is nothing to wait for, as in Redis, and no replica to query.
+                call.reply(Reply.ZERO);
                 return;
             }
             if (timeoutMillis > 0) {
-                // Not when the owners have answered: a silent one is waited for longer than was asked for.
-                timer = call.session().loop().schedule(this::answer, timeoutMillis, TimeUnit.MILLISECONDS);
+                // Use a separate timer, because a query to an unresponsive replica may outlast the timeout.
+                timer = call.session().loop().schedule(this::replyWithCount, timeoutMillis, TimeUnit.MILLISECONDS);
             }
-            call.session().block(this::giveUp);
-            look();
+            call.session().block(this::unblock);
+            poll();
         }
 
-        private void giveUp(boolean isError) {
+        private void unblock(boolean isError) {
             if (isError) {
-                end(Reply.error(SessionErrors.UNBLOCKED));
+                complete(Reply.error(SessionErrors.UNBLOCKED));
             } else {
-                answer();
+                replyWithCount();
             }
         }
 
-        private void end(Reply reply) {
-            if (call.isAnswered()) {
+        private void complete(Reply reply) {
+            if (call.hasReplied()) {
                 return;
             }
             if (timer != null) {
                 timer.cancel(false);
             }
             call.session().block(null);
-            call.answer(reply);
+            call.reply(reply);
         }
 
-        private void look() {
-            List<Integer> places = IntStream.range(0, known.length)
-                    .filter(place -> !suffices(known[place]))
+        private void poll() {
+            List<Integer> indexes = IntStream.range(0, confirmedReplicas.length)
+                    .filter(index -> !suffices(confirmedReplicas[index]))
                     .boxed()
                     .toList();
-            // One more than are asked, for this loop itself: it may be told at once.
-            missing = places.size() + 1;
-            for (int place : places) {
-                ClientSession.Writes.Write write = asked.get(place);
-                ServerWords.when(holders.count(write.key(), write.version()), call.part(this::end), count -> {
-                    known[place] = Math.max(known[place], count);
-                    writes.found(write, count);
-                    told();
-                });
+            // Queries may complete synchronously, so add one count that is released after the loop.
+            pendingQueries = indexes.size() + 1;
+            for (int index : indexes) {
+                ClientSession.Writes.Write write = recentWrites.get(index);
+                CommandSupport.onResult(
+                        replicaCounter.count(write.key(), write.version()), call.child(this::complete), count -> {
+                            confirmedReplicas[index] = Math.max(confirmedReplicas[index], count);
+                            writes.updateAcks(write, count);
+                            onQueryDone();
+                        });
             }
-            told();
+            onQueryDone();
         }
 
-        /** Whether asking again could not change the answer: as many as wanted hold it, or as many as are known of older ones. */
+        /**
+         * Returns whether polling can stop for a write: the count meets the target, or older writes already cap the
+         * result.
+         */
         private boolean suffices(int count) {
-            return count > wanted || count >= leastOfOlder;
+            return count > requiredReplicas || count >= minAcksOfOlderWrites;
         }
 
-        private void told() {
-            missing--;
-            if (call.isAnswered()) {
+        private void onQueryDone() {
+            pendingQueries--;
+            if (call.hasReplied()) {
                 return;
             }
-            if (Arrays.stream(known).allMatch(this::suffices)
-                    || !call.session().line().isOpen()) {
-                answer();
-            } else if (missing == 0) {
-                call.session().loop().schedule(() -> call.goOn(this::lookAgain), pauseMillis, TimeUnit.MILLISECONDS);
-                pauseMillis = Math.min(LONGEST_PAUSE_MILLIS, 2 * pauseMillis);
+            if (Arrays.stream(confirmedReplicas).allMatch(this::suffices)
+                    || !call.session().connection().isOpen()) {
+                replyWithCount();
+            } else if (pendingQueries == 0) {
+                call.session()
+                        .loop()
+                        .schedule(() -> call.runStep(this::pollAgain), backoffMillis, TimeUnit.MILLISECONDS);
+                backoffMillis = Math.min(MAX_BACKOFF_MILLIS, 2 * backoffMillis);
             }
         }
 
-        private void lookAgain() {
-            if (!call.isAnswered()) {
-                look();
+        private void pollAgain() {
+            if (!call.hasReplied()) {
+                poll();
             }
         }
 
-        private void answer() {
-            if (call.isAnswered()) {
+        private void replyWithCount() {
+            if (call.hasReplied()) {
                 return;
             }
-            if (leastOfOlder <= wanted) {
-                writes.forgetOlder();
+            if (minAcksOfOlderWrites <= requiredReplicas) {
+                writes.clearEvicted();
             }
-            int least = Math.min(leastOfOlder, Arrays.stream(known).min().orElse(0));
-            end(Reply.number(Math.max(0, least - 1)));
+            int min = Math.min(
+                    minAcksOfOlderWrites, Arrays.stream(confirmedReplicas).min().orElse(0));
+            complete(Reply.number(Math.max(0, min - 1)));
         }
     }
 }

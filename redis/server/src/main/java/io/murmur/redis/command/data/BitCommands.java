@@ -7,35 +7,37 @@ import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.data.Bits.Operation;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.KeyPositions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** SETBIT, BITCOUNT, BITFIELD and the like: strings as bits. */
+/** Implements the bitmap commands, such as SETBIT, BITCOUNT and BITFIELD. */
 public final class BitCommands implements CommandGroup {
 
-    private static final KeyPlaces BEHIND_OPERATION = new KeyPlaces(2, -1, 1);
+    private static final KeyPositions BITOP_KEYS = new KeyPositions(2, -1, 1);
 
     private static final int MAX_SOURCES = 1024;
-    /** Sources times the bytes of the longest: what is held, and what it takes to put them together in one turn of the loop. */
-    private static final long MAX_STEPS = 64 << 20;
+    /** Limit on BITOP's source count times its largest source, in bytes. Bounds both memory use and event-loop time. */
+    private static final long MAX_BITOP_BYTES = 64 << 20;
 
     private final Keyspace keyspace;
-    private final int mostBytes;
+    private final int maxBytes;
 
     /**
-     * @param mostBytes of a value
+     * Creates the bitmap commands.
+     *
+     * @param maxBytes the maximum size of a value, in bytes
      */
-    public BitCommands(Keyspace keyspace, int mostBytes) {
+    public BitCommands(Keyspace keyspace, int maxBytes) {
         this.keyspace = keyspace;
-        this.mostBytes = mostBytes;
+        this.maxBytes = maxBytes;
     }
 
     @Override
@@ -45,81 +47,75 @@ public final class BitCommands implements CommandGroup {
 
     @Override
     public List<Command> commands() {
-        KeyPlaces one = KeyPlaces.ONE;
+        KeyPositions one = KeyPositions.ONE;
         return List.of(
-                Command.changing("setbit", 4, one, "2.2.0", "Sets a bit and returns what it was.", this::set)
+                Command.readWrite("setbit", 4, one, "2.2.0", "Sets a bit and returns its previous value.", this::set)
                         .with(Flag.DENYOOM),
                 Command.reading("getbit", 3, one, "2.2.0", "Returns a bit.", this::get)
                         .with(Flag.FAST),
                 Command.reading("bitcount", -2, one, "2.6.0", "Counts the bits that are set.", this::count),
                 Command.reading("bitpos", -3, one, "2.8.7", "Finds the first bit set or clear.", this::position),
                 Command.reading(
-                        "bitrangeintarray", -4, one, "8.12.0", "Returns where bits are set or clear.", this::positions),
-                Command.changing(
+                        "bitrangeintarray",
+                        -4,
+                        one,
+                        "8.12.0",
+                        "Returns the offsets of set or clear bits.",
+                        this::positions),
+                Command.readWrite(
                                 "bitop",
                                 -4,
-                                BEHIND_OPERATION,
+                                BITOP_KEYS,
                                 "2.6.0",
-                                "Puts strings together bit by bit, and stores the result.",
-                                this::operate)
+                                "Stores the result of a bitwise operation on strings.",
+                                this::bitOp)
                         .with(Flag.DENYOOM)
                         .wrappedBy(keyspace::atomically),
-                Command.changing(
-                                "bitfield",
-                                -2,
-                                one,
-                                "3.2.0",
-                                "Reads and writes whole numbers of any width at any bit.",
-                                this::field)
+                Command.readWrite("bitfield", -2, one, "3.2.0", "Reads and writes integer bit fields.", this::field)
                         .with(Flag.DENYOOM),
-                Command.reading(
-                                "bitfield_ro",
-                                -2,
-                                one,
-                                "6.0.0",
-                                "Reads whole numbers of any width at any bit.",
-                                this::fieldReadOnly)
+                Command.reading("bitfield_ro", -2, one, "6.0.0", "Reads integer bit fields.", this::fieldReadOnly)
                         .with(Flag.FAST));
     }
 
     private long offset(CommandRequest request) {
-        return BitField.offset(request.word(2), 0, mostBytes);
+        return BitField.offset(request.argument(2), 0, maxBytes);
     }
 
     private void set(CommandCall call) {
         CommandRequest request = call.request();
         long offset = offset(request);
         String error = "ERR bit is not an integer or out of range";
-        long bit = CommandRequest.integer(request.word(3), error);
+        long bit = CommandRequest.integer(request.argument(3), error);
         if (bit != 0 && bit != 1) {
-            throw new CommandRefusal(error);
+            throw new CommandException(error);
         }
-        Lifetime fresh = Lifetime.of(call.cache());
-        keyspace.change(call, request.word(1), Bits.set(offset, (int) bit, fresh), call::answer);
+        Lifetime defaultLifetime = Lifetime.of(call.cache());
+        keyspace.change(call, request.argument(1), Bits.set(offset, (int) bit, defaultLifetime), call::reply);
     }
 
     private void get(CommandCall call) {
         long offset = offset(call.request());
-        keyspace.get(call, call.request().word(1), found -> call.answer(Reply.number(Bits.get(bytes(found), offset))));
+        keyspace.get(
+                call, call.request().argument(1), found -> call.reply(Reply.number(Bits.get(bytes(found), offset))));
     }
 
     private void count(CommandCall call) {
         CommandRequest request = call.request();
         if (request.size() == 3 || request.size() > 5) {
-            throw CommandRefusal.syntax();
+            throw CommandException.syntax();
         }
-        Bits.Part part = request.size() == 2
-                ? Bits.Part.WHOLE
-                : new Bits.Part(request.integer(2), request.integer(3), isInBits(request, 4), true);
-        keyspace.get(call, request.word(1), found -> call.answer(Reply.number(Bits.count(bytes(found), part))));
+        Bits.Range part = request.size() == 2
+                ? Bits.Range.WHOLE
+                : new Bits.Range(request.integer(2), request.integer(3), isInBits(request, 4), true);
+        keyspace.get(call, request.argument(1), found -> call.reply(Reply.number(Bits.count(bytes(found), part))));
     }
 
-    private static boolean isInBits(CommandRequest request, int place) {
-        if (place >= request.size() || request.is(place, "BYTE")) {
+    private static boolean isInBits(CommandRequest request, int index) {
+        if (index >= request.size() || request.is(index, "BYTE")) {
             return false;
         }
-        if (!request.is(place, "BIT")) {
-            throw CommandRefusal.syntax();
+        if (!request.is(index, "BIT")) {
+            throw CommandException.syntax();
         }
         return true;
     }
@@ -128,120 +124,128 @@ public final class BitCommands implements CommandGroup {
         CommandRequest request = call.request();
         long bit = request.integer(2);
         if (bit != 0 && bit != 1) {
-            throw new CommandRefusal("ERR The bit argument must be 1 or 0.");
+            throw new CommandException("ERR The bit argument must be 1 or 0.");
         }
         if (request.size() > 6) {
-            throw CommandRefusal.syntax();
+            throw CommandException.syntax();
         }
         boolean hasEnd = request.size() > 4;
-        Bits.Part part = new Bits.Part(
+        Bits.Range part = new Bits.Range(
                 request.size() > 3 ? request.integer(3) : 0,
                 hasEnd ? request.integer(4) : -1,
                 isInBits(request, 5),
                 hasEnd);
-        keyspace.get(call, request.word(1), found -> {
+        keyspace.get(call, request.argument(1), found -> {
             long none = bit == 1 ? -1 : 0;
-            call.answer(Reply.number(found == null ? none : Bits.position(bytes(found), (int) bit, part)));
+            call.reply(Reply.number(found == null ? none : Bits.position(bytes(found), (int) bit, part)));
         });
     }
 
     private void positions(CommandCall call) {
         CommandRequest request = call.request();
         boolean inBits = false;
-        long most = Long.MAX_VALUE;
+        long max = Long.MAX_VALUE;
         int wanted = 1;
         for (int at = 4; at < request.size(); at++) {
             if (request.is(at, "ZEROS")) {
                 wanted = 0;
             } else if (request.is(at, "LIMIT") && at + 1 < request.size()) {
-                most = SetCommands.positive(request, ++at);
+                max = SetCommands.nonNegative(request, ++at);
             } else {
                 inBits = isInBits(request, at);
             }
         }
-        Bits.Part part = new Bits.Part(request.integer(2), request.integer(3), inBits, true);
+        Bits.Range part = new Bits.Range(request.integer(2), request.integer(3), inBits, true);
         int bit = wanted;
-        long limit = most;
+        long limit = max;
         keyspace.get(
                 call,
-                request.word(1),
-                found -> call.answer(new Reply.Items(Bits.positions(bytes(found), bit, part, limit))));
+                request.argument(1),
+                found -> call.reply(new Reply.Array(Bits.positions(bytes(found), bit, part, limit))));
     }
 
     private static Operation operation(CommandRequest request) {
-        for (Operation one : Operation.values()) {
-            if (request.is(1, one.name())) {
-                return one;
+        for (Operation candidate : Operation.values()) {
+            if (request.is(1, candidate.name())) {
+                return candidate;
             }
         }
-        throw CommandRefusal.syntax();
+        throw CommandException.syntax();
     }
 
-    /** Reads the sources atomically, each on its own, and then writes the destination, whatever has become of the sources meanwhile. */
-    private void operate(CommandCall call) {
+    /**
+     * Handles BITOP. Across slots, reads each source atomically and then writes the destination, even if a source has
+     * changed.
+     */
+    private void bitOp(CommandCall call) {
         CommandRequest request = call.request();
         Operation operation = operation(request);
         if (operation == Operation.NOT && request.size() != 4) {
-            throw new CommandRefusal("ERR BITOP NOT must be called with a single source key.");
+            throw new CommandException("ERR BITOP NOT must be called with a single source key.");
         }
-        if (operation.needsOthers() && request.size() < 5) {
-            throw new CommandRefusal("ERR BITOP " + operation + " must be called with at least two source keys.");
+        if (operation.needsTwoSources() && request.size() < 5) {
+            throw new CommandException("ERR BITOP " + operation + " must be called with at least two source keys.");
         }
-        Lifetime fresh = Lifetime.of(call.cache());
+        Lifetime defaultLifetime = Lifetime.of(call.cache());
         if (request.size() - 3 > MAX_SOURCES) {
-            throw new CommandRefusal("ERR BITOP takes at most " + MAX_SOURCES + " source keys");
+            throw new CommandException("ERR BITOP takes at most " + MAX_SOURCES + " source keys");
         }
-        sources(call, request.words(3), new ArrayList<>(), strings -> {
-            byte[] result = CommandRefusal.string(operation.of(strings));
+        sources(call, request.arguments(3), new ArrayList<>(), strings -> {
+            byte[] result = CommandException.checkStringValue(operation.apply(strings));
             Reply length = Reply.number(result.length);
             keyspace.change(
                     call,
-                    request.word(2),
+                    request.argument(2),
                     (current, now) -> result.length > 0
-                            ? new Step.Put<>(result, fresh.expiresAtMillis(null, now), length)
+                            ? new Step.Put<>(result, defaultLifetime.expiresAtMillis(null, now), length)
                             : current == null ? new Step.Keep<>(length) : new Step.Remove<>(length),
-                    call::answer);
+                    call::reply);
         });
     }
 
-    /** A few at a time, as many as may be held whatever their size. */
-    private void sources(CommandCall call, List<byte[]> keys, List<byte[]> found, Consumer<List<byte[]>> then) {
+    /** Reads the BITOP sources in batches that fit the memory limit even if every value has the maximum size. */
+    private void sources(CommandCall call, List<byte[]> keys, List<byte[]> found, Consumer<List<byte[]>> callback) {
         if (found.size() == keys.size()) {
-            then.accept(found);
+            callback.accept(found);
             return;
         }
-        int atOnce = Math.toIntExact(Math.max(1, MAX_STEPS / mostBytes));
-        List<byte[]> part = keys.subList(found.size(), Math.min(keys.size(), found.size() + atOnce));
+        int batchSize = Math.toIntExact(Math.max(1, MAX_BITOP_BYTES / maxBytes));
+        List<byte[]> part = keys.subList(found.size(), Math.min(keys.size(), found.size() + batchSize));
         keyspace.changeAll(call, part, StringChanges.reading(StringChanges::bytes), strings -> {
             found.addAll(strings);
-            long longest = found.stream().mapToInt(one -> one.length).max().orElse(0);
-            if (keys.size() * longest > MAX_STEPS) {
-                throw new CommandRefusal("ERR BITOP of " + keys.size() + " strings of up to " + longest
-                        + " bytes: more than " + MAX_STEPS + " bytes together");
+            long longest =
+                    found.stream().mapToInt(source -> source.length).max().orElse(0);
+            if (keys.size() * longest > MAX_BITOP_BYTES) {
+                throw new CommandException("ERR BITOP of " + keys.size() + " strings of up to " + longest
+                        + " bytes exceeds the limit of " + MAX_BITOP_BYTES + " bytes in total");
             }
-            sources(call, keys, found, then);
+            sources(call, keys, found, callback);
         });
     }
 
     private void field(CommandCall call) {
-        List<BitField.Operation> operations = BitField.operations(call.request(), mostBytes);
+        List<BitField.Operation> operations = BitField.operations(call.request(), maxBytes);
         if (BitField.isReadOnly(operations)) {
             read(call, operations);
         } else {
-            Lifetime fresh = Lifetime.of(call.cache());
-            keyspace.change(call, call.request().word(1), BitField.change(operations, fresh, mostBytes), call::answer);
+            Lifetime defaultLifetime = Lifetime.of(call.cache());
+            keyspace.change(
+                    call,
+                    call.request().argument(1),
+                    BitField.change(operations, defaultLifetime, maxBytes),
+                    call::reply);
         }
     }
 
     private void fieldReadOnly(CommandCall call) {
-        List<BitField.Operation> operations = BitField.operations(call.request(), mostBytes);
+        List<BitField.Operation> operations = BitField.operations(call.request(), maxBytes);
         if (!BitField.isReadOnly(operations)) {
-            throw new CommandRefusal(BitField.READ_ONLY);
+            throw new CommandException(BitField.READ_ONLY);
         }
         read(call, operations);
     }
 
     private void read(CommandCall call, List<BitField.Operation> operations) {
-        keyspace.get(call, call.request().word(1), found -> call.answer(BitField.read(found, operations)));
+        keyspace.get(call, call.request().argument(1), found -> call.reply(BitField.read(found, operations)));
     }
 }

@@ -1,12 +1,12 @@
 package io.murmur.redis.command.data;
 
 import static io.murmur.redis.command.data.StringChanges.bytes;
-import static io.murmur.redis.command.data.StringChanges.rewritten;
+import static io.murmur.redis.command.data.StringChanges.putKeepingTtl;
 
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.math.BigInteger;
@@ -16,27 +16,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * BITFIELD: whole numbers of any width at any bit of a string, read and written in turn. Pure.
+ * An integer field at an arbitrary bit offset in a string. Also parses and evaluates BITFIELD operations, without I/O.
  *
- * @param offset of its first bit
- * @param bits how wide it is: 1 to 64, or 63 without a sign
+ * @param offset the offset of the field's first bit
+ * @param bits the width: 1 to 64 if signed, 1 to 63 if unsigned
  */
 record BitField(long offset, int bits, boolean signed) {
 
-    static final String NO_TYPE =
+    static final String INVALID_TYPE =
             "ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.";
-    static final String NO_OFFSET = "ERR bit offset is not an integer or out of range";
-    static final String NO_OVERFLOW = "ERR Invalid OVERFLOW type specified";
+    static final String INVALID_OFFSET = "ERR bit offset is not an integer or out of range";
+    static final String INVALID_OVERFLOW = "ERR Invalid OVERFLOW type specified";
     static final String READ_ONLY = "ERR BITFIELD_RO only supports the GET subcommand";
 
-    /** What becomes of a number that the field has no room for. */
+    /** The behaviour when a result does not fit in the field. */
     enum Overflow {
         WRAP,
         SAT,
         FAIL
     }
 
-    /** One step of the command. */
+    /** One GET, SET or INCRBY operation of a BITFIELD command. */
     sealed interface Operation {
         BitField field();
 
@@ -44,76 +44,77 @@ record BitField(long offset, int bits, boolean signed) {
 
         record Set(BitField field, long value, Overflow overflow) implements Operation {}
 
-        record Increment(BitField field, long by, Overflow overflow) implements Operation {}
+        record Increment(BitField field, long delta, Overflow overflow) implements Operation {}
     }
 
     /**
-     * The steps of a BITFIELD.
+     * Parses the operations of a BITFIELD command.
      *
-     * @param mostBytes of a value
-     * @throws CommandRefusal when they make no sense
+     * @param maxBytes the maximum size of a value
+     * @throws CommandException if an argument is invalid
      */
-    static List<Operation> operations(CommandRequest request, int mostBytes) {
+    static List<Operation> operations(CommandRequest request, int maxBytes) {
         List<Operation> operations = new ArrayList<>();
         Overflow overflow = Overflow.WRAP;
-        int place = 2;
-        while (place < request.size()) {
-            int behind = request.size() - place - 1;
-            if (request.is(place, "OVERFLOW") && behind >= 1) {
-                overflow = overflow(request, place + 1);
-                place += 2;
-            } else if (request.is(place, "GET") && behind >= 2) {
-                operations.add(new Operation.Get(field(request, place, mostBytes)));
-                place += 3;
-            } else if (request.is(place, "SET") && behind >= 3) {
-                BitField field = field(request, place, mostBytes);
-                operations.add(new Operation.Set(field, request.integer(place + 3), overflow));
-                place += 4;
-            } else if (request.is(place, "INCRBY") && behind >= 3) {
-                BitField field = field(request, place, mostBytes);
-                operations.add(new Operation.Increment(field, request.integer(place + 3), overflow));
-                place += 4;
+        int index = 2;
+        while (index < request.size()) {
+            int remaining = request.size() - index - 1;
+            if (request.is(index, "OVERFLOW") && remaining >= 1) {
+                overflow = overflow(request, index + 1);
+                index += 2;
+            } else if (request.is(index, "GET") && remaining >= 2) {
+                operations.add(new Operation.Get(field(request, index, maxBytes)));
+                index += 3;
+            } else if (request.is(index, "SET") && remaining >= 3) {
+                BitField field = field(request, index, maxBytes);
+                operations.add(new Operation.Set(field, request.integer(index + 3), overflow));
+                index += 4;
+            } else if (request.is(index, "INCRBY") && remaining >= 3) {
+                BitField field = field(request, index, maxBytes);
+                operations.add(new Operation.Increment(field, request.integer(index + 3), overflow));
+                index += 4;
             } else {
-                throw CommandRefusal.syntax();
+                throw CommandException.syntax();
             }
         }
         return operations;
     }
 
-    private static Overflow overflow(CommandRequest request, int place) {
-        for (Overflow one : Overflow.values()) {
-            if (request.is(place, one.name())) {
-                return one;
+    private static Overflow overflow(CommandRequest request, int index) {
+        for (Overflow candidate : Overflow.values()) {
+            if (request.is(index, candidate.name())) {
+                return candidate;
             }
         }
-        throw new CommandRefusal(NO_OVERFLOW);
+        throw new CommandException(INVALID_OVERFLOW);
     }
 
-    private static BitField field(CommandRequest request, int place, int mostBytes) {
-        byte[] type = request.word(place + 1);
+    private static BitField field(CommandRequest request, int index, int maxBytes) {
+        byte[] type = request.argument(index + 1);
         boolean signed = type.length > 0 && type[0] == 'i';
         if (!signed && (type.length == 0 || type[0] != 'u')) {
-            throw new CommandRefusal(NO_TYPE);
+            throw new CommandException(INVALID_TYPE);
         }
-        long bits = CommandRequest.integer(Arrays.copyOfRange(type, 1, type.length), NO_TYPE);
+        long bits = CommandRequest.integer(Arrays.copyOfRange(type, 1, type.length), INVALID_TYPE);
         if (bits < 1 || bits > (signed ? 64 : 63)) {
-            throw new CommandRefusal(NO_TYPE);
+            throw new CommandException(INVALID_TYPE);
         }
-        return new BitField(offset(request.word(place + 2), (int) bits, mostBytes), (int) bits, signed);
+        return new BitField(offset(request.argument(index + 2), (int) bits, maxBytes), (int) bits, signed);
     }
 
     /**
-     * A bit's place.
+     * Parses a bit offset.
      *
-     * @param width of a field: behind a {@code #} so many bits are one; 0 where none may be
+     * @param width the multiplier for an offset with a {@code #} prefix, or 0 if that prefix is not allowed
      */
-    static long offset(byte[] word, int width, int mostBytes) {
-        boolean counted = width > 0 && word.length > 0 && word[0] == '#';
-        long number = CommandRequest.integer(counted ? Arrays.copyOfRange(word, 1, word.length) : word, NO_OFFSET);
-        long most = mostBytes * 8L;
-        long unit = counted ? width : 1;
-        if (number < 0 || number >= most || number * unit >= most) {
-            throw new CommandRefusal(NO_OFFSET);
+    static long offset(byte[] word, int width, int maxBytes) {
+        boolean isScaled = width > 0 && word.length > 0 && word[0] == '#';
+        long number =
+                CommandRequest.integer(isScaled ? Arrays.copyOfRange(word, 1, word.length) : word, INVALID_OFFSET);
+        long max = maxBytes * 8L;
+        long unit = isScaled ? width : 1;
+        if (number < 0 || number >= max || number * unit >= max) {
+            throw new CommandException(INVALID_OFFSET);
         }
         return number * unit;
     }
@@ -122,60 +123,60 @@ record BitField(long offset, int bits, boolean signed) {
         return operations.stream().allMatch(operation -> operation instanceof Operation.Get);
     }
 
-    /** The answers of steps that only read. */
+    /** Evaluates GET operations and returns their results. */
     static Reply read(Cell.@Nullable Live current, List<Operation> operations) {
         byte[] string = bytes(current);
-        return new Reply.Items(operations.stream()
-                .map(operation -> Reply.number(operation.field().in(string)))
+        return new Reply.Array(operations.stream()
+                .map(operation -> Reply.number(operation.field().readFrom(string)))
                 .toList());
     }
 
     /**
-     * Does the steps; the string grows as far as the last field that is written.
+     * Returns a function that applies the operations in order, extending the string to cover all written fields.
      *
-     * @param fresh of a key that is made
-     * @param mostBytes of a value
+     * @param defaultLifetime the lifetime of a newly created key
+     * @param maxBytes the maximum size of a value
      */
-    static ChangeFunction<Reply> change(List<Operation> operations, Lifetime fresh, int mostBytes) {
+    static ChangeFunction<Reply> change(List<Operation> operations, Lifetime defaultLifetime, int maxBytes) {
         int length = (int) operations.stream()
                 .filter(operation -> !(operation instanceof Operation.Get))
                 .mapToLong(operation -> (operation.field().offset + operation.field().bits - 1) / 8 + 1)
                 .max()
                 .orElse(0);
         return (current, now) -> {
-            if (length > mostBytes) {
+            if (length > maxBytes) {
                 return new Step.Keep<>(Reply.error(StringChanges.TOO_LONG));
             }
-            byte[] former = bytes(current);
-            byte[] next = Arrays.copyOf(former, Math.max(former.length, length));
-            List<Reply> answers = operations.stream()
-                    .map(operation -> carryOut(operation, next))
+            byte[] previous = bytes(current);
+            byte[] next = Arrays.copyOf(previous, Math.max(previous.length, length));
+            List<Reply> replies = operations.stream()
+                    .map(operation -> execute(operation, next))
                     .toList();
-            Reply answer = new Reply.Items(answers);
-            return current != null && Arrays.equals(former, next)
-                    ? new Step.Keep<>(answer)
-                    : rewritten(current, now, fresh, next, answer);
+            Reply reply = new Reply.Array(replies);
+            return current != null && Arrays.equals(previous, next)
+                    ? new Step.Keep<>(reply)
+                    : putKeepingTtl(current, now, defaultLifetime, next, reply);
         };
     }
 
-    private static Reply carryOut(Operation operation, byte[] string) {
+    private static Reply execute(Operation operation, byte[] string) {
         BitField field = operation.field();
-        long former = field.in(string);
+        long previous = field.readFrom(string);
         return switch (operation) {
-            case Operation.Get ignored -> Reply.number(former);
+            case Operation.Get ignored -> Reply.number(previous);
             case Operation.Set set -> {
-                // A number below 0 is a great one to a field without a sign.
+                // An unsigned field interprets a negative argument as an unsigned 64-bit integer.
                 BigInteger given = field.signed ? BigInteger.valueOf(set.value()) : unsigned(set.value());
-                Long next = field.fitted(given, set.overflow());
+                Long next = field.applyOverflow(given, set.overflow());
                 if (next == null) {
                     yield Reply.NIL;
                 }
                 field.write(string, next);
-                yield Reply.number(former);
+                yield Reply.number(previous);
             }
             case Operation.Increment increment -> {
-                BigInteger sum = BigInteger.valueOf(former).add(BigInteger.valueOf(increment.by()));
-                Long next = field.fitted(sum, increment.overflow());
+                BigInteger sum = BigInteger.valueOf(previous).add(BigInteger.valueOf(increment.delta()));
+                Long next = field.applyOverflow(sum, increment.overflow());
                 if (next == null) {
                     yield Reply.NIL;
                 }
@@ -191,32 +192,32 @@ record BitField(long offset, int bits, boolean signed) {
                 : BigInteger.valueOf(value).add(BigInteger.ONE.shiftLeft(64));
     }
 
-    /** What the field holds for a number, or null when it holds nothing for it. */
-    private @Nullable Long fitted(BigInteger number, Overflow overflow) {
-        BigInteger most = BigInteger.ONE.shiftLeft(signed ? bits - 1 : bits).subtract(BigInteger.ONE);
-        BigInteger least = signed ? most.not() : BigInteger.ZERO;
-        if (number.compareTo(least) >= 0 && number.compareTo(most) <= 0) {
+    /** Applies the overflow policy. Returns null if the number does not fit and the policy is FAIL. */
+    private @Nullable Long applyOverflow(BigInteger number, Overflow overflow) {
+        BigInteger max = BigInteger.ONE.shiftLeft(signed ? bits - 1 : bits).subtract(BigInteger.ONE);
+        BigInteger min = signed ? max.not() : BigInteger.ZERO;
+        if (number.compareTo(min) >= 0 && number.compareTo(max) <= 0) {
             return number.longValue();
         }
         return switch (overflow) {
-            case WRAP -> extended(number.longValue());
-            case SAT -> (number.signum() > 0 ? most : least).longValue();
+            case WRAP -> truncate(number.longValue());
+            case SAT -> (number.signum() > 0 ? max : min).longValue();
             case FAIL -> null;
         };
     }
 
-    /** The number that the lowest bits of this one are. */
-    private long extended(long number) {
+    /** Truncates a number to the field's width, and sign-extends it if the field is signed. */
+    private long truncate(long number) {
         int above = Long.SIZE - bits;
         return signed ? number << above >> above : number << above >>> above;
     }
 
-    private long in(byte[] string) {
+    private long readFrom(byte[] string) {
         long number = 0;
         for (int i = 0; i < bits; i++) {
             number = number << 1 | Bits.get(string, offset + i);
         }
-        return extended(number);
+        return truncate(number);
     }
 
     private void write(byte[] string, long number) {

@@ -1,41 +1,41 @@
 package io.murmur.redis.command.data;
 
 import static io.murmur.redis.command.data.StringChanges.bytes;
-import static io.murmur.redis.command.data.StringChanges.rewritten;
+import static io.murmur.redis.command.data.StringChanges.putKeepingTtl;
 
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntBinaryOperator;
 
-/** A string as bits, the highest of its first byte the first. Pure. */
+/** Bit operations on strings. Bit 0 is the most significant bit of the first byte. */
 final class Bits {
 
-    private static final int MOST_POSITIONS = 1 << 20;
+    private static final int MAX_POSITIONS = 1 << 20;
 
     private Bits() {}
 
     /**
-     * A part of a string. Both ends are included, and counted from the string's end when below 0.
+     * An inclusive range of a string. Negative indexes count from the end.
      *
-     * @param inBits whether they count bits, else bytes
-     * @param hasEnd whether the end was said, and so what is behind the string does not count as zeros
+     * @param inBits whether the indexes count bits rather than bytes
+     * @param hasEnd whether the end was specified; if not, BITPOS treats the string as padded with zeros
      */
-    record Part(long start, long end, boolean inBits, boolean hasEnd) {
+    record Range(long start, long end, boolean inBits, boolean hasEnd) {
 
-        static final Part WHOLE = new Part(0, -1, false, false);
+        static final Range WHOLE = new Range(0, -1, false, false);
 
-        /** Whether it ends before it begins, by what was said: BITPOS alone does not mind. */
+        /** Returns whether both indexes are negative and in reverse order. BITPOS skips this check. */
         private boolean isReversed() {
             return start < 0 && end < 0 && start > end;
         }
 
-        /** The first and the last bit; the first is behind the last when the part is empty. */
-        private long[] of(byte[] string) {
+        /** Returns the offsets of the first and last bits. For an empty range, the first is greater than the last. */
+        private long[] bounds(byte[] string) {
             long length = inBits ? string.length * 8L : string.length;
             long first = Math.max(0, start < 0 ? start + length : start);
             long last = Math.min(length - 1, Math.max(0, end < 0 ? end + length : end));
@@ -46,12 +46,12 @@ final class Bits {
         }
     }
 
-    /** How many bits are set. */
-    static long count(byte[] string, Part part) {
-        if (part.isReversed()) {
+    /** Counts the set bits in a range. */
+    static long count(byte[] string, Range range) {
+        if (range.isReversed()) {
             return 0;
         }
-        long[] ends = part.of(string);
+        long[] ends = range.bounds(string);
         long count = 0;
         for (long bit = ends[0]; bit <= ends[1]; ) {
             if ((bit & 7) == 0 && bit + 7 <= ends[1]) {
@@ -64,108 +64,108 @@ final class Bits {
         return count;
     }
 
-    /** Where the first bit is that is set, or clear; -1 when there is none. */
-    static long position(byte[] string, int wanted, Part part) {
-        long[] ends = part.of(string);
-        int none = wanted == 1 ? 0 : 0xFF;
+    /** Returns the offset of the first bit with the given value, or -1 if there is none. */
+    static long position(byte[] string, int bitValue, Range range) {
+        long[] ends = range.bounds(string);
+        int skippedByte = bitValue == 1 ? 0 : 0xFF;
         for (long bit = ends[0]; bit <= ends[1]; ) {
-            if ((bit & 7) == 0 && bit + 7 <= ends[1] && (string[(int) (bit >> 3)] & 0xFF) == none) {
+            if ((bit & 7) == 0 && bit + 7 <= ends[1] && (string[(int) (bit >> 3)] & 0xFF) == skippedByte) {
                 bit += 8;
-            } else if (get(string, bit) == wanted) {
+            } else if (get(string, bit) == bitValue) {
                 return bit;
             } else {
                 bit++;
             }
         }
-        return ends[0] <= ends[1] && wanted == 0 && !part.hasEnd() ? ends[1] + 1 : -1;
+        return ends[0] <= ends[1] && bitValue == 0 && !range.hasEnd() ? ends[1] + 1 : -1;
     }
 
     /**
-     * Returns where the bits are that are set, or clear, the first ones first.
+     * Returns the offsets of the bits with the given value, in ascending order.
      *
-     * @param most so many at most, and with a part in bytes all of the last one's byte
-     * @throws CommandRefusal when they are more than one answer may have
+     * @param max the result limit; a byte range may exceed it to complete the last byte
+     * @throws CommandException if there are too many offsets for one reply
      */
-    static List<Reply> positions(byte[] string, int wanted, Part part, long most) {
-        if (part.isReversed()) {
+    static List<Reply> positions(byte[] string, int bitValue, Range range, long max) {
+        if (range.isReversed()) {
             return List.of();
         }
-        long[] ends = part.of(string);
-        int none = wanted == 1 ? 0 : 0xFF;
+        long[] ends = range.bounds(string);
+        int skippedByte = bitValue == 1 ? 0 : 0xFF;
         List<Reply> found = new ArrayList<>();
         for (long bit = ends[0]; bit <= ends[1]; bit++) {
             boolean isByte = (bit & 7) == 0;
-            if (found.size() >= most && (part.inBits() || isByte)) {
+            if (found.size() >= max && (range.inBits() || isByte)) {
                 break;
             }
-            if (isByte && (string[(int) (bit >> 3)] & 0xFF) == none) {
+            if (isByte && (string[(int) (bit >> 3)] & 0xFF) == skippedByte) {
                 bit += 7;
-            } else if (get(string, bit) == wanted) {
+            } else if (get(string, bit) == bitValue) {
                 found.add(Reply.number(bit));
             }
-            if (found.size() > MOST_POSITIONS) {
-                throw new CommandRefusal(
-                        "ERR more than " + MOST_POSITIONS + " bits; ask for fewer at a time with LIMIT");
+            if (found.size() > MAX_POSITIONS) {
+                throw new CommandException(
+                        "ERR more than " + MAX_POSITIONS + " bits; ask for fewer at a time with LIMIT");
             }
         }
         return found;
     }
 
-    /** A bit; 0 behind the end. */
+    /** Returns the bit at an offset, or 0 if the offset is past the end. */
     static int get(byte[] string, long bit) {
-        long place = bit >> 3;
-        return place < string.length ? (string[(int) place] >> (7 - (bit & 7))) & 1 : 0;
+        long index = bit >> 3;
+        return index < string.length ? (string[(int) index] >> (7 - (bit & 7))) & 1 : 0;
     }
 
-    /** Sets a bit of a string that has it. */
+    /** Sets a bit in place. The offset must be within the string. */
     static void set(byte[] string, long bit, int value) {
-        int place = (int) (bit >> 3);
+        int index = (int) (bit >> 3);
         int mask = 1 << (7 - (bit & 7));
-        string[place] = (byte) (value == 1 ? string[place] | mask : string[place] & ~mask);
+        string[index] = (byte) (value == 1 ? string[index] | mask : string[index] & ~mask);
     }
 
     /**
-     * Sets a bit, zeros before it where there was nothing, and answers what it was.
+     * Returns the SETBIT function, which pads the string with zeros as needed and replies with the previous bit.
      *
-     * @param fresh of a key that is made
+     * @param defaultLifetime the lifetime of a newly created key
      */
-    static ChangeFunction<Reply> set(long bit, int value, Lifetime fresh) {
+    static ChangeFunction<Reply> set(long bit, int value, Lifetime defaultLifetime) {
         return (current, now) -> {
-            byte[] former = bytes(current);
-            int was = get(former, bit);
+            byte[] previous = bytes(current);
+            int previousBit = get(previous, bit);
             int length = (int) (bit >> 3) + 1;
-            if (current != null && length <= former.length && was == value) {
-                return new Step.Keep<>(Reply.number(was));
+            if (current != null && length <= previous.length && previousBit == value) {
+                return new Step.Keep<>(Reply.number(previousBit));
             }
-            byte[] next = Arrays.copyOf(former, Math.max(former.length, length));
+            byte[] next = Arrays.copyOf(previous, Math.max(previous.length, length));
             set(next, bit, value);
-            return rewritten(current, now, fresh, next, Reply.number(was));
+            return putKeepingTtl(current, now, defaultLifetime, next, Reply.number(previousBit));
         };
     }
 
-    /** How strings are put together. */
+    /** The operators of BITOP. */
     enum Operation {
         AND,
         OR,
         XOR,
-        /** Of one alone. */
+        /** Inverts a single source. */
         NOT,
-        /** What is set in the first and in none of the others. */
+        /** Bits set in the first source and in no other. */
         DIFF,
-        /** What is set in any of the others and not in the first. */
+        /** Bits set in any other source but not in the first. */
         DIFF1,
-        /** What is set in the first and in any of the others. */
+        /** Bits set in the first source and in at least one other. */
         ANDOR,
-        /** What is set in one alone. */
+        /** Bits set in exactly one source. */
         ONE;
 
-        /** Whether it is about the first string and others. */
-        boolean needsOthers() {
+        /** Returns whether the operator requires at least two sources. */
+        boolean needsTwoSources() {
             return this == DIFF || this == DIFF1 || this == ANDOR;
         }
 
-        /** As long as the longest, the others with zeros behind them. */
-        byte[] of(List<byte[]> strings) {
+        /** Applies the operator, padding shorter sources with zeros to the length of the longest. */
+        byte[] apply(List<byte[]> strings) {
             int longest =
                     strings.stream().mapToInt(string -> string.length).max().orElse(0);
             byte[] result = Arrays.copyOf(strings.get(0), longest);
@@ -176,15 +176,15 @@ final class Bits {
                 case XOR -> others.forEach(other -> combine(result, other, (a, b) -> a ^ b));
                 case NOT -> combine(result, result, (a, b) -> ~a);
                 case DIFF -> others.forEach(other -> combine(result, other, (a, b) -> a & ~b));
-                case DIFF1 -> combine(result, OR.of(others), (a, b) -> ~a & b);
-                case ANDOR -> combine(result, OR.of(others), (a, b) -> a & b);
+                case DIFF1 -> combine(result, OR.apply(others), (a, b) -> ~a & b);
+                case ANDOR -> combine(result, OR.apply(others), (a, b) -> a & b);
                 case ONE -> {
-                    byte[] again = new byte[longest];
+                    byte[] duplicates = new byte[longest];
                     for (byte[] other : others) {
-                        combine(again, AND.of(List.of(result, other)), (a, b) -> a | b);
+                        combine(duplicates, AND.apply(List.of(result, other)), (a, b) -> a | b);
                         combine(result, other, (a, b) -> a | b);
                     }
-                    combine(result, again, (a, b) -> a & ~b);
+                    combine(result, duplicates, (a, b) -> a & ~b);
                 }
             }
             return result;

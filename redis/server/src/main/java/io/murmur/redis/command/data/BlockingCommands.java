@@ -7,18 +7,18 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.keyspace.BlockedCommands;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.keyspace.Waiters;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.value.ElementList;
-import io.murmur.redis.value.HeldCollection;
+import io.murmur.redis.value.RedisCollection;
 import io.murmur.redis.value.ScoredMembers;
 import io.murmur.redis.value.ScoredMembers.Scored;
 import io.netty.util.concurrent.Future;
@@ -29,32 +29,37 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * BLPOP, BZPOPMIN, LMPOP and the like: take something from the first of several keys that has anything, and wait for it if there is time. One who waits hears at once
- * of what is written by way of its own node, and looks for the rest every {@value #LOOK_MILLIS} ms.
+ * Implements the blocking pop and move commands, such as BLPOP and BZPOPMIN, and the non-blocking LMPOP and ZMPOP. A
+ * blocked client is woken immediately by writes through the local node, and polls every {@value #POLL_INTERVAL_MILLIS}
+ * ms for writes through other nodes.
  */
 public final class BlockingCommands implements CommandGroup {
 
-    private static final long LOOK_MILLIS = 100;
-    private static final KeyPlaces ALL_BUT_LAST = new KeyPlaces(1, -2, 1);
+    private static final long POLL_INTERVAL_MILLIS = 100;
+    private static final KeyPositions ALL_BUT_LAST = new KeyPositions(1, -2, 1);
 
     private final Keyspace keyspace;
-    private final Waiters waiters;
+    private final BlockedCommands waiters;
     private final CommandFamily family;
-    private final CollectionKeys<ElementList> lists;
-    private final CollectionKeys<ScoredMembers> sortedSets;
+    private final CollectionAccessor<ElementList> lists;
+    private final CollectionAccessor<ScoredMembers> sortedSets;
 
-    /** @param family that of the keys: lists or sorted sets */
-    public BlockingCommands(Keyspace keyspace, Waiters waiters, CommandFamily family) {
+    /**
+     * Creates the commands for one collection type.
+     *
+     * @param family either {@code LIST} or {@code SORTED_SET}
+     */
+    public BlockingCommands(Keyspace keyspace, BlockedCommands waiters, CommandFamily family) {
         this.keyspace = keyspace;
         this.waiters = waiters;
         this.family = family;
-        this.lists = new CollectionKeys<>(keyspace, ElementList::of);
-        this.sortedSets = new CollectionKeys<>(keyspace, ScoredMembers::of);
+        this.lists = new CollectionAccessor<>(keyspace, ElementList::of);
+        this.sortedSets = new CollectionAccessor<>(keyspace, ScoredMembers::of);
     }
 
-    /** How something is taken from a key that is not empty. */
-    private interface Taking {
-        /** Answers the part of a call; {@link Reply#NIL} when there is nothing after all. */
+    /** Pops or moves elements from a key that was found to be non-empty. */
+    private interface PopAction {
+        /** Replies to {@code part} with the elements, or with {@link Reply#NIL} if they are no longer available. */
         void from(CommandCall part, byte[] key);
     }
 
@@ -65,54 +70,54 @@ public final class BlockingCommands implements CommandGroup {
 
     @Override
     public List<Command> commands() {
-        return family == CommandFamily.LIST ? ofLists() : ofSortedSets();
+        return family == CommandFamily.LIST ? listCommands() : sortedSetCommands();
     }
 
-    private List<Command> ofLists() {
+    private List<Command> listCommands() {
         return List.of(
                 blocking(
                         "blpop",
                         -3,
                         ALL_BUT_LAST,
                         "2.0.0",
-                        "Waits for the first element of a list.",
+                        "Pops a list's first element, blocking until one exists.",
                         call -> popElement(call, true)),
                 blocking(
                         "brpop",
                         -3,
                         ALL_BUT_LAST,
                         "2.0.0",
-                        "Waits for the last element of a list.",
+                        "Pops a list's last element, blocking until one exists.",
                         call -> popElement(call, false)),
                 blocking(
                         "blmove",
                         6,
-                        KeyPlaces.TWO,
+                        KeyPositions.TWO,
                         "6.2.0",
-                        "Waits for an element to move.",
+                        "Moves an element to another list, blocking until one exists.",
                         call -> move(call, ElementMove.ofOne(isLeft(call.request(), 3), isLeft(call.request(), 4)), 5)),
                 blocking(
                         "brpoplpush",
                         4,
-                        KeyPlaces.TWO,
+                        KeyPositions.TWO,
                         "2.2.0",
-                        "Waits for an element to move.",
+                        "Moves an element to another list, blocking until one exists.",
                         call -> move(call, ElementMove.ofOne(false, true), 3)),
-                blocking("blmovem", -6, KeyPlaces.TWO, "8.10.0", "Waits for elements to move.", this::moveAll)
+                blocking("blmovem", -6, KeyPositions.TWO, "8.10.0", "Blocking variant of LMOVEM.", this::moveAll)
                         .with(Flag.DENYOOM),
-                ofFirst("lmpop", 1, "Removes elements of the first list that has any.", call -> popElements(call, 1)),
-                ofFirst("blmpop", 2, "Waits for elements of the first list that has any.", call -> popElements(call, 2))
+                multiPop("lmpop", 1, "Pops elements from the first non-empty list.", call -> popElements(call, 1)),
+                multiPop("blmpop", 2, "Blocking variant of LMPOP.", call -> popElements(call, 2))
                         .with(Flag.BLOCKING));
     }
 
-    private List<Command> ofSortedSets() {
+    private List<Command> sortedSetCommands() {
         return List.of(
                 blocking(
                                 "bzpopmin",
                                 -3,
                                 ALL_BUT_LAST,
                                 "5.0.0",
-                                "Waits for the member with the least score.",
+                                "Pops the lowest-scoring member, blocking until one exists.",
                                 call -> popMember(call, true))
                         .with(Flag.FAST),
                 blocking(
@@ -120,43 +125,39 @@ public final class BlockingCommands implements CommandGroup {
                                 -3,
                                 ALL_BUT_LAST,
                                 "5.0.0",
-                                "Waits for the member with the greatest score.",
+                                "Pops the highest-scoring member, blocking until one exists.",
                                 call -> popMember(call, false))
                         .with(Flag.FAST),
-                blocking("bzmove", -5, KeyPlaces.TWO, "8.12.0", "Waits for members to move.", this::moveMembers)
+                blocking("bzmove", -5, KeyPositions.TWO, "8.12.0", "Blocking variant of ZMOVE.", this::moveMembers)
                         .with(Flag.DENYOOM),
-                ofFirst(
-                        "zmpop",
-                        1,
-                        "Removes members of the first sorted set that has any.",
-                        call -> popMembers(call, 1)),
-                ofFirst(
-                                "bzmpop",
-                                2,
-                                "Waits for members of the first sorted set that has any.",
-                                call -> popMembers(call, 2))
+                multiPop("zmpop", 1, "Pops members from the first non-empty sorted set.", call -> popMembers(call, 1)),
+                multiPop("bzmpop", 2, "Blocking variant of ZMPOP.", call -> popMembers(call, 2))
                         .with(Flag.BLOCKING));
     }
 
-    /** @param count the place of the number of keys */
-    private static Command ofFirst(String name, int count, String summary, Command.Handler handler) {
-        return Command.changing(name, -3 - count, KeyPlaces.counted(count), "7.0.0", summary, handler)
+    /**
+     * Defines a command that pops from the first non-empty key.
+     *
+     * @param numKeysIndex the index of the {@code numkeys} argument
+     */
+    private static Command multiPop(String name, int numKeysIndex, String summary, Command.Handler handler) {
+        return Command.readWrite(name, -3 - numKeysIndex, KeyPositions.counted(numKeysIndex), "7.0.0", summary, handler)
                 .with(Flag.MOVABLEKEYS);
     }
 
     private static Command blocking(
-            String name, int arity, KeyPlaces keys, String since, String summary, Command.Handler handler) {
-        return Command.changing(name, arity, keys, since, summary, handler).with(Flag.BLOCKING);
+            String name, int arity, KeyPositions keys, String since, String summary, Command.Handler handler) {
+        return Command.readWrite(name, arity, keys, since, summary, handler).with(Flag.BLOCKING);
     }
 
-    /** Returns how long to wait, in milliseconds; {@link Long#MAX_VALUE} for ever. */
-    private static long patience(CommandRequest request, int place) {
-        Double seconds = ScoreRange.number(request.word(place));
+    /** Parses a timeout in seconds and returns milliseconds, or {@link Long#MAX_VALUE} for no timeout. */
+    private static long timeoutMillis(CommandRequest request, int index) {
+        Double seconds = ScoreRange.number(request.argument(index));
         if (seconds == null || seconds > Long.MAX_VALUE / 1000.0) {
-            throw new CommandRefusal("ERR timeout is not a float or out of range");
+            throw new CommandException("ERR timeout is not a float or out of range");
         }
         if (seconds < 0) {
-            throw new CommandRefusal("ERR timeout is negative");
+            throw new CommandException("ERR timeout is negative");
         }
         return seconds == 0 ? Long.MAX_VALUE : (long) Math.ceil(seconds * 1000);
     }
@@ -166,215 +167,234 @@ public final class BlockingCommands implements CommandGroup {
         int last = request.size() - 1;
         takeElements(
                 call,
-                request.words(1).subList(0, last - 1),
-                patience(request, last),
-                Reply.NIL_ITEMS,
+                request.arguments(1).subList(0, last - 1),
+                timeoutMillis(request, last),
+                Reply.NIL_ARRAY,
                 (part, key) -> lists.change(
                         part,
                         key,
                         list -> list.size() == 0
                                 ? Reply.NIL
-                                : new Reply.Items(List.of(new Reply.Bulk(key), bulk(list.pop(isLeft))))));
+                                : new Reply.Array(List.of(new Reply.Bulk(key), bulk(list.pop(isLeft))))));
     }
 
-    private void popMember(CommandCall call, boolean isLeast) {
+    private void popMember(CommandCall call, boolean isMin) {
         CommandRequest request = call.request();
         int last = request.size() - 1;
         takeMembers(
                 call,
-                request.words(1).subList(0, last - 1),
-                patience(request, last),
+                request.arguments(1).subList(0, last - 1),
+                timeoutMillis(request, last),
                 (part, key) -> sortedSets.change(part, key, set -> {
                     if (set.size() == 0) {
                         return Reply.NIL;
                     }
-                    Scored one = SortedSetCommands.popped(set, isLeast, 1).get(0);
-                    return new Reply.Items(
-                            List.of(new Reply.Bulk(key), bulk(one.member()), new Reply.Real(one.score())));
+                    Scored popped = SortedSetCommands.popped(set, isMin, 1).get(0);
+                    return new Reply.Array(
+                            List.of(new Reply.Bulk(key), bulk(popped.member()), new Reply.Real(popped.score())));
                 }));
     }
 
     private void move(CommandCall call, ElementMove move, int timeout) {
         takeElements(
                 call,
-                List.of(call.request().word(1)),
-                patience(call.request(), timeout),
-                call.isStaged() ? Reply.NIL : Reply.NIL_ITEMS,
+                List.of(call.request().argument(1)),
+                timeoutMillis(call.request(), timeout),
+                call.isStaged() ? Reply.NIL : Reply.NIL_ARRAY,
                 (part, key) -> ListCommands.move(part, keyspace, lists, move, moved -> bulk(moved.get(0)), Reply.NIL));
     }
 
     private void moveAll(CommandCall call) {
         ElementMove move = ElementMove.of(call.request(), 6);
-        new Waiting(
+        new PendingPop(
                         call,
-                        List.of(call.request().word(1)),
+                        List.of(call.request().argument(1)),
                         CommandFamily.LIST,
                         ElementList::of,
-                        move.least(),
-                        patience(call.request(), 5),
-                        Reply.NIL_ITEMS,
-                        (part, key) -> ListCommands.move(part, keyspace, lists, move, ListCommands::all, Reply.NIL))
-                .look();
+                        move.minCount(),
+                        timeoutMillis(call.request(), 5),
+                        Reply.NIL_ARRAY,
+                        (part, key) ->
+                                ListCommands.move(part, keyspace, lists, move, ListCommands::arrayReply, Reply.NIL))
+                .poll();
     }
 
     private void moveMembers(CommandCall call) {
         CommandRequest request = call.request();
-        SortedSetMoves.Selection selection = SortedSetMoves.ofEnd(request, 5);
-        long patience = patience(request, 4);
-        if (Arrays.equals(request.word(1), request.word(2))) {
-            call.answer(Reply.NIL_ITEMS);
+        SortedSetMoves.Selection selection = SortedSetMoves.byMinOrMax(request, 5);
+        long timeoutMillis = timeoutMillis(request, 4);
+        if (Arrays.equals(request.argument(1), request.argument(2))) {
+            call.reply(Reply.NIL_ARRAY);
             return;
         }
         SortedSetMoves moves = new SortedSetMoves(keyspace);
-        takeMembers(call, List.of(request.word(1)), patience, (part, key) -> moves.move(part, selection, Reply.NIL));
+        takeMembers(
+                call,
+                List.of(request.argument(1)),
+                timeoutMillis,
+                (part, key) -> moves.move(part, selection, Reply.NIL));
     }
 
-    /** What stands behind the keys of LMPOP and ZMPOP. */
-    private record Wanted(CountedKeys keys, boolean isFirst, long count) {
+    /** The parsed arguments of LMPOP, ZMPOP and their blocking variants. */
+    private record MultiPopArguments(CountedKeys keys, boolean isFirst, long count) {
 
-        static Wanted of(CommandRequest request, int place, String first, String last) {
-            CountedKeys keys = CountedKeys.of(request, place, CommandRefusal.SYNTAX);
+        static MultiPopArguments of(CommandRequest request, int index, String first, String last) {
+            CountedKeys keys = CountedKeys.of(request, index, CommandException.SYNTAX);
             int at = keys.end();
             boolean hasCount = request.size() == at + 3 && request.is(at + 1, "COUNT");
             if (at >= request.size()
                     || (!request.is(at, first) && !request.is(at, last))
                     || (request.size() != at + 1 && !hasCount)) {
-                throw CommandRefusal.syntax();
+                throw CommandException.syntax();
             }
-            return new Wanted(keys, request.is(at, first), hasCount ? CountedKeys.wanted(request, at + 2) : 1);
+            return new MultiPopArguments(
+                    keys, request.is(at, first), hasCount ? CountedKeys.parseCount(request, at + 2) : 1);
         }
     }
 
-    private void popElements(CommandCall call, int count) {
-        Wanted wanted = Wanted.of(call.request(), count, "LEFT", "RIGHT");
-        long patience = count == 1 ? 0 : patience(call.request(), 1);
+    private void popElements(CommandCall call, int numKeysIndex) {
+        MultiPopArguments arguments = MultiPopArguments.of(call.request(), numKeysIndex, "LEFT", "RIGHT");
+        long timeoutMillis = numKeysIndex == 1 ? 0 : timeoutMillis(call.request(), 1);
         takeElements(
                 call,
-                wanted.keys.keys(),
-                patience,
-                Reply.NIL_ITEMS,
+                arguments.keys.keys(),
+                timeoutMillis,
+                Reply.NIL_ARRAY,
                 (part, key) -> lists.change(
                         part,
                         key,
                         list -> list.size() == 0
                                 ? Reply.NIL
-                                : new Reply.Items(List.of(
+                                : new Reply.Array(List.of(
                                         new Reply.Bulk(key),
-                                        new Reply.Items(ListCommands.popped(list, wanted.isFirst, wanted.count).stream()
-                                                .map(ListCommands::bulk)
-                                                .toList())))));
+                                        new Reply.Array(
+                                                ListCommands.popped(list, arguments.isFirst, arguments.count).stream()
+                                                        .map(ListCommands::bulk)
+                                                        .toList())))));
     }
 
-    private void popMembers(CommandCall call, int count) {
-        Wanted wanted = Wanted.of(call.request(), count, "MIN", "MAX");
-        long patience = count == 1 ? 0 : patience(call.request(), 1);
+    private void popMembers(CommandCall call, int numKeysIndex) {
+        MultiPopArguments arguments = MultiPopArguments.of(call.request(), numKeysIndex, "MIN", "MAX");
+        long timeoutMillis = numKeysIndex == 1 ? 0 : timeoutMillis(call.request(), 1);
         takeMembers(
                 call,
-                wanted.keys.keys(),
-                patience,
+                arguments.keys.keys(),
+                timeoutMillis,
                 (part, key) -> sortedSets.change(
                         part,
                         key,
                         set -> set.size() == 0
                                 ? Reply.NIL
-                                : new Reply.Items(List.of(
+                                : new Reply.Array(List.of(
                                         new Reply.Bulk(key),
-                                        new Reply.Items(
-                                                SortedSetCommands.popped(set, wanted.isFirst, wanted.count).stream()
-                                                        .map(one -> new Reply.Items(List.of(
-                                                                bulk(one.member()), new Reply.Real(one.score()))))
+                                        new Reply.Array(
+                                                SortedSetCommands.popped(set, arguments.isFirst, arguments.count)
+                                                        .stream()
+                                                        .map(popped -> new Reply.Array(List.of(
+                                                                bulk(popped.member()), new Reply.Real(popped.score()))))
                                                         .toList())))));
     }
 
-    private void takeElements(CommandCall call, List<byte[]> keys, long patienceMillis, Reply nothing, Taking taking) {
-        new Waiting(call, keys, CommandFamily.LIST, ElementList::of, 1, patienceMillis, nothing, taking).look();
+    private void takeElements(
+            CommandCall call, List<byte[]> keys, long timeoutMillis, Reply emptyReply, PopAction popAction) {
+        new PendingPop(call, keys, CommandFamily.LIST, ElementList::of, 1, timeoutMillis, emptyReply, popAction).poll();
     }
 
-    private void takeMembers(CommandCall call, List<byte[]> keys, long patienceMillis, Taking taking) {
-        new Waiting(call, keys, CommandFamily.SORTED_SET, ScoredMembers::of, 1, patienceMillis, Reply.NIL_ITEMS, taking)
-                .look();
+    private void takeMembers(CommandCall call, List<byte[]> keys, long timeoutMillis, PopAction popAction) {
+        new PendingPop(
+                        call,
+                        keys,
+                        CommandFamily.SORTED_SET,
+                        ScoredMembers::of,
+                        1,
+                        timeoutMillis,
+                        Reply.NIL_ARRAY,
+                        popAction)
+                .poll();
     }
 
-    private static boolean isOfAnotherType(Reply reply) {
+    private static boolean isWrongType(Reply reply) {
         return reply instanceof Reply.Failed failed && failed.text().startsWith("WRONGTYPE");
     }
 
-    /** One that waits. On its connection's loop. */
-    private final class Waiting {
+    /** A pop or move command in progress. Confined to the connection's event loop. */
+    private final class PendingPop {
         private final CommandCall call;
         private final List<byte[]> keys;
-        private final List<Key> named;
+        private final List<Key> cacheKeys;
         private final CommandFamily family;
-        private final CollectionKeys.Reading<? extends HeldCollection> reading;
-        private final long least;
+        private final CollectionAccessor.Decoder<? extends RedisCollection> decoder;
+        private final long minSize;
         private final long startNanos = System.nanoTime();
-        private final long patienceMillis;
-        private final Reply nothing;
-        private final Taking taking;
-        private final Runnable woken = this::wake;
-        private boolean isLooking;
-        private boolean isToLookAgain;
-        private @Nullable Future<?> next;
-        private @Nullable Reply ending;
+        private final long timeoutMillis;
+        private final Reply emptyReply;
+        private final PopAction popAction;
+        private final Runnable wakeUp = this::wake;
+        private boolean isPolling;
+        private boolean shouldPollAgain;
+        private @Nullable Future<?> scheduledPoll;
+        private @Nullable Reply unblockReply;
 
-        Waiting(
+        PendingPop(
                 CommandCall call,
                 List<byte[]> keys,
                 CommandFamily family,
-                CollectionKeys.Reading<? extends HeldCollection> reading,
-                long least,
-                long patienceMillis,
-                Reply nothing,
-                Taking taking) {
+                CollectionAccessor.Decoder<? extends RedisCollection> decoder,
+                long minSize,
+                long timeoutMillis,
+                Reply emptyReply,
+                PopAction popAction) {
             this.call = call;
             this.keys = keys;
-            this.named =
+            this.cacheKeys =
                     keys.stream().map(key -> new Key(call.cache().name(), key)).toList();
             this.family = family;
-            this.reading = reading;
-            this.least = least;
-            this.patienceMillis = patienceMillis;
-            this.nothing = nothing;
-            this.taking = taking;
+            this.decoder = decoder;
+            this.minSize = minSize;
+            this.timeoutMillis = timeoutMillis;
+            this.emptyReply = emptyReply;
+            this.popAction = popAction;
         }
 
         private void wake() {
             call.session().loop().execute(() -> {
-                if (isLooking) {
-                    isToLookAgain = true;
-                } else if (next != null && next.cancel(false)) {
-                    look();
+                if (isPolling) {
+                    shouldPollAgain = true;
+                } else if (scheduledPoll != null && scheduledPoll.cancel(false)) {
+                    poll();
                 }
             });
         }
 
-        void look() {
-            isLooking = true;
-            isToLookAgain = false;
-            CommandCall part = call.part(this::end);
+        void poll() {
+            isPolling = true;
+            shouldPollAgain = false;
+            CommandCall part = call.child(this::complete);
             keyspace.getAll(part, keys, found -> {
-                for (int place = 0; place < keys.size(); place++) {
-                    int size = size(found.get(place));
-                    if (size >= least && isItsTurn(named.get(place), size)) {
-                        takeFrom(keys.get(place));
+                for (int index = 0; index < keys.size(); index++) {
+                    int size = size(found.get(index));
+                    if (size >= minSize && mayPop(cacheKeys.get(index), size)) {
+                        takeFrom(keys.get(index));
                         return;
                     }
                 }
-                lookLater();
+                pollLater();
             });
         }
 
-        /** Whoever waits takes nothing from those who wait longer; LMPOP and ZMPOP do not wait. */
-        private boolean isItsTurn(Key key, int size) {
-            return patienceMillis == 0 || call.isStaged() || waiters.isFirst(family, key, woken, size);
+        /**
+         * Returns whether popping now is fair to clients that have waited longer. Non-blocking commands skip the queue.
+         */
+        private boolean mayPop(Key key, int size) {
+            return timeoutMillis == 0 || call.isStaged() || waiters.isFirst(family, key, wakeUp, size);
         }
 
-        /** What is written of another type while one waits is not waited for. */
+        /** Returns the collection's size. Once the client is blocked, a value of the wrong type counts as empty. */
         private int size(Cell.@Nullable Live cell) {
             try {
-                return reading.of(cell, keyspace.wallMillis()).size();
-            } catch (CommandRefusal refusal) {
-                if (next != null && isOfAnotherType(refusal.reply())) {
+                return decoder.of(cell, keyspace.wallMillis()).size();
+            } catch (CommandException refusal) {
+                if (scheduledPoll != null && isWrongType(refusal.reply())) {
                     return 0;
                 }
                 throw refusal;
@@ -382,68 +402,71 @@ public final class BlockingCommands implements CommandGroup {
         }
 
         private void takeFrom(byte[] key) {
-            taking.from(
-                    call.part(reply -> {
+            popAction.from(
+                    call.child(reply -> {
                         if (reply instanceof Reply.Nil) {
-                            // Somebody else has come first.
-                            lookLater();
+                            // Another client took the elements first.
+                            pollLater();
                         } else {
-                            end(reply);
+                            complete(reply);
                         }
                     }),
                     key);
         }
 
-        private void lookLater() {
-            isLooking = false;
-            if (ending != null || call.isStaged() || leftMillis() <= 0) {
-                end(Objects.requireNonNullElse(ending, nothing));
+        private void pollLater() {
+            isPolling = false;
+            if (unblockReply != null || call.isStaged() || remainingMillis() <= 0) {
+                complete(Objects.requireNonNullElse(unblockReply, emptyReply));
                 return;
             }
-            if (next == null) {
-                // Something may have been written since it looked.
-                waiters.add(family, named, woken, least);
-                call.session().block(this::giveUp);
-                isToLookAgain = true;
+            if (scheduledPoll == null) {
+                // Poll again immediately, because a write may have occurred between the read and this registration.
+                waiters.add(family, cacheKeys, wakeUp, minSize);
+                call.session().block(this::unblock);
+                shouldPollAgain = true;
             }
-            schedule(isToLookAgain ? 0 : LOOK_MILLIS);
+            schedule(shouldPollAgain ? 0 : POLL_INTERVAL_MILLIS);
         }
 
-        private long leftMillis() {
-            return patienceMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        private long remainingMillis() {
+            return timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
         }
 
         private void schedule(long pauseMillis) {
-            long millis = Math.max(0, Math.min(leftMillis(), pauseMillis));
-            next = call.session()
+            long millis = Math.max(0, Math.min(remainingMillis(), pauseMillis));
+            scheduledPoll = call.session()
                     .loop()
-                    .schedule(() -> call.part(this::end).goOn(this::tick), millis, TimeUnit.MILLISECONDS);
+                    .schedule(() -> call.child(this::complete).runStep(this::tick), millis, TimeUnit.MILLISECONDS);
         }
 
         private void tick() {
-            if (leftMillis() <= 0 || call.session().line().hasEnded()) {
-                end(nothing);
-            } else if (isToLookAgain || waiters.isNext(family, named, woken)) {
-                look();
+            if (remainingMillis() <= 0 || call.session().connection().isInputClosed()) {
+                complete(emptyReply);
+            } else if (shouldPollAgain || waiters.isNext(family, cacheKeys, wakeUp)) {
+                poll();
             } else {
-                schedule(LOOK_MILLIS);
+                schedule(POLL_INTERVAL_MILLIS);
             }
         }
 
-        /** Ends it, behind a look that is under way: it may have taken something already, which must not be lost. */
-        private void giveUp(boolean isError) {
-            ending = isError ? new Reply.Failed(SessionErrors.UNBLOCKED) : nothing;
-            if (!isLooking && next != null && next.cancel(false)) {
-                end(ending);
+        /**
+         * Unblocks the client. Waits for any poll in flight, because elements that it has already popped must not be
+         * lost.
+         */
+        private void unblock(boolean isError) {
+            unblockReply = isError ? new Reply.Failed(SessionErrors.UNBLOCKED) : emptyReply;
+            if (!isPolling && scheduledPoll != null && scheduledPoll.cancel(false)) {
+                complete(unblockReply);
             }
         }
 
-        private void end(Reply reply) {
-            if (next != null) {
-                waiters.remove(family, named, woken);
+        private void complete(Reply reply) {
+            if (scheduledPoll != null) {
+                waiters.remove(family, cacheKeys, wakeUp);
                 call.session().block(null);
             }
-            call.answer(reply);
+            call.reply(reply);
         }
     }
 }

@@ -6,7 +6,7 @@ import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.math.BigDecimal;
@@ -14,145 +14,155 @@ import java.math.BigInteger;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** INCREX: adds to a number if the sum is within bounds, or up to them, and sets when the key expires. */
+/** Implements INCREX, which increments a number within bounds, optionally saturating, and sets the key's expiry. */
 final class BoundedIncrement {
 
-    private static final List<Expiry> EXPIRIES = List.of(Expiry.EX, Expiry.PX, Expiry.EXAT, Expiry.PXAT);
-    private static final BigDecimal LEAST_LONG = BigDecimal.valueOf(Long.MIN_VALUE);
-    private static final BigDecimal GREATEST_LONG = BigDecimal.valueOf(Long.MAX_VALUE);
+    private static final List<ExpiryOption> EXPIRIES =
+            List.of(ExpiryOption.EX, ExpiryOption.PX, ExpiryOption.EXAT, ExpiryOption.PXAT);
+    private static final BigDecimal MIN_LONG = BigDecimal.valueOf(Long.MIN_VALUE);
+    private static final BigDecimal MAX_LONG = BigDecimal.valueOf(Long.MAX_VALUE);
 
-    /** Stands for an infinite bound. */
-    private static final BigDecimal INFINITY = LongDouble.GREATEST.add(BigDecimal.ONE);
+    /** Represents an infinite bound. */
+    private static final BigDecimal INFINITY = LongDouble.MAX_VALUE.add(BigDecimal.ONE);
 
-    private boolean isFraction;
+    private boolean isFloat;
     private boolean saturates;
     private boolean persists;
     private boolean onlyWithoutExpiry;
-    private BigDecimal by = BigDecimal.ONE;
-    private BigDecimal least = LEAST_LONG;
-    private BigDecimal greatest = GREATEST_LONG;
+    private BigDecimal delta = BigDecimal.ONE;
+    private BigDecimal lowerBound = MIN_LONG;
+    private BigDecimal upperBound = MAX_LONG;
     private @Nullable Lifetime lifetime;
 
     private BoundedIncrement() {}
 
-    /** @throws CommandRefusal when the options behind the key are none, or exclude one another */
+    /**
+     * Parses the options of INCREX.
+     *
+     * @throws CommandException if options are invalid or conflict
+     */
     static BoundedIncrement of(CommandRequest request, Keyspace keyspace) {
-        BoundedIncrement it = new BoundedIncrement();
-        int amount = 0;
-        int lowest = 0;
-        int highest = 0;
-        for (int at = 2; at < request.size(); at++) {
-            boolean hasNext = at + 1 < request.size();
-            Expiry expiry = expiry(request, at);
-            if (hasNext && (request.is(at, "BYINT") || request.is(at, "BYFLOAT"))) {
-                if (amount != 0 && it.isFraction != request.is(at, "BYFLOAT")) {
-                    throw CommandRefusal.syntax();
+        BoundedIncrement parsed = new BoundedIncrement();
+        int deltaIndex = 0;
+        int lowerIndex = 0;
+        int upperIndex = 0;
+        for (int index = 2; index < request.size(); index++) {
+            boolean hasNext = index + 1 < request.size();
+            ExpiryOption expiry = expiry(request, index);
+            if (hasNext && (request.is(index, "BYINT") || request.is(index, "BYFLOAT"))) {
+                if (deltaIndex != 0 && parsed.isFloat != request.is(index, "BYFLOAT")) {
+                    throw CommandException.syntax();
                 }
-                it.isFraction = request.is(at, "BYFLOAT");
-                amount = ++at;
-            } else if (hasNext && request.is(at, "LBOUND")) {
-                lowest = ++at;
-            } else if (hasNext && request.is(at, "UBOUND")) {
-                highest = ++at;
-            } else if (request.is(at, "SATURATE")) {
-                it.saturates = true;
-            } else if (request.is(at, "ENX") && !it.persists) {
-                it.onlyWithoutExpiry = true;
-            } else if (request.is(at, "PERSIST") && !it.onlyWithoutExpiry && it.lifetime == null) {
-                it.persists = true;
-            } else if (expiry != null && hasNext && !it.persists && it.lifetime == null) {
-                it.lifetime = expiry.toWrite(request, ++at, keyspace);
+                parsed.isFloat = request.is(index, "BYFLOAT");
+                deltaIndex = ++index;
+            } else if (hasNext && request.is(index, "LBOUND")) {
+                lowerIndex = ++index;
+            } else if (hasNext && request.is(index, "UBOUND")) {
+                upperIndex = ++index;
+            } else if (request.is(index, "SATURATE")) {
+                parsed.saturates = true;
+            } else if (request.is(index, "ENX") && !parsed.persists) {
+                parsed.onlyWithoutExpiry = true;
+            } else if (request.is(index, "PERSIST") && !parsed.onlyWithoutExpiry && parsed.lifetime == null) {
+                parsed.persists = true;
+            } else if (expiry != null && hasNext && !parsed.persists && parsed.lifetime == null) {
+                parsed.lifetime = expiry.parseForWrite(request, ++index, keyspace);
             } else {
-                throw CommandRefusal.syntax();
+                throw CommandException.syntax();
             }
         }
-        if (it.onlyWithoutExpiry && it.lifetime == null) {
-            throw new CommandRefusal("ERR ENX flag requires an expiration");
+        if (parsed.onlyWithoutExpiry && parsed.lifetime == null) {
+            throw new CommandException("ERR ENX flag requires an expiration");
         }
-        if (it.isFraction) {
-            it.least = LongDouble.GREATEST.negate();
-            it.greatest = LongDouble.GREATEST;
+        if (parsed.isFloat) {
+            parsed.lowerBound = LongDouble.MAX_VALUE.negate();
+            parsed.upperBound = LongDouble.MAX_VALUE;
         }
-        it.by = amount == 0 ? it.by : finite(it.number(request.word(amount), "Increment"), "BYFLOAT increment");
-        it.least = lowest == 0 ? it.least : it.number(request.word(lowest), "LBOUND");
-        it.greatest = highest == 0 ? it.greatest : it.number(request.word(highest), "UBOUND");
-        if (it.least.compareTo(it.greatest) > 0) {
-            throw new CommandRefusal("ERR LBOUND can't be greater than UBOUND");
+        parsed.delta = deltaIndex == 0
+                ? parsed.delta
+                : finite(parsed.number(request.argument(deltaIndex), "Increment"), "BYFLOAT increment");
+        parsed.lowerBound = lowerIndex == 0 ? parsed.lowerBound : parsed.number(request.argument(lowerIndex), "LBOUND");
+        parsed.upperBound = upperIndex == 0 ? parsed.upperBound : parsed.number(request.argument(upperIndex), "UBOUND");
+        if (parsed.lowerBound.compareTo(parsed.upperBound) > 0) {
+            throw new CommandException("ERR LBOUND can't be greater than UBOUND");
         }
-        return it;
+        return parsed;
     }
 
-    private static @Nullable Expiry expiry(CommandRequest request, int at) {
+    private static @Nullable ExpiryOption expiry(CommandRequest request, int index) {
         return EXPIRIES.stream()
-                .filter(one -> request.is(at, one.name()))
+                .filter(option -> request.is(index, option.name()))
                 .findFirst()
                 .orElse(null);
     }
 
     private BigDecimal number(byte[] word, String name) {
-        if (!isFraction) {
+        if (!isFloat) {
             return BigDecimal.valueOf(
                     CommandRequest.integer(word, "ERR " + name + " is not an integer or out of range"));
         }
         LongDouble number = LongDouble.parse(word);
         if (number == null) {
-            throw new CommandRefusal("ERR " + name + " is not a valid float");
+            throw new CommandException("ERR " + name + " is not a valid float");
         }
         return number.isFinite() ? number.exact() : number.negative() ? INFINITY.negate() : INFINITY;
     }
 
     private static BigDecimal finite(BigDecimal number, String name) {
         if (number.abs().compareTo(INFINITY) >= 0) {
-            throw new CommandRefusal("ERR " + name + " cannot be Infinity");
+            throw new CommandException("ERR " + name + " cannot be Infinity");
         }
         return number;
     }
 
-    /** @param fresh of a key that is made, when nothing is said of it */
-    ChangeFunction<Reply> change(Lifetime fresh) {
+    /**
+     * Returns the function that applies the increment.
+     *
+     * @param defaultLifetime the lifetime of a newly created key if the request specifies none
+     */
+    ChangeFunction<Reply> change(Lifetime defaultLifetime) {
         return (current, now) -> {
-            BigDecimal former =
+            BigDecimal previous =
                     current == null ? BigDecimal.ZERO : finite(number(StringChanges.bytes(current), "value"), "value");
-            BigDecimal sum = LongDouble.rounded(former.add(by));
-            BigDecimal next = sum.max(least).min(greatest);
+            BigDecimal sum = LongDouble.rounded(previous.add(delta));
+            BigDecimal next = sum.max(lowerBound).min(upperBound);
             if (next.compareTo(sum) != 0 && !saturates) {
-                return new Step.Keep<>(told(former, BigDecimal.ZERO));
+                return new Step.Keep<>(resultReply(previous, BigDecimal.ZERO));
             }
-            BigDecimal applied = LongDouble.rounded(finite(next, "value").subtract(former));
-            if (!isFraction && whole(applied).bitLength() >= Long.SIZE) {
-                throw new CommandRefusal("ERR applied increment would overflow");
+            BigDecimal applied = LongDouble.rounded(finite(next, "value").subtract(previous));
+            if (!isFloat && toInteger(applied).bitLength() >= Long.SIZE) {
+                throw new CommandException("ERR applied increment would overflow");
             }
-            return StringChanges.put(text(next), expiresAt(current, fresh, now), now, told(next, applied));
+            return StringChanges.put(
+                    text(next), expiresAt(current, defaultLifetime, now), now, resultReply(next, applied));
         };
     }
 
-    private long expiresAt(Cell.@Nullable Live current, Lifetime fresh, long now) {
+    private long expiresAt(Cell.@Nullable Live current, Lifetime defaultLifetime, long now) {
         if (persists) {
             return Cell.NEVER;
         }
         if (current != null && (lifetime == null || (onlyWithoutExpiry && current.expiresAtMillis() != Cell.NEVER))) {
             return current.expiresAtMillis();
         }
-        return (lifetime == null ? fresh : lifetime).expiresAtMillis(current, now);
+        return (lifetime == null ? defaultLifetime : lifetime).expiresAtMillis(current, now);
     }
 
     private byte[] text(BigDecimal number) {
-        return isFraction
-                ? LongDouble.decimals(number)
-                : whole(number).toString().getBytes(US_ASCII);
+        return isFloat
+                ? LongDouble.format(number)
+                : toInteger(number).toString().getBytes(US_ASCII);
     }
 
-    private static BigInteger whole(BigDecimal number) {
+    private static BigInteger toInteger(BigDecimal number) {
         return number.toBigIntegerExact();
     }
 
-    private Reply told(BigDecimal number, BigDecimal applied) {
-        return new Reply.Items(List.of(reply(number), reply(applied)));
+    private Reply resultReply(BigDecimal number, BigDecimal applied) {
+        return new Reply.Array(List.of(reply(number), reply(applied)));
     }
 
     private Reply reply(BigDecimal number) {
-        return isFraction
-                ? new Reply.Decimal(new String(text(number), US_ASCII))
-                : Reply.number(number.longValueExact());
+        return isFloat ? new Reply.Decimal(new String(text(number), US_ASCII)) : Reply.number(number.longValueExact());
     }
 }

@@ -1,10 +1,10 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Glob;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.value.Word;
+import io.murmur.redis.value.BinaryString;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -12,77 +12,84 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * HSCAN, SSCAN and ZSCAN: goes through a collection by the hashes of its words. So whatever is there from the first call to the last is met, and nothing has to be remembered.
+ * Implements HSCAN, SSCAN and ZSCAN. Iterates in order of element hash, so it needs no server-side state and returns
+ * every element that is present throughout the scan.
  */
 final class CollectionScan {
 
-    /** Smaller collections are answered as a whole, as in Redis. */
-    private static final int WHOLE = 128;
+    /** Collections up to this size are returned in one reply, as in Redis. */
+    private static final int SINGLE_PAGE_SIZE = 128;
 
-    private static final int MOST = 10_000;
+    private static final int MAX_COUNT = 10_000;
 
     private final long cursor;
     private long count = 10;
     private @Nullable Glob glob;
     private boolean hasNoValues;
 
-    /** @throws CommandRefusal when the words behind the key are no cursor and options */
+    /**
+     * Parses the cursor and options.
+     *
+     * @throws CommandException if an argument is invalid
+     */
     CollectionScan(CommandRequest request) {
-        cursor = CommandRequest.integer(request.word(2), "ERR invalid cursor");
-        for (int at = 3; at < request.size(); at++) {
-            boolean hasNext = at + 1 < request.size();
-            if (hasNext && request.is(at, "MATCH")) {
-                glob = new Glob(request.word(++at));
-            } else if (hasNext && request.is(at, "COUNT")) {
-                count = request.integer(++at);
+        cursor = CommandRequest.integer(request.argument(2), "ERR invalid cursor");
+        for (int index = 3; index < request.size(); index++) {
+            boolean hasNext = index + 1 < request.size();
+            if (hasNext && request.is(index, "MATCH")) {
+                glob = new Glob(request.argument(++index));
+            } else if (hasNext && request.is(index, "COUNT")) {
+                count = request.integer(++index);
                 if (count < 1) {
-                    throw CommandRefusal.syntax();
+                    throw CommandException.syntax();
                 }
-            } else if (request.is(at, "NOVALUES") && request.name().equals("hscan")) {
+            } else if (request.is(index, "NOVALUES") && request.name().equals("hscan")) {
                 hasNoValues = true;
             } else {
-                throw CommandRefusal.syntax();
+                throw CommandException.syntax();
             }
         }
     }
 
-    /** Whether the fields of a hash are wanted alone. */
+    /** Returns whether HSCAN was given the NOVALUES option. */
     boolean hasNoValues() {
         return hasNoValues;
     }
 
-    private static long place(Word word) {
-        // Mixed, since the hashes of short words are near one another; 0 is the beginning and the end.
-        return ((word.hashCode() * 0x9E3779B97F4A7C15L) >>> 32) + 1;
+    private static long position(BinaryString element) {
+        // Mix the hash, because hash codes of short strings cluster. Cursor 0 is reserved for the start and end.
+        return ((element.hashCode() * 0x9E3779B97F4A7C15L) >>> 32) + 1;
     }
 
     /**
-     * Returns the next cursor and what was met.
+     * Builds the reply: the next cursor and one page of elements.
      *
-     * @param told what is answered of a word
+     * @param toReplies converts an element to its reply items
      */
-    Reply of(List<Word> words, Function<Word, List<Reply>> told) {
-        long most = Math.min(count, MOST);
-        List<Word> ahead = words;
+    Reply nextPage(List<BinaryString> elements, Function<BinaryString, List<Reply>> toReplies) {
+        long max = Math.min(count, MAX_COUNT);
+        List<BinaryString> ahead = elements;
         long next = 0;
-        if (words.size() > WHOLE) {
-            ahead = words.stream()
-                    .filter(word -> place(word) > cursor)
-                    .sorted(Comparator.comparingLong(CollectionScan::place))
+        if (elements.size() > SINGLE_PAGE_SIZE) {
+            ahead = elements.stream()
+                    .filter(element -> position(element) > cursor)
+                    .sorted(Comparator.comparingLong(CollectionScan::position))
                     .toList();
-            if (ahead.size() > most) {
-                next = place(ahead.get((int) most - 1));
+            if (ahead.size() > max) {
+                next = position(ahead.get((int) max - 1));
                 long last = next;
-                // Words of one place are told together.
-                ahead = ahead.stream().filter(word -> place(word) <= last).toList();
+                // Elements with equal hashes must be returned in the same page.
+                ahead = ahead.stream()
+                        .filter(element -> position(element) <= last)
+                        .toList();
             }
         }
         List<Reply> found = new ArrayList<>();
-        for (Word word : ahead) {
-            if (glob == null || glob.matches(word.bytes())) {
-                found.addAll(told.apply(word));
+        for (BinaryString element : ahead) {
+            if (glob == null || glob.matches(element.bytes())) {
+                found.addAll(toReplies.apply(element));
             }
         }
-        return new Reply.Items(List.of(Reply.bulk(Long.toString(next)), new Reply.Items(found)));
+        return new Reply.Array(List.of(Reply.bulk(Long.toString(next)), new Reply.Array(found)));
     }
 }

@@ -4,18 +4,18 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The longest common subsequence of two strings, by the table of the lengths for all pairs of their beginnings. Pure. */
+/** The longest common subsequence of two strings, computed by dynamic programming. Immutable. */
 final class CommonSubsequence {
 
     static final String TOO_LONG = "ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len";
 
-    /** Of the table: 32 MiB, and some 20 ms of the event loop. */
+    /** Limits the table to 32 MiB, which takes about 20 ms of event-loop time to fill. */
     private static final long MAX_CELLS = 8 << 20;
 
     private final byte[] bytes;
     private final List<Match> matches;
 
-    /** Where a run of it is in either string; both ends are included. */
+    /** The inclusive positions of one contiguous match in both strings. */
     record Match(int firstStart, int firstEnd, int secondStart, int secondEnd) {
         int length() {
             return firstEnd - firstStart + 1;
@@ -27,8 +27,8 @@ final class CommonSubsequence {
         this.matches = matches;
     }
 
-    /** Whether these are too long for it. */
-    static boolean isTooMuch(byte[] first, byte[] second) {
+    /** Returns whether the table for these strings would exceed the size limit. */
+    static boolean isTooLarge(byte[] first, byte[] second) {
         return (first.length + 1L) * (second.length + 1L) > MAX_CELLS;
     }
 
@@ -55,7 +55,7 @@ final class CommonSubsequence {
                 j--;
                 run++;
             } else {
-                note(matches, i, j, run);
+                addMatch(matches, i, j, run);
                 run = 0;
                 if (lengths[(i - 1) * width + j] > lengths[i * width + j - 1]) {
                     i--;
@@ -64,11 +64,11 @@ final class CommonSubsequence {
                 }
             }
         }
-        note(matches, i, j, run);
+        addMatch(matches, i, j, run);
         return new CommonSubsequence(bytes, matches);
     }
 
-    private static void note(List<Match> matches, int i, int j, int run) {
+    private static void addMatch(List<Match> matches, int i, int j, int run) {
         if (run > 0) {
             matches.add(new Match(i, i + run - 1, j, j + run - 1));
         }
@@ -82,7 +82,7 @@ final class CommonSubsequence {
         return Arrays.copyOf(bytes, bytes.length);
     }
 
-    /** From the last to the first. */
+    /** Returns the matches from last to first. */
     List<Match> matches() {
         return List.copyOf(matches);
     }

@@ -1,11 +1,11 @@
 package io.murmur.redis.command.data;
 
 import io.murmur.model.Cell;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Condition on what a key holds, on which a value is written or deleted. */
+/** A precondition on a key's current value for a conditional write or delete. */
 @FunctionalInterface
 interface Condition {
 
@@ -13,21 +13,25 @@ interface Condition {
     Condition IF_ABSENT = current -> current == null;
     Condition IF_PRESENT = current -> current != null;
 
-    /** @throws CommandRefusal when the key holds no string and the condition is about one */
+    /**
+     * Tests the current value, which is null if the key is absent.
+     *
+     * @throws CommandException if the condition compares strings and the value has another type
+     */
     boolean isMetBy(Cell.@Nullable Live current);
 
-    /** The key holds this string. */
+    /** Requires the current value to equal the given string. */
     static Condition equal(byte[] value) {
         return current -> current != null && Arrays.equals(StringChanges.bytes(current), value);
     }
 
-    /** The key holds a string of this {@link StringDigests#of digest}. */
+    /** Requires the current value to be a string with the given {@link StringDigests#of digest}. */
     static Condition digest(byte[] digest) {
         StringDigests.check(digest);
-        return current -> current != null && StringDigests.isOf(digest, StringChanges.bytes(current));
+        return current -> current != null && StringDigests.matches(digest, StringChanges.bytes(current));
     }
 
-    /** The key holds something else, or nothing. */
+    /** Returns the negation of this condition. */
     default Condition not() {
         return current -> !isMetBy(current);
     }

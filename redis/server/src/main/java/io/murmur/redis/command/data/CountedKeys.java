@@ -1,75 +1,75 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys of a request that says how many there are.
+ * The keys that follow a {@code numkeys} argument.
  *
- * @param end the place behind the last one
+ * @param end the index of the first argument after the keys
  */
 record CountedKeys(List<byte[]> keys, int end) {
 
     /**
-     * Parses the number of keys at {@code place}, and the keys.
+     * Parses the number of keys at {@code index}, and the keys.
      *
      * @param tooMany the error if the request has fewer keys than that number
      */
-    static CountedKeys of(CommandRequest request, int place, String tooMany) {
+    static CountedKeys of(CommandRequest request, int index, String tooMany) {
         String error = "ERR numkeys should be greater than 0";
-        long count = CommandRequest.integer(request.word(place), error);
+        long count = CommandRequest.integer(request.argument(index), error);
         if (count < 1) {
-            throw new CommandRefusal(error);
+            throw new CommandException(error);
         }
-        if (count > request.size() - place - 1) {
-            throw new CommandRefusal(tooMany);
+        if (count > request.size() - index - 1) {
+            throw new CommandException(tooMany);
         }
-        int end = place + 1 + (int) count;
-        return new CountedKeys(request.words(place + 1).subList(0, (int) count), end);
+        int end = index + 1 + (int) count;
+        return new CountedKeys(request.arguments(index + 1).subList(0, (int) count), end);
     }
 
-    /** As {@link #of}, for commands that say it in other words when there are no keys. */
-    static CountedKeys ofSortedSets(CommandRequest request, int place) {
-        if (request.integer(place) < 1) {
-            throw new CommandRefusal("ERR at least 1 input key is needed for '" + request.name() + "' command");
+    /** Parses the keys like {@link #of}, with the error messages of Redis' sorted-set commands. */
+    static CountedKeys ofSortedSets(CommandRequest request, int index) {
+        if (request.integer(index) < 1) {
+            throw new CommandException("ERR at least 1 input key is needed for '" + request.name() + "' command");
         }
-        return of(request, place, CommandRefusal.SYNTAX);
+        return of(request, index, CommandException.SYNTAX);
     }
 
     /**
-     * Returns how many are wanted: a number above zero.
+     * Parses a count argument.
      *
-     * @throws CommandRefusal when it is none
+     * @throws CommandException if it is not a positive integer
      */
-    static long wanted(CommandRequest request, int place) {
+    static long parseCount(CommandRequest request, int index) {
         String error = "ERR count should be greater than 0";
-        long count = CommandRequest.integer(request.word(place), error);
+        long count = CommandRequest.integer(request.argument(index), error);
         if (count < 1) {
-            throw new CommandRefusal(error);
+            throw new CommandException(error);
         }
         return count;
     }
 
     /**
-     * Returns what LIMIT says behind the keys; 0 for no limit.
+     * Parses the LIMIT option after the keys. Returns 0 for no limit.
      *
-     * @param noted another option, which makes no difference
+     * @param ignoredOption an option to accept and ignore, or null
      */
-    long limit(CommandRequest request, @Nullable String noted) {
+    long limit(CommandRequest request, @Nullable String ignoredOption) {
         long limit = 0;
         for (int at = end; at < request.size(); at++) {
-            if (noted != null && request.is(at, noted)) {
+            if (ignoredOption != null && request.is(at, ignoredOption)) {
                 continue;
             }
             if (at + 1 == request.size() || !request.is(at, "LIMIT")) {
-                throw CommandRefusal.syntax();
+                throw CommandException.syntax();
             }
             String error = "ERR LIMIT can't be negative";
-            limit = CommandRequest.integer(request.word(++at), error);
+            limit = CommandRequest.integer(request.argument(++at), error);
             if (limit < 0) {
-                throw new CommandRefusal(error);
+                throw new CommandException(error);
             }
         }
         return limit;

@@ -2,36 +2,36 @@ package io.murmur.redis.command.data;
 
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.keyspace.BlockedCommands;
 import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.keyspace.Waiters;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 
-/** All commands that work on keys and what they hold. */
+/** Factory for all command groups that operate on keys and values. */
 public final class DataCommands {
 
     private DataCommands() {}
 
     /**
-     * Returns them.
+     * Creates the command groups.
      *
-     * @param mostBytes of a value
-     * @param waiters those who wait for keys to be written
+     * @param maxBytes the maximum size of a value
+     * @param waiters the registry of blocked clients
      * @param accessCounts for {@code OBJECT FREQ}: how often a key was accessed, or a negative number if unknown
-     * @param random for any thread
+     * @param random must be thread-safe
      */
     public static List<CommandGroup> of(
             Keyspace keys,
             Databases databases,
-            int mostBytes,
-            Waiters waiters,
+            int maxBytes,
+            BlockedCommands waiters,
             ToLongFunction<byte[]> accessCounts,
             RandomGenerator random) {
         return List.of(
-                new StringCommands(keys, mostBytes),
-                new BitCommands(keys, mostBytes),
+                new StringCommands(keys, maxBytes),
+                new BitCommands(keys, maxBytes),
                 new HashCommands(keys, random),
                 new FieldExpiryCommands(keys),
                 new HashImportCommands(keys),

@@ -4,61 +4,69 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
-import io.murmur.redis.value.HeldCollection;
+import io.murmur.redis.value.RedisCollection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Large collections as commands have left them, by the values that they were written to or read from: the next command on the same key need not read all of its
- * value again. For any thread; whoever takes one has it alone, and may change it.
+ * Caches large decoded collections by their encoded value, so that consecutive commands on a key need not decode it
+ * again. Thread-safe: taking a collection removes it from the cache, so the caller may modify it.
  */
 final class DecodedCollections {
 
-    /** Shorter values are read as fast as they are found here. */
-    private static final int LEAST_BYTES = 1 << 10;
+    /** Decoding a smaller value is as fast as a cache lookup. */
+    private static final int MIN_VALUE_BYTES = 1 << 10;
 
-    /** What all may take in memory, about. */
-    private static final long MOST_BYTES =
+    /** The approximate memory limit of the cache. */
+    private static final long MAX_BYTES =
             Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
 
-    /** Of a part of a collection, besides what its value takes. */
-    private static final int PART_BYTES = 80;
+    /** The estimated memory overhead of each decoded element. */
+    private static final int ELEMENT_OVERHEAD_BYTES = 80;
 
-    private record Decoded(CollectionKeys.Reading<?> reading, HeldCollection collection) {}
+    private record Decoded(CollectionAccessor.Decoder<?> decoder, RedisCollection collection) {}
 
-    /** By identity: a value is never changed. It goes with the cell that holds it. */
-    private final Cache<byte[], Decoded> kept = CacheBuilder.newBuilder()
+    /**
+     * Weak keys are compared by identity, which is safe because values are immutable. An entry is collected with its
+     * cell.
+     */
+    private final Cache<byte[], Decoded> cache = CacheBuilder.newBuilder()
             .weakKeys()
             .concurrencyLevel(1)
-            .maximumWeight(MOST_BYTES)
-            .weigher((byte[] value, Decoded decoded) -> value.length + PART_BYTES * decoded.collection.size())
+            .maximumWeight(MAX_BYTES)
+            .weigher((byte[] value, Decoded decoded) ->
+                    value.length + ELEMENT_OVERHEAD_BYTES * decoded.collection.size())
             .build();
 
-    /** Returns what a cell holds, as {@link CollectionKeys.Reading} does. */
-    @SuppressWarnings("unchecked") // What was read in one way is of one kind.
-    <C extends HeldCollection> C take(CollectionKeys.Reading<C> reading, Cell.@Nullable Live cell, long nowMillis) {
-        Decoded known = cell == null || cell.value().length < LEAST_BYTES
+    /** Removes and returns the cached collection for a cell, or decodes the cell on a miss. */
+    @SuppressWarnings("unchecked") // The same decoder always produces the same type.
+    <C extends RedisCollection> C take(
+            CollectionAccessor.Decoder<C> decoder, Cell.@Nullable Live cell, long nowMillis) {
+        Decoded cached = cell == null || cell.value().length < MIN_VALUE_BYTES
                 ? null
-                : kept.asMap().remove(cell.value());
-        return known == null || !known.reading.equals(reading) ? reading.of(cell, nowMillis) : (C) known.collection;
+                : cache.asMap().remove(cell.value());
+        return cached == null || !cached.decoder.equals(decoder) ? decoder.of(cell, nowMillis) : (C) cached.collection;
     }
 
-    /** Keeps a collection that is what a cell holds, unless parts of it expire: nobody uses it any more. */
-    <C extends HeldCollection> void keep(CollectionKeys.Reading<C> reading, Cell.@Nullable Live cell, C collection) {
+    /**
+     * Caches a cell's collection, unless its elements can expire. The caller must not use the collection afterwards.
+     */
+    <C extends RedisCollection> void store(
+            CollectionAccessor.Decoder<C> decoder, Cell.@Nullable Live cell, C collection) {
         if (cell != null) {
-            keep(reading, cell.value(), collection);
+            store(decoder, cell.value(), collection);
         }
     }
 
-    /** Keeps a collection that a key is to hold. */
-    <C extends HeldCollection> void keep(CollectionKeys.Reading<C> reading, Step<?> step, C collection) {
+    /** Caches the collection that {@code step} writes, if any. */
+    <C extends RedisCollection> void store(CollectionAccessor.Decoder<C> decoder, Step<?> step, C collection) {
         if (step instanceof Step.Put<?> put) {
-            keep(reading, put.value(), collection);
+            store(decoder, put.value(), collection);
         }
     }
 
-    private void keep(CollectionKeys.Reading<?> reading, byte[] value, HeldCollection collection) {
-        if (value.length >= LEAST_BYTES && !collection.isChanged() && !collection.mayPartsExpire()) {
-            kept.put(value, new Decoded(reading, collection));
+    private void store(CollectionAccessor.Decoder<?> decoder, byte[] value, RedisCollection collection) {
+        if (value.length >= MIN_VALUE_BYTES && !collection.isChanged() && !collection.mayElementsExpire()) {
+            cache.put(value, new Decoded(decoder, collection));
         }
     }
 }

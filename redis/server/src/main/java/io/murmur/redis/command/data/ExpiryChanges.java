@@ -9,28 +9,28 @@ import io.murmur.redis.value.ExpiringValue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Functions that Redis' commands on expiry apply to a key. Pure. */
+/** Pure functions that implement the effect of EXPIRE, PERSIST and related commands on a key. */
 final class ExpiryChanges {
 
     private ExpiryChanges() {}
 
-    /** When a new expiry is taken. */
+    /** The condition under which a new expiry time is applied. */
     enum Condition {
-        /** There is none yet. */
+        /** Only if no expiry is set. */
         NX,
-        /** There is one. */
+        /** Only if an expiry is set. */
         XX,
-        /** It is later; never is latest. */
+        /** Only if the new time is later. No expiry counts as infinitely late. */
         GT,
-        /** It is earlier. */
+        /** Only if the new time is earlier. */
         LT;
 
-        boolean isMetBy(long formerMillis, long nextMillis) {
+        boolean isMetBy(long previousMillis, long nextMillis) {
             return switch (this) {
-                case NX -> formerMillis == Cell.NEVER;
-                case XX -> formerMillis != Cell.NEVER;
-                case GT -> formerMillis != Cell.NEVER && nextMillis > formerMillis;
-                case LT -> formerMillis == Cell.NEVER || nextMillis < formerMillis;
+                case NX -> previousMillis == Cell.NEVER;
+                case XX -> previousMillis != Cell.NEVER;
+                case GT -> previousMillis != Cell.NEVER && nextMillis > previousMillis;
+                case LT -> previousMillis == Cell.NEVER || nextMillis < previousMillis;
             };
         }
     }
@@ -40,18 +40,18 @@ final class ExpiryChanges {
             if (current == null) {
                 return new Step.Keep<>(Reply.ZERO);
             }
-            long former = ExpiringValue.keyExpiresAtMillis(current);
+            long previous = ExpiringValue.keyExpiresAtMillis(current);
             long next = lifetime.expiresAtMillis(current, now);
-            return conditions.stream().allMatch(condition -> condition.isMetBy(former, next))
+            return conditions.stream().allMatch(condition -> condition.isMetBy(previous, next))
                     ? put(current.value(), next, now, Reply.ONE)
                     : new Step.Keep<>(Reply.ZERO);
         };
     }
 
     /** Stores a value of any type under a key with the given expiry time, or removes the key if it has expired. */
-    static <R> Step<R> put(byte[] value, long keyExpiresAtMillis, long nowMillis, R answer) {
+    static <R> Step<R> put(byte[] value, long keyExpiresAtMillis, long nowMillis, R reply) {
         ExpiringValue stored = ExpiringValue.of(value, keyExpiresAtMillis);
-        return StringChanges.put(stored.bytes(), stored.expiresAtMillis(), nowMillis, answer);
+        return StringChanges.put(stored.bytes(), stored.expiresAtMillis(), nowMillis, reply);
     }
 
     static ChangeFunction<Reply> persist() {
@@ -60,23 +60,27 @@ final class ExpiryChanges {
                 : put(current.value(), Cell.NEVER, now, Reply.ONE);
     }
 
-    /** What TTL and the like answer. */
-    enum Form {
+    /** The reply formats of TTL, PTTL, EXPIRETIME and PEXPIRETIME. */
+    enum TtlFormat {
         SECONDS_LEFT,
         MILLIS_LEFT,
         AT_SECOND,
         AT_MILLI;
 
-        /** @param at when it expires; null when it is not there */
-        Reply of(@Nullable Long at, Keyspace keyspace) {
-            if (at == null) {
+        /**
+         * Formats an expiry time as a reply.
+         *
+         * @param expiresAtMillis the expiry time, or null if the key or element does not exist
+         */
+        Reply of(@Nullable Long expiresAtMillis, Keyspace keyspace) {
+            if (expiresAtMillis == null) {
                 return Reply.number(-2);
             }
-            if (at == Cell.NEVER) {
+            if (expiresAtMillis == Cell.NEVER) {
                 return Reply.number(-1);
             }
-            long left = Math.max(0, at - keyspace.wallMillis());
-            long unixMillis = at - keyspace.leadMillis();
+            long left = Math.max(0, expiresAtMillis - keyspace.wallMillis());
+            long unixMillis = expiresAtMillis - keyspace.leadMillis();
             return Reply.number(
                     switch (this) {
                         case SECONDS_LEFT -> (left + 500) / 1000;

@@ -1,9 +1,9 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.command.data.ElementExpiryCommands.each;
 import static io.murmur.redis.command.data.HashCommands.changing;
 import static io.murmur.redis.command.data.HashCommands.value;
 import static io.murmur.redis.command.data.HashCommands.writing;
-import static io.murmur.redis.command.data.PartExpiryCommands.each;
 
 import io.murmur.model.Cell;
 import io.murmur.redis.command.CommandFamily;
@@ -13,20 +13,20 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.value.BinaryString;
 import io.murmur.redis.value.HashFields;
-import io.murmur.redis.value.Word;
 import java.util.ArrayList;
 import java.util.List;
 
-/** HEXPIRE, HTTL, HGETEX, HSETEX and the like: when fields of hashes expire. */
+/** Implements the commands for hash field expiry, such as HEXPIRE, HTTL, HGETEX and HSETEX. */
 public final class FieldExpiryCommands implements CommandGroup {
 
     private final Keyspace keyspace;
-    private final CollectionKeys<HashFields> hashes;
+    private final CollectionAccessor<HashFields> hashes;
 
     public FieldExpiryCommands(Keyspace keyspace) {
         this.keyspace = keyspace;
-        this.hashes = new CollectionKeys<>(keyspace, HashFields::of);
+        this.hashes = new CollectionAccessor<>(keyspace, HashFields::of);
     }
 
     @Override
@@ -36,19 +36,19 @@ public final class FieldExpiryCommands implements CommandGroup {
 
     @Override
     public List<Command> commands() {
-        List<Command> commands =
-                new ArrayList<>(new PartExpiryCommands<>(keyspace, hashes, PartNames.FIELDS, "h", "7.4.0").commands());
-        commands.add(changing("hgetdel", -5, "8.0.0", "Deletes fields and returns what they held.", this::getAndDelete)
+        List<Command> commands = new ArrayList<>(
+                new ElementExpiryCommands<>(keyspace, hashes, ElementClause.FIELDS, "h", "7.4.0").commands());
+        commands.add(changing("hgetdel", -5, "8.0.0", "Deletes fields and returns their values.", this::getAndDelete)
                 .with(Flag.FAST));
-        commands.add(changing("hgetex", -5, "8.0.0", "Returns fields, and sets when they expire.", this::getAndExpire)
+        commands.add(changing("hgetex", -5, "8.0.0", "Returns field values and sets their expiry.", this::getAndExpire)
                 .with(Flag.FAST));
-        commands.add(writing("hsetex", -6, "8.0.0", "Sets fields, and when they expire.", this::setAndExpire)
+        commands.add(writing("hsetex", -6, "8.0.0", "Sets fields and their expiry.", this::setAndExpire)
                 .with(Flag.DENYOOM, Flag.FAST));
         return commands;
     }
 
     private void getAndDelete(CommandCall call) {
-        List<byte[]> names = PartNames.FIELDS.toTheEnd(call.request(), 2, 1);
+        List<byte[]> names = ElementClause.FIELDS.parseTrailing(call.request(), 2, 1);
         hashes.change(
                 call,
                 hash -> each(names, name -> {
@@ -59,26 +59,26 @@ public final class FieldExpiryCommands implements CommandGroup {
     }
 
     private void getAndExpire(CommandCall call) {
-        PartOptions options = new PartOptions(call.request(), PartNames.FIELDS, 1, keyspace);
+        ElementOptions options = new ElementOptions(call.request(), ElementClause.FIELDS, 1, keyspace);
         long now = keyspace.wallMillis();
-        List<byte[]> names = options.named();
+        List<byte[]> names = options.elements();
         hashes.change(
                 call,
                 hash -> each(names, name -> {
                     Reply value = value(hash, name);
-                    if (options.isTimed()) {
-                        PartExpiryCommands.expire(hash, name, options.expiresAtMillis(null), null, now);
+                    if (options.hasExpiryOption()) {
+                        ElementExpiryCommands.expire(hash, name, options.expiresAtMillis(null), null, now);
                     }
                     return value;
                 }));
     }
 
     private void setAndExpire(CommandCall call) {
-        PartOptions options = new PartOptions(call.request(), PartNames.FIELDS, 2, keyspace);
-        List<byte[]> pairs = options.named();
-        List<Word> names = new ArrayList<>();
+        ElementOptions options = new ElementOptions(call.request(), ElementClause.FIELDS, 2, keyspace);
+        List<byte[]> pairs = options.elements();
+        List<BinaryString> names = new ArrayList<>();
         for (int i = 0; i < pairs.size(); i += 2) {
-            names.add(new Word(pairs.get(i)));
+            names.add(new BinaryString(pairs.get(i)));
         }
         hashes.change(call, hash -> {
             if (!options.areMetBy(hash, names)) {

@@ -6,16 +6,16 @@ import io.murmur.model.Cell;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.value.BinaryString;
 import io.murmur.redis.value.HashFields;
 import io.murmur.redis.value.HashFields.Field;
-import io.murmur.redis.value.Word;
 import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,15 +23,19 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** HSET, HGETALL, HINCRBY and the like: the fields of hashes. What is about their expiry is in {@link FieldExpiryCommands}. */
+/** Implements the hash commands, such as HSET and HGETALL. See {@link FieldExpiryCommands} for field expiry. */
 public final class HashCommands implements CommandGroup {
 
-    private final CollectionKeys<HashFields> hashes;
+    private final CollectionAccessor<HashFields> hashes;
     private final RandomGenerator random;
 
-    /** @param random for any thread */
+    /**
+     * Creates the hash commands.
+     *
+     * @param random must be thread-safe
+     */
     public HashCommands(Keyspace keyspace, RandomGenerator random) {
-        this.hashes = new CollectionKeys<>(keyspace, HashFields::of);
+        this.hashes = new CollectionAccessor<>(keyspace, HashFields::of);
         this.random = random;
     }
 
@@ -51,9 +55,14 @@ public final class HashCommands implements CommandGroup {
                         .with(Flag.DENYOOM, Flag.FAST),
                 writing("hdel", -3, "2.0.0", "Deletes fields of a hash.", this::delete)
                         .with(Flag.FAST),
-                changing("hincrby", 4, "2.0.0", "Adds to a field's number.", this::increment)
+                changing("hincrby", 4, "2.0.0", "Increments a field by an integer.", this::increment)
                         .with(Flag.DENYOOM, Flag.FAST),
-                changing("hincrbyfloat", 4, "2.6.0", "Adds to a field's floating-point number.", this::incrementByFloat)
+                changing(
+                                "hincrbyfloat",
+                                4,
+                                "2.6.0",
+                                "Increments a field by a floating-point number.",
+                                this::incrementByFloat)
                         .with(Flag.DENYOOM, Flag.FAST),
                 reading("hget", 3, "2.0.0", "Returns the value of a field.", this::get)
                         .with(Flag.FAST),
@@ -72,7 +81,7 @@ public final class HashCommands implements CommandGroup {
                         "Returns the names of all fields.",
                         call -> hashes.read(
                                 call,
-                                hash -> new Reply.Items(hash.names().stream()
+                                hash -> new Reply.Array(hash.names().stream()
                                         .map(HashCommands::bulk)
                                         .toList()))),
                 reading(
@@ -82,7 +91,7 @@ public final class HashCommands implements CommandGroup {
                         "Returns the values of all fields.",
                         call -> hashes.read(
                                 call,
-                                hash -> new Reply.Items(hash.names().stream()
+                                hash -> new Reply.Array(hash.names().stream()
                                         .map(name -> value(hash, name))
                                         .toList()))),
                 reading(
@@ -96,106 +105,109 @@ public final class HashCommands implements CommandGroup {
                         .with(Flag.FAST),
                 reading("hexists", 3, "2.0.0", "Returns whether a field exists.", this::exists)
                         .with(Flag.FAST),
-                reading("hrandfield", -2, "6.2.0", "Returns some fields.", this::some),
-                reading("hscan", -3, "2.8.0", "Goes through the fields.", this::scan));
+                reading("hrandfield", -2, "6.2.0", "Returns random fields.", this::randomFields),
+                reading("hscan", -3, "2.8.0", "Iterates over the fields.", this::scan));
     }
 
     static Command reading(String name, int arity, String since, String summary, Command.Handler handler) {
-        return Command.reading(name, arity, KeyPlaces.ONE, since, summary, handler);
+        return Command.reading(name, arity, KeyPositions.ONE, since, summary, handler);
     }
 
     static Command writing(String name, int arity, String since, String summary, Command.Handler handler) {
-        return Command.writing(name, arity, KeyPlaces.ONE, since, summary, handler);
+        return Command.writing(name, arity, KeyPositions.ONE, since, summary, handler);
     }
 
     static Command changing(String name, int arity, String since, String summary, Command.Handler handler) {
-        return Command.changing(name, arity, KeyPlaces.ONE, since, summary, handler);
+        return Command.readWrite(name, arity, KeyPositions.ONE, since, summary, handler);
     }
 
-    private static Reply bulk(Word word) {
+    private static Reply bulk(BinaryString word) {
         return new Reply.Bulk(word.bytes());
     }
 
-    static Reply value(HashFields hash, Word name) {
+    static Reply value(HashFields hash, BinaryString name) {
         byte[] value = hash.value(name);
         return value == null ? Reply.NIL : new Reply.Bulk(value);
     }
 
-    static Word word(CommandCall call, int place) {
-        return new Word(call.request().word(place));
+    static BinaryString word(CommandCall call, int index) {
+        return new BinaryString(call.request().argument(index));
     }
 
-    // ---- changes
+    // ---- writes
 
-    private void set(CommandCall call, boolean tellsNumber) {
+    private void set(CommandCall call, boolean returnsCount) {
         CommandRequest request = call.request();
         if (request.size() % 2 != 0) {
-            throw new CommandRefusal("ERR wrong number of arguments for '" + request.name() + "' command");
+            throw new CommandException("ERR wrong number of arguments for '" + request.name() + "' command");
         }
         hashes.change(call, hash -> {
             int created = 0;
-            for (int place = 2; place < request.size(); place += 2) {
-                created += hash.put(new Word(request.word(place)), request.word(place + 1), Cell.NEVER) ? 1 : 0;
+            for (int index = 2; index < request.size(); index += 2) {
+                created += hash.put(new BinaryString(request.argument(index)), request.argument(index + 1), Cell.NEVER)
+                        ? 1
+                        : 0;
             }
-            return tellsNumber ? Reply.number(created) : Reply.OK;
+            return returnsCount ? Reply.number(created) : Reply.OK;
         });
     }
 
     private void setIfAbsent(CommandCall call) {
-        Word name = word(call, 2);
+        BinaryString name = word(call, 2);
         hashes.change(call, hash -> {
             if (hash.get(name) != null) {
                 return Reply.ZERO;
             }
-            hash.put(name, call.request().word(3), Cell.NEVER);
+            hash.put(name, call.request().argument(3), Cell.NEVER);
             return Reply.ONE;
         });
     }
 
     private void delete(CommandCall call) {
-        List<byte[]> names = call.request().words(2);
+        List<byte[]> names = call.request().arguments(2);
         hashes.change(
                 call,
                 hash -> Reply.number(names.stream()
-                        .filter(name -> hash.remove(new Word(name)))
+                        .filter(name -> hash.remove(new BinaryString(name)))
                         .count()));
     }
 
     private void increment(CommandCall call) {
-        Word name = word(call, 2);
-        long by = call.request().integer(3);
+        BinaryString name = word(call, 2);
+        long delta = call.request().integer(3);
         hashes.change(call, hash -> {
             Field field = hash.get(name);
-            long former = field == null ? 0 : CommandRequest.integer(field.value(), "ERR hash value is not an integer");
-            if (by > 0 ? former > Long.MAX_VALUE - by : former < Long.MIN_VALUE - by) {
-                throw new CommandRefusal(StringChanges.WOULD_OVERFLOW);
+            long previous =
+                    field == null ? 0 : CommandRequest.integer(field.value(), "ERR hash value is not an integer");
+            if (delta > 0 ? previous > Long.MAX_VALUE - delta : previous < Long.MIN_VALUE - delta) {
+                throw new CommandException(StringChanges.WOULD_OVERFLOW);
             }
-            hash.put(name, Long.toString(former + by).getBytes(US_ASCII), expiry(field));
-            return Reply.number(former + by);
+            hash.put(name, Long.toString(previous + delta).getBytes(US_ASCII), expiry(field));
+            return Reply.number(previous + delta);
         });
     }
 
     private void incrementByFloat(CommandCall call) {
-        Word name = word(call, 2);
-        LongDouble by = LongDouble.parse(call.request().word(3));
-        if (by == null) {
-            throw new CommandRefusal(CommandRefusal.NO_FLOAT);
+        BinaryString name = word(call, 2);
+        LongDouble delta = LongDouble.parse(call.request().argument(3));
+        if (delta == null) {
+            throw new CommandException(CommandException.NOT_A_FLOAT);
         }
-        if (!by.isFinite()) {
-            throw new CommandRefusal("ERR value is NaN or Infinity");
+        if (!delta.isFinite()) {
+            throw new CommandException("ERR value is NaN or Infinity");
         }
         hashes.change(call, hash -> {
             Field field = hash.get(name);
-            LongDouble former = field == null ? LongDouble.ZERO : LongDouble.parse(field.value());
-            if (former == null) {
-                throw new CommandRefusal("ERR hash value is not a float");
+            LongDouble previous = field == null ? LongDouble.ZERO : LongDouble.parse(field.value());
+            if (previous == null) {
+                throw new CommandException("ERR hash value is not a float");
             }
-            LongDouble sum = former.plus(by);
+            LongDouble sum = previous.plus(delta);
             if (sum == null) {
-                throw new CommandRefusal(StringChanges.NO_NUMBER);
+                throw new CommandException(StringChanges.NAN_OR_INFINITY);
             }
-            hash.put(name, sum.decimals(), expiry(field));
-            return new Reply.Bulk(sum.decimals());
+            hash.put(name, sum.format(), expiry(field));
+            return new Reply.Bulk(sum.format());
         });
     }
 
@@ -210,11 +222,12 @@ public final class HashCommands implements CommandGroup {
     }
 
     private void getAll(CommandCall call) {
-        List<byte[]> names = call.request().words(2);
+        List<byte[]> names = call.request().arguments(2);
         hashes.read(
                 call,
-                hash -> new Reply.Items(
-                        names.stream().map(name -> value(hash, new Word(name))).toList()));
+                hash -> new Reply.Array(names.stream()
+                        .map(name -> value(hash, new BinaryString(name)))
+                        .toList()));
     }
 
     private static Reply all(HashFields hash) {
@@ -234,27 +247,27 @@ public final class HashCommands implements CommandGroup {
         hashes.read(call, hash -> hash.get(word(call, 2)) == null ? Reply.ZERO : Reply.ONE);
     }
 
-    private void some(CommandCall call) {
+    private void randomFields(CommandCall call) {
         CommandRequest request = call.request();
         boolean withValues = request.size() == 4 && request.is(3, "WITHVALUES");
         if (request.size() > 4 || (request.size() == 4 && !withValues)) {
-            throw CommandRefusal.syntax();
+            throw CommandException.syntax();
         }
         if (request.size() == 2) {
             hashes.read(call, hash -> {
-                List<Word> one = RandomChoice.of(hash.names(), 1, random);
-                return one.isEmpty() ? Reply.NIL : bulk(one.get(0));
+                List<BinaryString> picked = RandomChoice.of(hash.names(), 1, random);
+                return picked.isEmpty() ? Reply.NIL : bulk(picked.get(0));
             });
             return;
         }
         long count = RandomChoice.count(request, 2, withValues);
         hashes.read(call, hash -> {
-            List<Word> chosen = RandomChoice.of(hash.names(), count, random);
+            List<BinaryString> chosen = RandomChoice.of(hash.names(), count, random);
             return withValues
                     ? new Reply.Rows(chosen.stream()
                             .map(name -> List.of(bulk(name), value(hash, name)))
                             .toList())
-                    : new Reply.Items(chosen.stream().map(HashCommands::bulk).toList());
+                    : new Reply.Array(chosen.stream().map(HashCommands::bulk).toList());
         });
     }
 
@@ -262,7 +275,7 @@ public final class HashCommands implements CommandGroup {
         CollectionScan scan = new CollectionScan(call.request());
         hashes.read(
                 call,
-                hash -> scan.of(
+                hash -> scan.nextPage(
                         hash.names(),
                         name -> scan.hasNoValues() ? List.of(bulk(name)) : List.of(bulk(name), value(hash, name))));
     }

@@ -4,20 +4,20 @@ import io.murmur.model.Cell;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.pubsub.PartChange;
-import io.murmur.redis.pubsub.PartsAnswer;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.pubsub.FieldChange;
+import io.murmur.redis.pubsub.ReplyWithFieldChanges;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.value.BinaryString;
 import io.murmur.redis.value.HashFields;
-import io.murmur.redis.value.Word;
 import java.util.List;
 
-/** HIMPORT: writes many hashes with the same fields, whose names a connection says once. */
+/** Implements HIMPORT, which writes many hashes with the same fields. A connection sends the field names only once. */
 public final class HashImportCommands implements CommandGroup {
 
     private static final String SINCE = "8.10.0";
@@ -35,85 +35,91 @@ public final class HashImportCommands implements CommandGroup {
 
     @Override
     public List<Command> commands() {
-        return List.of(Command.holding(
+        return List.of(Command.container(
                 "himport",
                 SINCE,
                 "Writes many hashes with the same fields.",
                 List.of(
-                        Command.plain("himport|prepare", -4, SINCE, "Says the names of fields.", this::prepare)
+                        Command.keyless(
+                                        "himport|prepare",
+                                        -4,
+                                        SINCE,
+                                        "Defines a named list of fields (a fieldset).",
+                                        this::prepare)
                                 .with(Flag.DENYOOM),
                         Command.writing(
                                         "himport|set",
                                         -5,
-                                        KeyPlaces.OF_SUBCOMMAND,
+                                        KeyPositions.AFTER_SUBCOMMAND,
                                         SINCE,
                                         "Writes a hash of prepared fields.",
                                         this::set)
                                 .with(Flag.DENYOOM),
-                        Command.plain(
+                        Command.keyless(
                                 "himport|discard",
                                 3,
                                 SINCE,
-                                "Forgets prepared fields.",
-                                call -> call.answer(
+                                "Discards a fieldset.",
+                                call -> call.reply(
                                         call.session()
-                                                        .fieldNames()
-                                                        .discard(call.request().word(2))
+                                                        .fieldsets()
+                                                        .discard(call.request().argument(2))
                                                 ? Reply.ONE
                                                 : Reply.ZERO)),
-                        Command.plain(
+                        Command.keyless(
                                 "himport|discardall",
                                 2,
                                 SINCE,
-                                "Forgets all prepared fields.",
-                                call -> call.answer(
-                                        Reply.number(call.session().fieldNames().discardAll()))),
+                                "Discards all fieldsets.",
+                                call -> call.reply(
+                                        Reply.number(call.session().fieldsets().discardAll()))),
                         Command.help(
                                 "himport",
                                 SINCE,
                                 "PREPARE <name> <field> [<field> ...]",
-                                "    Prepare the names of fields for this connection, under a name.",
+                                "    Define a named list of fields (a fieldset) for this connection.",
                                 "SET <key> <name> <value> [<value> ...]",
-                                "    Write a hash of these fields in the place of what the key holds.",
+                                "    Replace the key with a hash of the fieldset's fields and these values.",
                                 "DISCARD <name>",
-                                "    Forget the fields under a name.",
+                                "    Discard a fieldset.",
                                 "DISCARDALL",
-                                "    Forget all of them."))));
+                                "    Discard all fieldsets."))));
     }
 
     private void prepare(CommandCall call) {
         CommandRequest request = call.request();
-        List<byte[]> fields = request.words(3);
-        if (fields.stream().map(Word::new).distinct().count() < fields.size()) {
-            throw new CommandRefusal("ERR duplicate field name in fieldset");
+        List<byte[]> fields = request.arguments(3);
+        if (fields.stream().map(BinaryString::new).distinct().count() < fields.size()) {
+            throw new CommandException("ERR duplicate field name in fieldset");
         }
-        call.session().fieldNames().prepare(request.word(2), fields);
-        call.answer(Reply.OK);
+        call.session().fieldsets().prepare(request.argument(2), fields);
+        call.reply(Reply.OK);
     }
 
     private void set(CommandCall call) {
         CommandRequest request = call.request();
-        List<byte[]> fields = call.session().fieldNames().get(request.word(3));
+        List<byte[]> fields = call.session().fieldsets().get(request.argument(3));
         if (fields == null) {
-            throw new CommandRefusal("ERR no such fieldset: prepare it on this connection (HIMPORT PREPARE)");
+            throw new CommandException("ERR no such fieldset: prepare it on this connection (HIMPORT PREPARE)");
         }
-        List<byte[]> values = request.words(4);
+        List<byte[]> values = request.arguments(4);
         if (values.size() != fields.size()) {
-            throw new CommandRefusal(
+            throw new CommandException(
                     "ERR value count does not match the fieldset: it has " + fields.size() + " fields");
         }
         HashFields hash = new HashFields();
-        List<PartChange> written = hash.noteChanges();
+        List<FieldChange> written = hash.recordChanges();
         for (int i = 0; i < values.size(); i++) {
-            hash.put(new Word(fields.get(i)), values.get(i), Cell.NEVER);
+            hash.put(new BinaryString(fields.get(i)), values.get(i), Cell.NEVER);
         }
         keyspace.change(
                 call,
-                request.word(2),
+                request.argument(2),
                 (current, now) -> {
                     HashFields.checkKind(current);
-                    return CollectionKeys.replacement(call, hash, now, new PartsAnswer(Reply.OK, written));
+                    return CollectionAccessor.replacement(
+                            call, hash, now, new ReplyWithFieldChanges(Reply.OK, written));
                 },
-                done -> call.answer(done.reply()));
+                done -> call.reply(done.reply()));
     }
 }

@@ -8,13 +8,13 @@ import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.value.ValueType;
 import java.util.Arrays;
 import java.util.List;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** DEL, EXISTS, RENAME, COPY, OBJECT and the like: keys, whatever they hold. */
+/** Implements commands that apply to keys of any type, such as DEL, EXISTS, RENAME, COPY and OBJECT. */
 public final class KeyCommands implements CommandGroup {
 
     private static final int MAX_EMBEDDED_BYTES = 44;
@@ -34,7 +34,11 @@ public final class KeyCommands implements CommandGroup {
     private final Databases databases;
     private final ToLongFunction<byte[]> accessCounts;
 
-    /** @param accessCounts returns how often a key was accessed, or a negative number if that is not being counted */
+    /**
+     * Creates the key commands.
+     *
+     * @param accessCounts returns how often a key was accessed, or a negative number if that is not being counted
+     */
     public KeyCommands(Keyspace keyspace, Databases databases, ToLongFunction<byte[]> accessCounts) {
         this.keyspace = keyspace;
         this.databases = databases;
@@ -48,8 +52,8 @@ public final class KeyCommands implements CommandGroup {
 
     @Override
     public List<Command> commands() {
-        KeyPlaces one = KeyPlaces.ONE;
-        KeyPlaces all = KeyPlaces.ALL;
+        KeyPositions one = KeyPositions.ONE;
+        KeyPositions all = KeyPositions.ALL;
         return List.of(
                 Command.reading("exists", -2, all, "1.0.0", "Counts keys that exist.", this::count)
                         .with(Flag.FAST),
@@ -60,43 +64,50 @@ public final class KeyCommands implements CommandGroup {
                         .with(Flag.FAST),
                 Command.reading("type", 2, one, "1.0.0", "Returns the type of a key's value.", this::type)
                         .with(Flag.FAST),
-                Command.changing("copy", -3, KeyPlaces.TWO, "6.2.0", "Copies a value to another key.", this::copy)
+                Command.readWrite("copy", -3, KeyPositions.TWO, "6.2.0", "Copies a value to another key.", this::copy)
                         .with(Flag.DENYOOM)
                         .wrappedBy(keyspace::atomically),
-                Command.changing("move", 3, one, "1.0.0", "Moves a key to another database.", this::moveToDatabase)
+                Command.readWrite("move", 3, one, "1.0.0", "Moves a key to another database.", this::moveToDatabase)
                         .with(Flag.FAST),
-                Command.changing("rename", 3, KeyPlaces.TWO, "1.0.0", "Renames a key.", this::rename)
+                Command.readWrite("rename", 3, KeyPositions.TWO, "1.0.0", "Renames a key.", this::rename)
                         .wrappedBy(keyspace::atomically),
-                Command.changing(
+                Command.readWrite(
                                 "renamenx",
                                 3,
-                                KeyPlaces.TWO,
+                                KeyPositions.TWO,
                                 "1.0.0",
-                                "Renames a key unless there is one of the new name.",
+                                "Renames a key unless the new name exists.",
                                 this::renameIfAbsent)
                         .with(Flag.FAST)
                         .wrappedBy(keyspace::atomically),
-                Command.holding(
+                Command.container(
                         "object",
                         "2.2.3",
-                        "Tells about the value of a key.",
+                        "Inspects a key's value.",
                         List.of(
-                                about("encoding", "Returns how Redis would hold it.", (call, found) -> encoding(found)),
-                                about("refcount", "Returns 1.", (call, found) -> Reply.ONE),
-                                about(
+                                objectSubcommand(
+                                        "encoding",
+                                        "Returns the encoding that Redis would use.",
+                                        (call, found) -> encoding(found)),
+                                objectSubcommand("refcount", "Returns 1.", (call, found) -> Reply.ONE),
+                                objectSubcommand(
                                         "idletime",
-                                        "Returns how long it has not been written, in seconds.",
+                                        "Returns the seconds since the key was last written.",
                                         (call, found) -> idle(found)),
-                                about(
+                                objectSubcommand(
                                         "freq",
-                                        "Returns how many commands have named it since HOTKEYS START, at this node.",
+                                        "Returns the key's access count on this node since HOTKEYS START.",
                                         (call, found) -> frequency(call)),
-                                Command.plain(
-                                        "object|help", 2, "6.2.0", "Tells of these.", call -> call.answer(HELP)))));
+                                Command.keyless(
+                                        "object|help",
+                                        2,
+                                        "6.2.0",
+                                        "Lists the subcommands.",
+                                        call -> call.reply(HELP)))));
     }
 
     private void count(CommandCall call) {
-        keyspace.count(call, call.request().words(1), count -> call.answer(Reply.number(count)));
+        keyspace.count(call, call.request().arguments(1), count -> call.reply(Reply.number(count)));
     }
 
     private void delete(CommandCall call) {
@@ -104,38 +115,42 @@ public final class KeyCommands implements CommandGroup {
                 (current, now) -> current == null ? new Step.Keep<>(false) : new Step.Remove<>(true);
         keyspace.changeAll(
                 call,
-                call.request().words(1),
+                call.request().arguments(1),
                 removal,
-                removed -> call.answer(
-                        Reply.number(removed.stream().filter(one -> one).count())));
+                removed -> call.reply(Reply.number(
+                        removed.stream().filter(isRemoved -> isRemoved).count())));
     }
 
     private void type(CommandCall call) {
-        keyspace.get(call, call.request().word(1), found -> call.answer(new Reply.Simple(ValueType.name(found))));
+        keyspace.get(call, call.request().argument(1), found -> call.reply(new Reply.Simple(ValueType.name(found))));
     }
 
-    // ---- from one to another
+    // ---- COPY, MOVE and RENAME
 
     private void copy(CommandCall call) {
         CommandRequest request = call.request();
         boolean replaces = false;
         CacheSettings destination = call.cache();
-        for (int place = 3; place < request.size(); place++) {
-            if (request.is(place, "REPLACE")) {
+        for (int index = 3; index < request.size(); index++) {
+            if (request.is(index, "REPLACE")) {
                 replaces = true;
-            } else if (request.is(place, "DB") && place + 1 < request.size()) {
-                destination = databases.destination(call, request.integer(++place), request.word(2));
+            } else if (request.is(index, "DB") && index + 1 < request.size()) {
+                destination = databases.destination(call, request.integer(++index), request.argument(2));
             } else {
-                throw CommandRefusal.syntax();
+                throw CommandException.syntax();
             }
         }
-        CommandCall target = target(call, destination, request.word(2));
-        boolean always = replaces;
-        held(call, source -> {
+        CommandCall target = target(call, destination, request.argument(2));
+        boolean overwrite = replaces;
+        readSource(call, source -> {
             if (source == null) {
-                call.answer(Reply.ZERO);
+                call.reply(Reply.ZERO);
             } else {
-                keyspace.change(target, request.word(2), place(source, always), placed -> call.answer(truth(placed)));
+                keyspace.change(
+                        target,
+                        request.argument(2),
+                        copyOf(source, overwrite),
+                        isWritten -> call.reply(booleanReply(isWritten)));
             }
         });
     }
@@ -143,96 +158,97 @@ public final class KeyCommands implements CommandGroup {
     /** Returns the part of a command that writes the destination key. */
     private static CommandCall target(CommandCall call, CacheSettings cache, byte[] key) {
         if (cache.name().equals(call.cache().name())
-                && Arrays.equals(call.request().word(1), key)) {
-            throw new CommandRefusal("ERR source and destination objects are the same");
+                && Arrays.equals(call.request().argument(1), key)) {
+            throw new CommandException("ERR source and destination objects are the same");
         }
-        return call.part(cache, call::answer);
+        return call.child(cache, call::reply);
     }
 
     /** Takes the same steps as a {@linkplain #move rename} between slots. */
     private void moveToDatabase(CommandCall call) {
-        byte[] key = call.request().word(1);
+        byte[] key = call.request().argument(1);
         CommandCall target =
                 target(call, databases.destination(call, call.request().integer(2), key), key);
-        held(call, source -> {
+        readSource(call, source -> {
             if (source == null) {
-                call.answer(Reply.ZERO);
+                call.reply(Reply.ZERO);
                 return;
             }
-            keyspace.change(target, key, place(source, false), placed -> {
-                if (placed) {
-                    keyspace.change(call, key, removeIfStill(source), removed -> call.answer(Reply.ONE));
+            keyspace.change(target, key, copyOf(source, false), isWritten -> {
+                if (isWritten) {
+                    keyspace.change(call, key, removeIfUnchanged(source), removed -> call.reply(Reply.ONE));
                 } else {
-                    call.answer(Reply.ZERO);
+                    call.reply(Reply.ZERO);
                 }
             });
         });
     }
 
     private void rename(CommandCall call) {
-        move(call, true, moved -> call.answer(Reply.OK));
+        move(call, true, moved -> call.reply(Reply.OK));
     }
 
     private void renameIfAbsent(CommandCall call) {
-        move(call, false, moved -> call.answer(truth(moved)));
+        move(call, false, moved -> call.reply(booleanReply(moved)));
     }
 
-    private static Reply truth(boolean value) {
+    private static Reply booleanReply(boolean value) {
         return value ? Reply.ONE : Reply.ZERO;
     }
 
     /**
-     * Writes the destination first, so that the value is under one name or both at any time; then removes the source, if it is still what
-     * was moved. If it is not, it has been written since, and stays: nothing that somebody wrote is lost.
+     * Renames a key. Writes the destination first, so that the value always exists under at least one name. Then
+     * deletes the source only if it is unchanged, so that a concurrent write is not lost.
      */
-    private void move(CommandCall call, boolean always, Consumer<Boolean> then) {
+    private void move(CommandCall call, boolean overwrite, Consumer<Boolean> callback) {
         CommandRequest request = call.request();
-        held(call, source -> {
+        readSource(call, source -> {
             if (source == null) {
-                call.refuse(NO_SUCH_KEY);
-            } else if (Arrays.equals(request.word(1), request.word(2))) {
-                then.accept(false);
+                call.fail(NO_SUCH_KEY);
+            } else if (Arrays.equals(request.argument(1), request.argument(2))) {
+                callback.accept(false);
             } else {
-                keyspace.change(call, request.word(2), place(source, always), placed -> {
-                    if (placed) {
-                        keyspace.change(call, request.word(1), removeIfStill(source), removed -> then.accept(true));
+                keyspace.change(call, request.argument(2), copyOf(source, overwrite), isWritten -> {
+                    if (isWritten) {
+                        keyspace.change(
+                                call, request.argument(1), removeIfUnchanged(source), removed -> callback.accept(true));
                     } else {
-                        then.accept(false);
+                        callback.accept(false);
                     }
                 });
             }
         });
     }
 
-    /** What the first key holds, read atomically. */
-    private void held(CommandCall call, Consumer<Cell.@Nullable Live> then) {
+    /** Reads the command's first key atomically. */
+    private void readSource(CommandCall call, Consumer<Cell.@Nullable Live> callback) {
         ChangeFunction<Optional<Cell.Live>> reading = StringChanges.reading(Optional::ofNullable);
-        keyspace.change(call, call.request().word(1), reading, found -> then.accept(found.orElse(null)));
+        keyspace.change(call, call.request().argument(1), reading, found -> callback.accept(found.orElse(null)));
     }
 
-    /** Puts what another key held, with the expiry it had there. */
-    private static ChangeFunction<Boolean> place(Cell.Live source, boolean always) {
-        return (current, now) -> !always && current != null
+    /** Returns a function that writes the source's value and expiry time to the destination key. */
+    private static ChangeFunction<Boolean> copyOf(Cell.Live source, boolean overwrite) {
+        return (current, now) -> !overwrite && current != null
                 ? new Step.Keep<>(false)
                 : StringChanges.put(source.value(), source.expiresAtMillis(), now, true);
     }
 
-    private static ChangeFunction<Boolean> removeIfStill(Cell.Live source) {
+    private static ChangeFunction<Boolean> removeIfUnchanged(Cell.Live source) {
         return (current, now) -> Keyspace.isSame(current, source) ? new Step.Remove<>(true) : new Step.Keep<>(false);
     }
 
     // ---- OBJECT
 
     private static final String NO_FREQUENCY =
-            "ERR access frequency not tracked: say HOTKEYS START METRICS 1 CPU to this"
-                    + " node, and ask again when its clients have been at work for a while";
+            "ERR access frequency not tracked: run HOTKEYS START METRICS 1 CPU on this"
+                    + " node, and retry after it has served some traffic";
 
-    private static final Reply HELP = new Reply.Items(List.of(
+    private static final Reply HELP = new Reply.Array(List.of(
                     "OBJECT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
                     "ENCODING <key>",
-                    "    Return how Redis would hold the value of the key: int, embstr or raw.",
+                    "    Return the encoding that Redis would use for the key's value.",
                     "FREQ <key>",
-                    "    Return how many commands have named the key since HOTKEYS START, at this node.",
+                    "    Return the key's access count on this node since HOTKEYS START.",
                     "IDLETIME <key>",
                     "    Return how many seconds ago the key was written; reads are not tracked.",
                     "REFCOUNT <key>",
@@ -243,23 +259,23 @@ public final class KeyCommands implements CommandGroup {
             .map(Reply.Simple::new)
             .toList());
 
-    private Command about(String name, String summary, BiFunction<CommandCall, Cell.Live, Reply> answer) {
+    private Command objectSubcommand(String name, String summary, BiFunction<CommandCall, Cell.Live, Reply> reply) {
         return Command.reading(
                 "object|" + name,
                 3,
-                KeyPlaces.OF_SUBCOMMAND,
+                KeyPositions.AFTER_SUBCOMMAND,
                 "2.2.3",
                 summary,
                 call -> keyspace.get(
                         call,
-                        call.request().word(2),
-                        found -> call.answer(found == null ? Reply.NIL : answer.apply(call, found))));
+                        call.request().argument(2),
+                        found -> call.reply(found == null ? Reply.NIL : reply.apply(call, found))));
     }
 
     private static Reply encoding(Cell.Live found) {
-        String ofCollection = ValueType.encoding(found);
-        if (ofCollection != null) {
-            return Reply.bulk(ofCollection);
+        String collectionEncoding = ValueType.encoding(found);
+        if (collectionEncoding != null) {
+            return Reply.bulk(collectionEncoding);
         }
         return Reply.bulk(
                 isNumber(found.value()) ? "int" : found.value().length <= MAX_EMBEDDED_BYTES ? "embstr" : "raw");
@@ -267,15 +283,15 @@ public final class KeyCommands implements CommandGroup {
 
     private static boolean isNumber(byte[] value) {
         try {
-            CommandRequest.integer(value, CommandRefusal.NO_INTEGER);
+            CommandRequest.integer(value, CommandException.NOT_AN_INTEGER);
             return true;
-        } catch (CommandRefusal none) {
+        } catch (CommandException none) {
             return false;
         }
     }
 
     private Reply frequency(CommandCall call) {
-        long calls = accessCounts.applyAsLong(call.request().word(2));
+        long calls = accessCounts.applyAsLong(call.request().argument(2));
         return calls < 0 ? Reply.error(NO_FREQUENCY) : Reply.number(calls);
     }
 

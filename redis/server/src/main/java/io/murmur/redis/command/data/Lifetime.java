@@ -6,17 +6,18 @@ import io.murmur.redis.value.ExpiringValue;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Lifetime of a value that is written. */
+/** Determines when a written value expires. */
 sealed interface Lifetime {
 
     /**
-     * @param current what the key holds
-     * @param nowMillis since the Unix epoch
-     * @return as of a {@link Cell.Live}
+     * Returns the expiry time in milliseconds since the Unix epoch, or {@link Cell#NEVER}.
+     *
+     * @param current the key's current cell, or null if absent
+     * @param nowMillis the current time, in milliseconds since the Unix epoch
      */
     long expiresAtMillis(Cell.@Nullable Live current, long nowMillis);
 
-    /** As the cache says: of what is written without a word on it. */
+    /** Returns the cache's default TTL, for writes that specify no expiry. */
     static Lifetime of(CacheSettings cache) {
         Duration timeToLive = cache.timeToLive();
         return timeToLive == null ? new At(Cell.NEVER) : new In(timeToLive.toMillis());
@@ -27,7 +28,7 @@ sealed interface Lifetime {
         return new At(Math.min(millis, Cell.NEVER - 1 - leadMillis) + leadMillis);
     }
 
-    /** At this time, whenever it is written; {@link Cell#NEVER} for never. */
+    /** Expires at a fixed time, or never if the time is {@link Cell#NEVER}. */
     record At(long millis) implements Lifetime {
         @Override
         public long expiresAtMillis(Cell.@Nullable Live current, long nowMillis) {
@@ -35,7 +36,7 @@ sealed interface Lifetime {
         }
     }
 
-    /** So long after it is written. */
+    /** Expires a fixed duration after the write. */
     record In(long millis) implements Lifetime {
         @Override
         public long expiresAtMillis(Cell.@Nullable Live current, long nowMillis) {
@@ -43,8 +44,8 @@ sealed interface Lifetime {
         }
     }
 
-    /** When what it takes the place of would have; where there is nothing, otherwise. */
-    record Kept(Lifetime otherwise) implements Lifetime {
+    /** Keeps the key's current expiry time, or uses {@code otherwise} if the key is absent. */
+    record KeepTtl(Lifetime otherwise) implements Lifetime {
         @Override
         public long expiresAtMillis(Cell.@Nullable Live current, long nowMillis) {
             return current == null

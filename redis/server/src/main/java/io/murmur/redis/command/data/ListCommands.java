@@ -8,30 +8,30 @@ import static io.murmur.redis.command.data.HashCommands.writing;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.value.BinaryString;
 import io.murmur.redis.value.ElementList;
-import io.murmur.redis.value.Word;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 
-/** LPUSH, LRANGE, LPOP and the like. What waits for an element is in {@link BlockingCommands}. */
+/** Implements the list commands, such as LPUSH and LRANGE. See {@link BlockingCommands} for the blocking variants. */
 public final class ListCommands implements CommandGroup {
 
     private final Keyspace keyspace;
-    private final CollectionKeys<ElementList> lists;
+    private final CollectionAccessor<ElementList> lists;
 
     public ListCommands(Keyspace keyspace) {
         this.keyspace = keyspace;
-        this.lists = new CollectionKeys<>(keyspace, ElementList::of);
+        this.lists = new CollectionAccessor<>(keyspace, ElementList::of);
     }
 
     @Override
@@ -42,10 +42,10 @@ public final class ListCommands implements CommandGroup {
     @Override
     public List<Command> commands() {
         return List.of(
-                pushing("lpush", "1.0.0", "Adds elements at the beginning.", true, false),
-                pushing("rpush", "1.0.0", "Adds elements at the end.", false, false),
-                pushing("lpushx", "2.2.0", "Adds elements at the beginning of a list that exists.", true, true),
-                pushing("rpushx", "2.2.0", "Adds elements at the end of a list that exists.", false, true),
+                pushCommand("lpush", "1.0.0", "Prepends elements to a list.", true, false),
+                pushCommand("rpush", "1.0.0", "Appends elements to a list.", false, false),
+                pushCommand("lpushx", "2.2.0", "Prepends elements to an existing list.", true, true),
+                pushCommand("rpushx", "2.2.0", "Appends elements to an existing list.", false, true),
                 changing("lpop", -2, "1.0.0", "Removes and returns the first elements.", call -> pop(call, true))
                         .with(Flag.FAST),
                 changing("rpop", -2, "1.0.0", "Removes and returns the last elements.", call -> pop(call, false))
@@ -57,68 +57,77 @@ public final class ListCommands implements CommandGroup {
                                 "Counts the elements.",
                                 call -> lists.read(call, list -> Reply.number(list.size())))
                         .with(Flag.FAST),
-                reading("lrange", 4, "1.0.0", "Returns a part of the elements.", this::range),
-                reading("lindex", 3, "1.0.0", "Returns the element at a place.", this::at),
-                reading("lpos", -3, "6.0.6", "Returns the places of an element.", this::places),
-                writing("lset", 4, "1.0.0", "Sets the element at a place.", this::set)
+                reading("lrange", 4, "1.0.0", "Returns a range of elements.", this::range),
+                reading("lindex", 3, "1.0.0", "Returns the element at an index.", this::at),
+                reading("lpos", -3, "6.0.6", "Returns the indexes of an element.", this::positions),
+                writing("lset", 4, "1.0.0", "Sets the element at an index.", this::set)
                         .with(Flag.DENYOOM),
-                writing("linsert", 5, "2.2.0", "Adds an element before or behind another.", this::insert)
+                writing("linsert", 5, "2.2.0", "Inserts an element before or after another.", this::insert)
                         .with(Flag.DENYOOM),
-                writing("lrem", 4, "1.0.0", "Removes elements that are equal to one.", this::remove),
-                writing("ltrim", 4, "1.0.0", "Leaves a part of the elements.", this::trim),
-                Command.changing(
+                writing("lrem", 4, "1.0.0", "Removes occurrences of an element.", this::remove),
+                writing("ltrim", 4, "1.0.0", "Trims a list to a range.", this::trim),
+                Command.readWrite(
                                 "lmove",
                                 5,
-                                KeyPlaces.TWO,
+                                KeyPositions.TWO,
                                 "6.2.0",
                                 "Moves an element to another list.",
                                 call -> move(
                                         call, ElementMove.ofOne(isLeft(call.request(), 3), isLeft(call.request(), 4))))
                         .with(Flag.DENYOOM),
-                Command.changing(
-                                "lmovem", -5, KeyPlaces.TWO, "8.10.0", "Moves elements to another list.", this::moveAll)
+                Command.readWrite(
+                                "lmovem",
+                                -5,
+                                KeyPositions.TWO,
+                                "8.10.0",
+                                "Moves elements to another list.",
+                                this::moveAll)
                         .with(Flag.DENYOOM),
-                Command.changing(
+                Command.readWrite(
                                 "rpoplpush",
                                 3,
-                                KeyPlaces.TWO,
+                                KeyPositions.TWO,
                                 "1.2.0",
                                 "Moves the last element to another list.",
                                 call -> move(call, ElementMove.ofOne(false, true)))
                         .with(Flag.DENYOOM));
     }
 
-    private Command pushing(String name, String since, String summary, boolean isLeft, boolean onlyThere) {
-        return writing(name, -3, since, summary, call -> push(call, isLeft, onlyThere))
+    private Command pushCommand(String name, String since, String summary, boolean isLeft, boolean onlyIfExists) {
+        return writing(name, -3, since, summary, call -> push(call, isLeft, onlyIfExists))
                 .with(Flag.DENYOOM, Flag.FAST);
     }
 
-    static Reply bulk(Word element) {
+    static Reply bulk(BinaryString element) {
         return new Reply.Bulk(element.bytes());
     }
 
-    static Reply all(List<Word> elements) {
-        return new Reply.Items(elements.stream().map(ListCommands::bulk).toList());
+    static Reply arrayReply(List<BinaryString> elements) {
+        return new Reply.Array(elements.stream().map(ListCommands::bulk).toList());
     }
 
-    /** @throws CommandRefusal when the word is neither LEFT nor RIGHT */
-    static boolean isLeft(CommandRequest request, int place) {
-        if (!request.is(place, "LEFT") && !request.is(place, "RIGHT")) {
-            throw CommandRefusal.syntax();
+    /**
+     * Parses a LEFT or RIGHT argument.
+     *
+     * @throws CommandException if the argument is neither
+     */
+    static boolean isLeft(CommandRequest request, int position) {
+        if (!request.is(position, "LEFT") && !request.is(position, "RIGHT")) {
+            throw CommandException.syntax();
         }
-        return request.is(place, "LEFT");
+        return request.is(position, "LEFT");
     }
 
-    private void push(CommandCall call, boolean isLeft, boolean onlyThere) {
-        List<byte[]> elements = call.request().words(2);
+    private void push(CommandCall call, boolean isLeft, boolean onlyIfExists) {
+        List<byte[]> elements = call.request().arguments(2);
         lists.change(call, list -> {
-            if (!onlyThere || list.size() > 0) {
-                List<Word> added =
-                        new ArrayList<>(elements.stream().map(Word::new).toList());
+            if (!onlyIfExists || list.size() > 0) {
+                List<BinaryString> added =
+                        new ArrayList<>(elements.stream().map(BinaryString::new).toList());
                 if (isLeft) {
                     Collections.reverse(added);
                 }
-                list.changing().addAll(isLeft ? 0 : list.size(), added);
+                list.mutableElements().addAll(isLeft ? 0 : list.size(), added);
             }
             return Reply.number(list.size());
         });
@@ -127,25 +136,26 @@ public final class ListCommands implements CommandGroup {
     private void pop(CommandCall call, boolean isLeft) {
         CommandRequest request = call.request();
         if (request.size() > 3) {
-            throw new CommandRefusal("ERR wrong number of arguments for '" + request.name() + "' command");
+            throw new CommandException("ERR wrong number of arguments for '" + request.name() + "' command");
         }
         if (request.size() == 2) {
             lists.change(call, list -> list.size() == 0 ? Reply.NIL : bulk(list.pop(isLeft)));
             return;
         }
-        long count = SetCommands.positive(request, 2);
-        lists.change(call, list -> list.size() == 0 ? Reply.NIL_ITEMS : all(popped(list, isLeft, count)));
+        long count = SetCommands.nonNegative(request, 2);
+        lists.change(call, list -> list.size() == 0 ? Reply.NIL_ARRAY : arrayReply(popped(list, isLeft, count)));
     }
 
-    /** Removes so many elements from one end, and returns them. */
-    static List<Word> popped(ElementList list, boolean isLeft, long count) {
-        int most = (int) Math.min(count, list.size());
-        if (most == 0) {
+    /** Removes and returns up to {@code count} elements from one end of the list. */
+    static List<BinaryString> popped(ElementList list, boolean isLeft, long count) {
+        int max = (int) Math.min(count, list.size());
+        if (max == 0) {
             return List.of();
         }
-        List<Word> part =
-                isLeft ? list.changing().subList(0, most) : list.changing().subList(list.size() - most, list.size());
-        List<Word> popped = new ArrayList<>(part);
+        List<BinaryString> part = isLeft
+                ? list.mutableElements().subList(0, max)
+                : list.mutableElements().subList(list.size() - max, list.size());
+        List<BinaryString> popped = new ArrayList<>(part);
         part.clear();
         if (!isLeft) {
             Collections.reverse(popped);
@@ -156,19 +166,19 @@ public final class ListCommands implements CommandGroup {
     private void range(CommandCall call) {
         long first = call.request().integer(2);
         long last = call.request().integer(3);
-        lists.read(call, list -> all(SortedSetRange.between(list.elements(), first, last)));
+        lists.read(call, list -> arrayReply(SortedSetRange.between(list.elements(), first, last)));
     }
 
-    private static int place(ElementList list, long index) {
-        long place = index < 0 ? index + list.size() : index;
-        return place < 0 || place >= list.size() ? -1 : (int) place;
+    private static int position(ElementList list, long index) {
+        long position = index < 0 ? index + list.size() : index;
+        return position < 0 || position >= list.size() ? -1 : (int) position;
     }
 
     private void at(CommandCall call) {
         long index = call.request().integer(2);
         lists.read(call, list -> {
-            int place = place(list, index);
-            return place < 0 ? Reply.NIL : bulk(list.elements().get(place));
+            int position = position(list, index);
+            return position < 0 ? Reply.NIL : bulk(list.elements().get(position));
         });
     }
 
@@ -178,117 +188,118 @@ public final class ListCommands implements CommandGroup {
             if (list.size() == 0) {
                 return Reply.error("ERR no such key");
             }
-            int place = place(list, index);
-            if (place < 0) {
+            int position = position(list, index);
+            if (position < 0) {
                 return Reply.error("ERR index out of range");
             }
-            list.changing().set(place, word(call, 3));
+            list.mutableElements().set(position, word(call, 3));
             return Reply.OK;
         });
     }
 
     private void insert(CommandCall call) {
         CommandRequest request = call.request();
-        boolean isBehind = request.is(2, "AFTER");
-        if (!isBehind && !request.is(2, "BEFORE")) {
-            throw CommandRefusal.syntax();
+        boolean isAfter = request.is(2, "AFTER");
+        if (!isAfter && !request.is(2, "BEFORE")) {
+            throw CommandException.syntax();
         }
         lists.change(call, list -> {
-            int place = list.elements().indexOf(word(call, 3));
-            if (place < 0) {
+            int position = list.elements().indexOf(word(call, 3));
+            if (position < 0) {
                 return Reply.number(list.size() == 0 ? 0 : -1);
             }
-            list.changing().add(isBehind ? place + 1 : place, word(call, 4));
+            list.mutableElements().add(isAfter ? position + 1 : position, word(call, 4));
             return Reply.number(list.size());
         });
     }
 
     private void remove(CommandCall call) {
         long count = call.request().negatableInteger(2);
-        Word element = word(call, 3);
+        BinaryString element = word(call, 3);
         lists.change(call, list -> {
-            List<Integer> places = places(list.elements(), element, count < 0, 0);
-            long most = count == 0 ? Long.MAX_VALUE : Math.abs(count);
-            List<Integer> removed = places.stream()
-                    .limit(most)
+            List<Integer> positions = positions(list.elements(), element, count < 0, 0);
+            long max = count == 0 ? Long.MAX_VALUE : Math.abs(count);
+            List<Integer> removed = positions.stream()
+                    .limit(max)
                     .sorted(Collections.reverseOrder())
                     .toList();
-            removed.forEach(place -> list.changing().remove((int) place));
+            removed.forEach(position -> list.mutableElements().remove((int) position));
             return Reply.number(removed.size());
         });
     }
 
     /**
-     * Returns where an element is, in the order in which they are met.
+     * Returns the indexes at which an element occurs, in search order.
      *
-     * @param most elements to be looked at; 0 for all
+     * @param max the maximum number of elements to compare, or 0 for all
      */
-    private static List<Integer> places(List<Word> elements, Word element, boolean isFromEnd, long most) {
-        List<Integer> places = new ArrayList<>();
-        long looked = most == 0 ? elements.size() : Math.min(most, elements.size());
-        for (int i = 0; i < looked; i++) {
-            int place = isFromEnd ? elements.size() - 1 - i : i;
-            if (elements.get(place).equals(element)) {
-                places.add(place);
+    private static List<Integer> positions(
+            List<BinaryString> elements, BinaryString element, boolean isFromEnd, long max) {
+        List<Integer> positions = new ArrayList<>();
+        long scanLimit = max == 0 ? elements.size() : Math.min(max, elements.size());
+        for (int i = 0; i < scanLimit; i++) {
+            int position = isFromEnd ? elements.size() - 1 - i : i;
+            if (elements.get(position).equals(element)) {
+                positions.add(position);
             }
         }
-        return places;
+        return positions;
     }
 
     private void trim(CommandCall call) {
         long first = call.request().integer(2);
         long last = call.request().integer(3);
         lists.change(call, list -> {
-            List<Word> left = List.copyOf(SortedSetRange.between(list.elements(), first, last));
+            List<BinaryString> left = List.copyOf(SortedSetRange.between(list.elements(), first, last));
             if (left.size() < list.size()) {
-                list.changing().clear();
-                list.changing().addAll(left);
+                list.mutableElements().clear();
+                list.mutableElements().addAll(left);
             }
             return Reply.OK;
         });
     }
 
-    private void places(CommandCall call) {
+    private void positions(CommandCall call) {
         CommandRequest request = call.request();
         long rank = 1;
         long count = -1;
-        long most = 0;
+        long max = 0;
         for (int at = 3; at < request.size(); at += 2) {
             if (at + 1 == request.size()) {
-                throw CommandRefusal.syntax();
+                throw CommandException.syntax();
             } else if (request.is(at, "RANK")) {
                 rank = request.negatableInteger(at + 1);
                 if (rank == 0) {
-                    throw new CommandRefusal(
+                    throw new CommandException(
                             "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ..."
                                     + " or use negative to start from the end of the list");
                 }
             } else if (request.is(at, "COUNT")) {
                 count = notNegative(request, at + 1, "ERR COUNT can't be negative");
             } else if (request.is(at, "MAXLEN")) {
-                most = notNegative(request, at + 1, "ERR MAXLEN can't be negative");
+                max = notNegative(request, at + 1, "ERR MAXLEN can't be negative");
             } else {
-                throw CommandRefusal.syntax();
+                throw CommandException.syntax();
             }
         }
         boolean isFromEnd = rank < 0;
         long skipped = Math.abs(rank) - 1;
-        long wanted = count;
-        long looked = most;
+        long matchLimit = count;
+        long scanLimit = max;
         lists.read(call, list -> {
-            List<Reply> places = places(list.elements(), word(call, 2), isFromEnd, looked).stream()
+            List<Reply> positions = positions(list.elements(), word(call, 2), isFromEnd, scanLimit).stream()
                     .skip(skipped)
-                    .limit(wanted < 0 ? 1 : wanted == 0 ? Long.MAX_VALUE : wanted)
+                    .limit(matchLimit < 0 ? 1 : matchLimit == 0 ? Long.MAX_VALUE : matchLimit)
                     .map(Reply::number)
                     .toList();
-            return wanted >= 0 ? new Reply.Items(places) : places.isEmpty() ? Reply.NIL : places.get(0);
+            return matchLimit >= 0 ? new Reply.Array(positions) : positions.isEmpty() ? Reply.NIL : positions.get(0);
         });
     }
 
-    private static long notNegative(CommandRequest request, int place, String error) {
-        long number = CommandRequest.integer(request.word(place), error);
+    private static long notNegative(CommandRequest request, int position, String error) {
+        long number = CommandRequest.integer(request.argument(position), error);
         if (number < 0) {
-            throw new CommandRefusal(error);
+            throw new CommandException(error);
         }
         return number;
     }
@@ -299,39 +310,40 @@ public final class ListCommands implements CommandGroup {
 
     private void moveAll(CommandCall call) {
         ElementMove move = ElementMove.of(call.request(), 5);
-        Reply nothing = call.request().size() > 5 && call.request().is(5, "EXACTLY") ? Reply.NIL_ITEMS : Reply.NONE;
-        move(call, keyspace, lists, move, ListCommands::all, nothing);
+        Reply emptyReply =
+                call.request().size() > 5 && call.request().is(5, "EXACTLY") ? Reply.NIL_ARRAY : Reply.EMPTY_ARRAY;
+        move(call, keyspace, lists, move, ListCommands::arrayReply, emptyReply);
     }
 
     /**
-     * Moves elements from the list under the call's first key to that under the second.
+     * Atomically moves elements from the list at the command's first key to the list at its second key.
      *
-     * @param told the answer of those that were
-     * @param nothing the answer when there are too few
+     * @param toReply builds the reply from the moved elements
+     * @param emptyReply the reply if the source has too few elements
      */
     static void move(
             CommandCall call,
             Keyspace keyspace,
-            CollectionKeys<ElementList> lists,
+            CollectionAccessor<ElementList> lists,
             ElementMove move,
-            Function<List<Word>, Reply> told,
-            Reply nothing) {
-        byte[] from = call.request().word(1);
-        byte[] to = call.request().word(2);
-        keyspace.together(
+            Function<List<BinaryString>, Reply> toReply,
+            Reply emptyReply) {
+        byte[] from = call.request().argument(1);
+        byte[] to = call.request().argument(2);
+        keyspace.transact(
                 call,
                 List.of(from, to),
                 staged -> {
-                    ElementList source = lists.in(staged, call, from);
-                    if (source.size() < move.least()) {
-                        return nothing;
+                    ElementList source = lists.readStaged(staged, call, from);
+                    if (source.size() < move.minCount()) {
+                        return emptyReply;
                     }
-                    ElementList target = Arrays.equals(from, to) ? source : lists.in(staged, call, to);
-                    List<Word> moved = move.between(source, target);
+                    ElementList target = Arrays.equals(from, to) ? source : lists.readStaged(staged, call, to);
+                    List<BinaryString> moved = move.apply(source, target);
                     lists.put(staged, call, from, source);
                     lists.put(staged, call, to, target);
-                    return told.apply(moved);
+                    return toReply.apply(moved);
                 },
-                call::answer);
+                call::reply);
     }
 }

@@ -9,26 +9,26 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A floating-point number of the extended precision (64 bits of significand) that Redis adds with, so that both come to the same decimal
- * digits: {@code 3 + 1.1} is {@code 4.1}, and what is beyond 64 bits is lost in both.
+ * Emulates the C {@code long double} (64-bit significand) that Redis uses for floating-point increments, so that
+ * results have the same digits and rounding: {@code 3 + 1.1} is {@code 4.1}.
  *
- * @param value exactly what it stands for; null for an infinity
- * @param negative its sign
+ * @param value the exact value, or null for infinity
+ * @param negative whether the sign is negative
  */
 record LongDouble(@Nullable BigDecimal value, boolean negative) {
 
     static final LongDouble ZERO = new LongDouble(BigDecimal.ZERO, false);
 
-    /** Longer ones are refused. */
+    /** Longer input is rejected. */
     private static final int MAX_CHARACTERS = 5 * 1024 - 1;
 
     private static final int SIGNIFICAND_BITS = 64;
-    /** Of the last bit of the least number there is. */
+    /** The binary exponent of the smallest subnormal number. */
     private static final int MIN_EXPONENT = -16_445;
 
-    static final BigDecimal GREATEST = new BigDecimal(
+    static final BigDecimal MAX_VALUE = new BigDecimal(
             BigInteger.TWO.pow(SIGNIFICAND_BITS).subtract(BigInteger.ONE).shiftLeft(16_384 - SIGNIFICAND_BITS));
-    /** Powers of ten beyond which there is only too much, or nothing. */
+    /** A decimal exponent of greater magnitude always overflows or underflows. */
     private static final int MAX_POWER = 5000;
 
     private static final int DECIMALS = 17;
@@ -39,7 +39,7 @@ record LongDouble(@Nullable BigDecimal value, boolean negative) {
             "([+-]?)0[xX](?:(\\p{XDigit}+)(?:\\.(\\p{XDigit}*))?|\\.(\\p{XDigit}+))(?:[pP]([+-]?\\d+))?");
     private static final Pattern INFINITY = Pattern.compile("([+-]?)(?i:inf|infinity)");
 
-    /** The number that these bytes are, as {@code strtold} reads them; null when they are none, NaN, or too great or too small. */
+    /** Parses a number as {@code strtold} does. Returns null for invalid input, NaN, overflow or underflow. */
     static @Nullable LongDouble parse(byte[] bytes) {
         if (bytes.length == 0 || bytes.length > MAX_CHARACTERS) {
             return null;
@@ -67,30 +67,30 @@ record LongDouble(@Nullable BigDecimal value, boolean negative) {
         }
         long power = number.group(5) == null ? 0 : clamped(number.group(5));
         BigDecimal exact = radix == 10
-                ? tenfold(digits, power - fraction.length())
-                : twofold(digits, power - 4L * fraction.length());
+                ? scaleDecimal(digits, power - fraction.length())
+                : scaleBinary(digits, power - 4L * fraction.length());
         if (exact == null) {
             return null;
         }
         BigDecimal rounded = round(exact);
-        return rounded.signum() == 0 || rounded.compareTo(GREATEST) > 0
+        return rounded.signum() == 0 || rounded.compareTo(MAX_VALUE) > 0
                 ? null
                 : new LongDouble(negative ? rounded.negate() : rounded, negative);
     }
 
-    /** Of an exponent of any length, what is enough to know that it is too great. */
+    /** Parses an exponent of any length, clamping extreme values to ones that are still out of range. */
     private static long clamped(String exponent) {
-        BigInteger most = BigInteger.valueOf(100_000);
-        return new BigInteger(exponent).min(most).max(most.negate()).longValue();
+        BigInteger max = BigInteger.valueOf(100_000);
+        return new BigInteger(exponent).min(max).max(max.negate()).longValue();
     }
 
-    private static @Nullable BigDecimal tenfold(BigInteger digits, long power) {
+    private static @Nullable BigDecimal scaleDecimal(BigInteger digits, long power) {
         BigDecimal number = new BigDecimal(digits);
         long magnitude = number.precision() + power;
         return Math.abs(magnitude) > MAX_POWER ? null : number.scaleByPowerOfTen((int) power);
     }
 
-    private static @Nullable BigDecimal twofold(BigInteger digits, long power) {
+    private static @Nullable BigDecimal scaleBinary(BigInteger digits, long power) {
         return Math.abs(digits.bitLength() + power) > 4L * MAX_POWER ? null : timesPowerOfTwo(digits, (int) power);
     }
 
@@ -100,7 +100,7 @@ record LongDouble(@Nullable BigDecimal value, boolean negative) {
                 : new BigDecimal(number.multiply(BigInteger.valueOf(5).pow(-power)), -power);
     }
 
-    /** To the nearest of 64 bits, to the even one of two. Of a positive number. */
+    /** Rounds a positive number to 64 significant bits, with ties to even. */
     private static BigDecimal round(BigDecimal exact) {
         // exact = numerator / denominator
         BigInteger numerator = exact.unscaledValue();
@@ -127,7 +127,7 @@ record LongDouble(@Nullable BigDecimal value, boolean negative) {
         return half > 0 || (half == 0 && parts[0].testBit(0)) ? parts[0].add(BigInteger.ONE) : parts[0];
     }
 
-    /** The sum, or null when it is an infinity or not a number. */
+    /** Returns the sum, or null if it is infinite or NaN. */
     @Nullable
     LongDouble plus(LongDouble other) {
         if (value == null || other.value == null) {
@@ -139,7 +139,7 @@ record LongDouble(@Nullable BigDecimal value, boolean negative) {
         }
         BigDecimal rounded = round(sum.abs());
         boolean isNegative = sum.signum() < 0;
-        return rounded.compareTo(GREATEST) > 0
+        return rounded.compareTo(MAX_VALUE) > 0
                 ? null
                 : new LongDouble(isNegative ? rounded.negate() : rounded, isNegative);
     }
@@ -148,15 +148,15 @@ record LongDouble(@Nullable BigDecimal value, boolean negative) {
         return value != null;
     }
 
-    /** The number. Of a finite one. */
+    /** Returns the exact value. The number must be finite. */
     BigDecimal exact() {
         if (value == null) {
-            throw new IllegalStateException("an infinity");
+            throw new IllegalStateException("infinity has no exact value");
         }
         return value;
     }
 
-    /** The nearest number that a long double can have. */
+    /** Rounds a number to the precision of a long double. */
     static BigDecimal rounded(BigDecimal number) {
         if (number.signum() == 0) {
             return number;
@@ -164,13 +164,13 @@ record LongDouble(@Nullable BigDecimal value, boolean negative) {
         return number.signum() < 0 ? round(number.negate()).negate() : round(number);
     }
 
-    /** As Redis writes it: rounded to 17 decimals, without an exponent, without zeros at the end. Of a finite one. */
-    byte[] decimals() {
-        return decimals(exact());
+    /** Formats this finite number as Redis does: up to 17 decimal places, without an exponent or trailing zeros. */
+    byte[] format() {
+        return format(exact());
     }
 
-    /** As {@link #decimals()}. */
-    static byte[] decimals(BigDecimal number) {
+    /** Formats a number like {@link #format()}. */
+    static byte[] format(BigDecimal number) {
         BigDecimal rounded = number.setScale(DECIMALS, RoundingMode.HALF_EVEN);
         String text = rounded.signum() == 0 ? "0" : rounded.stripTrailingZeros().toPlainString();
         return text.getBytes(StandardCharsets.US_ASCII);

@@ -9,23 +9,23 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.value.BinaryString;
 import io.murmur.redis.value.MemberSet;
-import io.murmur.redis.value.Word;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** SEXPIRE, STTL, SADDEX and the like: when members of sets expire. */
+/** Implements the commands for set member expiry, such as SEXPIRE, STTL and SADDEX. */
 public final class MemberExpiryCommands implements CommandGroup {
 
     private static final String SINCE = "8.12.0";
 
     private final Keyspace keyspace;
-    private final CollectionKeys<MemberSet> sets;
+    private final CollectionAccessor<MemberSet> sets;
 
     public MemberExpiryCommands(Keyspace keyspace) {
         this.keyspace = keyspace;
-        this.sets = new CollectionKeys<>(keyspace, MemberSet::of);
+        this.sets = new CollectionAccessor<>(keyspace, MemberSet::of);
     }
 
     @Override
@@ -35,16 +35,17 @@ public final class MemberExpiryCommands implements CommandGroup {
 
     @Override
     public List<Command> commands() {
-        List<Command> commands =
-                new ArrayList<>(new PartExpiryCommands<>(keyspace, sets, PartNames.MEMBERS, "s", SINCE).commands());
-        commands.add(writing("saddex", -5, SINCE, "Adds members, and sets when they expire.", this::add)
+        List<Command> commands = new ArrayList<>(
+                new ElementExpiryCommands<>(keyspace, sets, ElementClause.MEMBERS, "s", SINCE).commands());
+        commands.add(writing("saddex", -5, SINCE, "Adds members and sets their expiry.", this::add)
                 .with(Flag.DENYOOM, Flag.FAST));
         return commands;
     }
 
     private void add(CommandCall call) {
-        PartOptions options = new PartOptions(call.request(), PartNames.MEMBERS, 1, keyspace);
-        List<Word> members = options.named().stream().map(Word::new).toList();
+        ElementOptions options = new ElementOptions(call.request(), ElementClause.MEMBERS, 1, keyspace);
+        List<BinaryString> members =
+                options.elements().stream().map(BinaryString::new).toList();
         sets.change(call, set -> {
             if (!options.areMetBy(set, members)) {
                 return Reply.ZERO;
@@ -53,7 +54,7 @@ public final class MemberExpiryCommands implements CommandGroup {
                 members.forEach(set::remove);
                 return Reply.ONE;
             }
-            for (Word member : members) {
+            for (BinaryString member : members) {
                 long next = options.expiresAtMillis(set.expiresAtMillis(member));
                 set.add(member);
                 if (next != (long) Objects.requireNonNull(set.expiresAtMillis(member))) {

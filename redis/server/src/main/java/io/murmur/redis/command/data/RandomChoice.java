@@ -1,51 +1,53 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.value.Word;
+import io.murmur.redis.value.BinaryString;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Choice of some words by chance, as HRANDFIELD, SRANDMEMBER and ZRANDMEMBER have it. */
+/** Selects random elements for HRANDFIELD, SRANDMEMBER, SPOP and ZRANDMEMBER. */
 final class RandomChoice {
 
-    /** What is not bounded by a collection's size is by this. */
-    private static final int MOST = 1 << 20;
+    /** Limits the reply size for a negative count, which the collection's size does not bound. */
+    private static final int MAX_COUNT = 1 << 20;
 
     private RandomChoice() {}
 
     /**
-     * Returns the count that a request says.
+     * Parses the count argument.
      *
-     * @throws CommandRefusal when it is none, or too great
+     * @throws CommandException if it is not an integer or is out of range
      */
-    static long count(CommandRequest request, int place, boolean isOfPairs) {
-        long count = request.negatableInteger(place);
-        if (isOfPairs && Math.abs(count) > Long.MAX_VALUE / 2) {
-            throw new CommandRefusal("ERR value is out of range");
+    static long count(CommandRequest request, int index, boolean returnsPairs) {
+        long count = request.negatableInteger(index);
+        if (returnsPairs && Math.abs(count) > Long.MAX_VALUE / 2) {
+            throw new CommandException("ERR value is out of range");
         }
         return count;
     }
 
-    /** Returns so many different ones; below zero, so many, each by itself. */
-    static List<Word> of(List<Word> all, long count, RandomGenerator random) {
+    /**
+     * Returns up to {@code count} distinct elements. A negative count selects {@code -count} elements with replacement.
+     */
+    static List<BinaryString> of(List<BinaryString> all, long count, RandomGenerator random) {
         if (all.isEmpty() || count == 0) {
             return List.of();
         }
         if (count > 0) {
-            List<Word> shuffled = new ArrayList<>(all);
-            int most = (int) Math.min(count, all.size());
-            for (int i = 0; i < most; i++) {
+            List<BinaryString> shuffled = new ArrayList<>(all);
+            int max = (int) Math.min(count, all.size());
+            for (int i = 0; i < max; i++) {
                 Collections.swap(shuffled, i, i + random.nextInt(all.size() - i));
             }
-            return List.copyOf(shuffled.subList(0, most));
+            return List.copyOf(shuffled.subList(0, max));
         }
-        if (count < -MOST) {
-            throw new CommandRefusal("ERR more than " + MOST + " at a time");
+        if (count < -MAX_COUNT) {
+            throw new CommandException("ERR cannot return more than " + MAX_COUNT + " random elements");
         }
-        List<Word> chosen = new ArrayList<>();
+        List<BinaryString> chosen = new ArrayList<>();
         for (long left = -count; left > 0; left--) {
             chosen.add(all.get(random.nextInt(all.size())));
         }

@@ -9,14 +9,14 @@ import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Glob;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.value.ValueType;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -27,42 +27,46 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SCAN, KEYS, DBSIZE, RANDOMKEY, FLUSHALL: all keys of the cluster, whatever node is asked, as reads at the connection's level see them.
+ * Implements SCAN, KEYS, DBSIZE, RANDOMKEY, FLUSHDB and FLUSHALL. On any node, these commands cover the whole cluster.
+ * Reads use the connection's read level.
  *
- * <p>A SCAN goes through the slots in order, and through the keys of a slot in order, so a key that is there all the time is met; a key may
- * be met twice. The other commands go through all slots at once ({@link Walk}), and hold no more than a few pages.
+ * <p>SCAN visits slots, and the keys within each slot, in order. It returns every key that exists throughout the scan,
+ * possibly more than once. KEYS and DBSIZE scan slot ranges concurrently ({@link FullKeyScan}) and buffer only a few
+ * pages.
  */
 public final class ScanCommands implements CommandGroup {
 
-    private static final int USUAL_COUNT = 10;
-    /** More are not answered at once, whatever COUNT says. */
+    private static final int DEFAULT_COUNT = 10;
+    /** The upper limit for the COUNT option. */
     private static final int MAX_COUNT = 10_000;
 
-    /** The same where a type is wanted: then the values are read. */
-    private static final int MAX_TYPED = 1000;
+    /** The upper limit for COUNT with the TYPE option, which requires reading the values. */
+    private static final int MAX_COUNT_WITH_TYPE = 1000;
 
     private static final int MAX_KEY_BYTES = 1 << 20;
-    /** As many parts of the ring are looked at before an answer, be it without keys. */
-    private static final int MAX_PARTS = 256;
+    /** SCAN replies after examining this many slot ranges, even if it found no keys. */
+    private static final int MAX_RANGES = 256;
 
-    private static final int MAX_SIDE_BY_SIDE = 16;
-    /** At least so many are asked for at a time: small slots are answered as a whole. */
-    private static final int MIN_PAGE = 64;
+    private static final int MAX_CONCURRENCY = 16;
+    /** The minimum number of keys to request, so that small slots are returned whole. */
+    private static final int MIN_PAGE_SIZE = 64;
 
-    /** Values that are read at the same time: each may be long. */
-    private static final int READ_AT_ONCE = 16;
+    /** Limits concurrent reads, because values may be large. */
+    private static final int READ_BATCH_SIZE = 16;
 
-    private static final int PAGE = 256;
+    private static final int PAGE_SIZE = 256;
 
-    private static final long MAX_BYTES_OF_KEYS = 16 << 20;
+    private static final long MAX_KEYS_REPLY_BYTES = 16 << 20;
 
     private final Keyspace keyspace;
     private final Databases databases;
     private final RandomGenerator random;
-    private final Bookmarks bookmarks = new Bookmarks();
+    private final ScanCursorCache cursorCache = new ScanCursorCache();
 
     /**
-     * @param random for any thread
+     * Creates the commands.
+     *
+     * @param random must be thread-safe
      */
     public ScanCommands(Keyspace keyspace, Databases databases, RandomGenerator random) {
         this.keyspace = keyspace;
@@ -77,14 +81,14 @@ public final class ScanCommands implements CommandGroup {
 
     @Override
     public List<Command> commands() {
-        KeyPlaces none = KeyPlaces.NONE;
+        KeyPositions none = KeyPositions.NONE;
         return List.of(
-                Command.reading("scan", -2, none, "2.8.0", "Goes through all keys.", this::scan),
-                Command.reading("clusterscan", -2, none, "9.1.0", "Goes through all keys.", this::scanCluster),
+                Command.reading("scan", -2, none, "2.8.0", "Iterates over all keys.", this::scan),
+                Command.reading("clusterscan", -2, none, "9.1.0", "Iterates over all keys.", this::scanCluster),
                 Command.reading("keys", 2, none, "1.0.0", "Returns all keys that match a pattern.", this::keys),
                 Command.reading("dbsize", 1, none, "1.0.0", "Counts all keys.", this::count)
                         .with(Flag.FAST),
-                Command.reading("randomkey", 1, none, "1.0.0", "Returns some key.", this::randomKey),
+                Command.reading("randomkey", 1, none, "1.0.0", "Returns a random key.", this::randomKey),
                 Command.writing(
                         "flushall",
                         -1,
@@ -104,180 +108,191 @@ public final class ScanCommands implements CommandGroup {
     // ---- SCAN
 
     private void scan(CommandCall call) {
-        scan(call, Cursor.parse(call.request().word(1)), cursor -> Long.toString(cursor.number()));
+        scan(call, KeyScanCursor.parse(call.request().argument(1)), cursor -> Long.toString(cursor.number()));
     }
 
-    /** CLUSTERSCAN of Valkey: every node goes through all slots in either form. */
+    /** Handles Valkey's CLUSTERSCAN. Like SCAN, it covers all slots from any node. */
     private void scanCluster(CommandCall call) {
-        scan(call, Cursor.parseTagged(call.request().word(1)), Cursor::tagged);
+        scan(call, KeyScanCursor.parseTagged(call.request().argument(1)), KeyScanCursor::tagged);
     }
 
-    private void scan(CommandCall call, Cursor from, Function<Cursor, String> form) {
+    private void scan(CommandCall call, KeyScanCursor from, Function<KeyScanCursor, String> formatter) {
         CommandRequest request = call.request();
-        Cursor cursor = from;
-        Scan scan = new Scan(call, form);
-        for (int place = 2; place < request.size(); place += 2) {
-            if (place + 1 == request.size()) {
-                throw CommandRefusal.syntax();
-            } else if (request.is(place, "SLOT") && request.name().equals("clusterscan")) {
-                cursor = inSlot(request.integer(place + 1), cursor);
+        KeyScanCursor cursor = from;
+        Scan scan = new Scan(call, formatter);
+        for (int index = 2; index < request.size(); index += 2) {
+            if (index + 1 == request.size()) {
+                throw CommandException.syntax();
+            } else if (request.is(index, "SLOT") && request.name().equals("clusterscan")) {
+                cursor = inSlot(request.integer(index + 1), cursor);
                 scan.lastSlot = cursor.slot();
-            } else if (request.is(place, "COUNT")) {
-                long count = request.integer(place + 1);
+            } else if (request.is(index, "COUNT")) {
+                long count = request.integer(index + 1);
                 if (count < 1) {
-                    throw CommandRefusal.syntax();
+                    throw CommandException.syntax();
                 }
                 scan.count = (int) Math.min(count, MAX_COUNT);
-            } else if (request.is(place, "MATCH")) {
-                scan.glob = new Glob(request.word(place + 1));
-            } else if (request.is(place, "TYPE")) {
-                scan.type = request.text(place + 1);
+            } else if (request.is(index, "MATCH")) {
+                scan.glob = new Glob(request.argument(index + 1));
+            } else if (request.is(index, "TYPE")) {
+                scan.type = request.text(index + 1);
             } else {
-                throw CommandRefusal.syntax();
+                throw CommandException.syntax();
             }
         }
         if (scan.type != null) {
-            scan.count = Math.min(scan.count, MAX_TYPED);
+            scan.count = Math.min(scan.count, MAX_COUNT_WITH_TYPE);
         }
-        Key bookmark = bookmarks.find(cursor, call.cache().name());
-        if (cursor.hash() == 0 || bookmark != null) {
-            scan.go(cursor.slot(), bookmark);
+        Key resumeKey = cursorCache.find(cursor, call.cache().name());
+        if (cursor.hash() == 0 || resumeKey != null) {
+            scan.listFrom(cursor.slot(), resumeKey);
         } else {
             find(call, cursor, null, scan);
         }
     }
 
-    private static Cursor inSlot(long slot, Cursor cursor) {
+    private static KeyScanCursor inSlot(long slot, KeyScanCursor cursor) {
         if (slot < 0 || slot >= Slots.COUNT) {
-            throw new CommandRefusal("ERR Invalid or out of range slot");
+            throw new CommandException("ERR Invalid or out of range slot");
         }
-        if (!cursor.equals(Cursor.ZERO) && cursor.slot() != slot) {
-            throw new CommandRefusal("ERR the cursor is of slot " + cursor.slot() + ", and SLOT says " + slot);
+        if (!cursor.equals(KeyScanCursor.ZERO) && cursor.slot() != slot) {
+            throw new CommandException("ERR the cursor belongs to slot " + cursor.slot() + ", but SLOT is " + slot);
         }
-        return cursor.equals(Cursor.ZERO) ? new Cursor((int) slot, 0) : cursor;
+        return cursor.equals(KeyScanCursor.ZERO) ? new KeyScanCursor((int) slot, 0) : cursor;
     }
 
-    /** Looks for the key of a cursor that another node gave out. If it is there no more, the slot is begun anew. */
-    private void find(CommandCall call, Cursor cursor, @Nullable Key after, Scan scan) {
+    /**
+     * Searches the slot for the key that a cursor refers to, and resumes there. Restarts the slot if the key was
+     * deleted.
+     */
+    private void find(CommandCall call, KeyScanCursor cursor, @Nullable Key after, Scan scan) {
         int slot = cursor.slot();
         keyspace.list(call, slot, slot, after, MAX_COUNT, page -> {
             for (Key key : page.keys()) {
-                if (cursor.isBehind(key)) {
-                    scan.go(slot, key);
+                if (cursor.resumesAfter(key)) {
+                    scan.listFrom(slot, key);
                     return;
                 }
             }
             if (page.last() == null) {
-                scan.go(slot, null);
+                scan.listFrom(slot, null);
             } else {
                 find(call, cursor, page.last(), scan);
             }
         });
     }
 
-    /** One call of a SCAN. */
+    /** The state of one SCAN command. */
     private final class Scan {
         private final List<byte[]> found = new ArrayList<>();
-        private int count = USUAL_COUNT;
+        private int count = DEFAULT_COUNT;
         private @Nullable String type;
         private @Nullable Glob glob;
         private int seen;
         private long bytes;
-        private int parts;
+        private int ranges;
         private int lastSlot = Slots.COUNT - 1;
-        private final Walk.Once answer;
-        private final Function<Cursor, String> form;
+        private final FullKeyScan.FirstReply reply;
+        private final Function<KeyScanCursor, String> formatter;
 
-        /** @param form how its client writes cursors */
-        Scan(CommandCall call, Function<Cursor, String> form) {
-            this.answer = new Walk.Once(call);
-            this.form = form;
+        /**
+         * Creates a scan.
+         *
+         * @param formatter formats the cursor for the reply
+         */
+        Scan(CommandCall call, Function<KeyScanCursor, String> formatter) {
+            this.reply = new FullKeyScan.FirstReply(call);
+            this.formatter = formatter;
         }
 
-        /** What one part of the ring has brought. */
-        private static final class Part {
+        /** The result of listing one slot range. */
+        private static final class RangeResult {
             final int lastSlot;
-            Keyspace.@Nullable Listed listed;
+            Keyspace.@Nullable Page listed;
 
-            Part(int lastSlot) {
+            RangeResult(int lastSlot) {
                 this.lastSlot = lastSlot;
             }
         }
 
-        void go(int slot, @Nullable Key after) {
-            go(slot, after, 1);
+        void listFrom(int slot, @Nullable Key after) {
+            listFrom(slot, after, 1);
         }
 
         /**
-         * Looks at some parts side by side, one at first and more as long as there is little in them, and takes what they brought in order.
+         * Lists slot ranges concurrently and processes the results in order. Concurrency doubles while ranges are
+         * sparse.
          */
-        private void go(int slot, @Nullable Key after, int sideBySide) {
-            List<Part> wave = new ArrayList<>();
-            for (int first = slot; first <= lastSlot && wave.size() < sideBySide; ) {
-                Part part = new Part(Math.min(lastSlot, keyspace.lastListedWith(first)));
-                wave.add(part);
-                first = part.lastSlot + 1;
+        private void listFrom(int slot, @Nullable Key after, int concurrency) {
+            List<RangeResult> batch = new ArrayList<>();
+            for (int first = slot; first <= lastSlot && batch.size() < concurrency; ) {
+                RangeResult range = new RangeResult(Math.min(lastSlot, keyspace.lastSlotOfPartition(first)));
+                batch.add(range);
+                first = range.lastSlot + 1;
             }
-            parts += wave.size();
-            int[] missing = {wave.size()};
+            ranges += batch.size();
+            int[] pending = {batch.size()};
             int first = slot;
-            Key behind = after;
-            for (Part part : wave) {
-                keyspace.list(answer.part(), first, part.lastSlot, behind, Math.max(count, MIN_PAGE), listed -> {
-                    part.listed = listed;
-                    if (--missing[0] == 0 && !answer.isGiven()) {
-                        take(wave);
-                    }
-                });
-                first = part.lastSlot + 1;
-                behind = null;
+            Key resumeAfter = after;
+            for (RangeResult range : batch) {
+                keyspace.list(
+                        reply.part(), first, range.lastSlot, resumeAfter, Math.max(count, MIN_PAGE_SIZE), listed -> {
+                            range.listed = listed;
+                            if (--pending[0] == 0 && !reply.isSent()) {
+                                collect(batch);
+                            }
+                        });
+                first = range.lastSlot + 1;
+                resumeAfter = null;
             }
         }
 
-        private void take(List<Part> wave) {
-            for (Part part : wave) {
-                Keyspace.Listed listed = part.listed;
+        private void collect(List<RangeResult> batch) {
+            for (RangeResult range : batch) {
+                Keyspace.Page listed = range.listed;
                 if (listed == null) {
-                    throw new IllegalStateException("not all have answered");
+                    throw new IllegalStateException("a slot range has no result yet");
                 }
                 for (Key key : listed.keys()) {
-                    take(key);
+                    collect(key);
                 }
                 Key last = listed.last();
                 if (last != null) {
-                    goOnOrAnswer(listed.keys(), last);
+                    continueOrReply(listed.keys(), last);
                     return;
                 }
-                if (isEnough()) {
-                    answer(behind(part.lastSlot));
+                if (isPageFull()) {
+                    reply(resumeAfter(range.lastSlot));
                     return;
                 }
             }
-            int seen = wave.get(wave.size() - 1).lastSlot;
-            if (seen == lastSlot || isEnough()) {
-                answer(behind(seen));
+            int seen = batch.get(batch.size() - 1).lastSlot;
+            if (seen == lastSlot || isPageFull()) {
+                reply(resumeAfter(seen));
             } else {
-                go(seen + 1, null, Math.min(MAX_SIDE_BY_SIDE, wave.size() * 2));
+                listFrom(seen + 1, null, Math.min(MAX_CONCURRENCY, batch.size() * 2));
             }
         }
 
-        private Cursor behind(int slot) {
-            return slot == lastSlot ? Cursor.ZERO : Cursor.at(slot + 1);
+        private KeyScanCursor resumeAfter(int slot) {
+            return slot == lastSlot ? KeyScanCursor.ZERO : KeyScanCursor.at(slot + 1);
         }
 
-        /** A cursor is for a key that is there, if there is one: another node finds that again. */
-        private void goOnOrAnswer(List<Key> keys, Key last) {
-            if (isEnough()) {
+        /**
+         * Continues the scan or replies. The cursor refers to a live key if possible, so that another node can find it.
+         */
+        private void continueOrReply(List<Key> keys, Key last) {
+            if (isPageFull()) {
                 Key key = keys.isEmpty() ? last : keys.get(keys.size() - 1);
-                Cursor cursor = Cursor.behind(key);
-                bookmarks.put(cursor, key);
-                answer(cursor);
+                KeyScanCursor cursor = KeyScanCursor.after(key);
+                cursorCache.put(cursor, key);
+                reply(cursor);
             } else {
-                go(last.slot(), last, 1);
+                listFrom(last.slot(), last, 1);
             }
         }
 
-        private void take(Key key) {
+        private void collect(Key key) {
             seen++;
             bytes += key.bytes().length;
             if (glob == null || glob.matches(key.bytes())) {
@@ -285,67 +300,67 @@ public final class ScanCommands implements CommandGroup {
             }
         }
 
-        private boolean isEnough() {
-            return seen >= count || bytes >= MAX_KEY_BYTES || parts >= MAX_PARTS;
+        private boolean isPageFull() {
+            return seen >= count || bytes >= MAX_KEY_BYTES || ranges >= MAX_RANGES;
         }
 
-        private void answer(Cursor cursor) {
+        private void reply(KeyScanCursor cursor) {
             if (type == null) {
-                answer(cursor, found);
+                reply(cursor, found);
             } else {
-                answerTyped(cursor, type, 0, new ArrayList<>());
+                filterByType(cursor, type, 0, new ArrayList<>());
             }
         }
 
         /**
-         * Reads what the keys hold, some at a time, and answers those of the wanted type.
+         * Reads the keys in batches, and replies with those of the requested type.
          *
-         * @param from the keys before this place have been read
-         * @param typed those of them that are of the type
+         * @param from the index of the first unread key
+         * @param typed the matching keys found so far
          */
-        private void answerTyped(Cursor cursor, String wanted, int from, List<byte[]> typed) {
-            List<byte[]> some = found.subList(from, Math.min(from + READ_AT_ONCE, found.size()));
-            if (some.isEmpty()) {
-                answer(cursor, typed);
+        private void filterByType(KeyScanCursor cursor, String wanted, int from, List<byte[]> typed) {
+            List<byte[]> nextKeys = found.subList(from, Math.min(from + READ_BATCH_SIZE, found.size()));
+            if (nextKeys.isEmpty()) {
+                reply(cursor, typed);
                 return;
             }
-            boolean[] isOfType = new boolean[some.size()];
-            int[] missing = {some.size()};
-            for (int i = 0; i < some.size(); i++) {
-                int place = i;
-                keyspace.get(answer.part(), some.get(place), value -> {
-                    isOfType[place] = ValueType.name(value).equalsIgnoreCase(wanted);
-                    if (--missing[0] > 0 || answer.isGiven()) {
+            boolean[] isOfType = new boolean[nextKeys.size()];
+            int[] pending = {nextKeys.size()};
+            for (int i = 0; i < nextKeys.size(); i++) {
+                int index = i;
+                keyspace.get(reply.part(), nextKeys.get(index), value -> {
+                    isOfType[index] = ValueType.name(value).equalsIgnoreCase(wanted);
+                    if (--pending[0] > 0 || reply.isSent()) {
                         return;
                     }
                     for (int each = 0; each < isOfType.length; each++) {
                         if (isOfType[each]) {
-                            typed.add(some.get(each));
+                            typed.add(nextKeys.get(each));
                         }
                     }
-                    answerTyped(cursor, wanted, from + isOfType.length, typed);
+                    filterByType(cursor, wanted, from + isOfType.length, typed);
                 });
             }
         }
 
-        private void answer(Cursor cursor, List<byte[]> keys) {
-            answer.give(new Reply.Items(List.of(
-                    new Reply.Bulk(form.apply(cursor).getBytes(ISO_8859_1)),
-                    new Reply.Items(keys.stream().map(Reply.Bulk::new).toList()))));
+        private void reply(KeyScanCursor cursor, List<byte[]> keys) {
+            reply.send(new Reply.Array(List.of(
+                    new Reply.Bulk(formatter.apply(cursor).getBytes(ISO_8859_1)),
+                    new Reply.Array(keys.stream().map(Reply.Bulk::new).toList()))));
         }
     }
 
-    // ---- all at once
+    // ---- KEYS, DBSIZE, FLUSHDB and FLUSHALL
 
     private void keys(CommandCall call) {
-        Glob glob = new Glob(call.request().word(1));
+        Glob glob = new Glob(call.request().argument(1));
         List<Reply> found = new ArrayList<>();
         long[] bytes = {0};
-        Walk[] walk = new Walk[1];
-        walk[0] = new Walk(
+        FullKeyScan[] walk = new FullKeyScan[1];
+        walk[0] = new FullKeyScan(
                 keyspace,
                 call,
-                PAGE,
+                PAGE_SIZE,
                 (keys, next) -> {
                     for (Key key : keys) {
                         if (glob.matches(key.bytes())) {
@@ -353,97 +368,99 @@ public final class ScanCommands implements CommandGroup {
                             bytes[0] += key.bytes().length;
                         }
                     }
-                    if (bytes[0] > MAX_BYTES_OF_KEYS) {
-                        walk[0].answer()
-                                .give(Reply.error("ERR KEYS finds more than " + MAX_BYTES_OF_KEYS
-                                        + " bytes of keys; use SCAN, or a pattern that fewer match"));
+                    if (bytes[0] > MAX_KEYS_REPLY_BYTES) {
+                        walk[0].firstReply()
+                                .send(Reply.error("ERR KEYS matched more than " + MAX_KEYS_REPLY_BYTES
+                                        + " bytes of keys; use SCAN or a more specific pattern"));
                     }
                     next.run();
                 },
-                () -> walk[0].answer().give(new Reply.Items(found)));
-        walk[0].begin();
+                () -> walk[0].firstReply().send(new Reply.Array(found)));
+        walk[0].start();
     }
 
     private void count(CommandCall call) {
         long[] count = {0};
-        new Walk(
+        new FullKeyScan(
                         keyspace,
                         call,
-                        PAGE,
+                        PAGE_SIZE,
                         (keys, next) -> {
                             count[0] += keys.size();
                             next.run();
                         },
-                        () -> call.answer(Reply.number(count[0])))
-                .begin();
+                        () -> call.reply(Reply.number(count[0])))
+                .start();
     }
 
     private void flush(CommandCall call, List<CacheSettings> caches) {
         CommandRequest request = call.request();
         if (request.size() > 2 || (request.size() == 2 && !request.is(1, "ASYNC") && !request.is(1, "SYNC"))) {
-            throw CommandRefusal.syntax();
+            throw CommandException.syntax();
         }
         clear(call, caches.iterator());
     }
 
     private void clear(CommandCall call, Iterator<CacheSettings> caches) {
         if (caches.hasNext()) {
-            keyspace.clear(call.part(caches.next(), call::answer), () -> clear(call, caches));
+            keyspace.clear(call.child(caches.next(), call::reply), () -> clear(call, caches));
         } else {
-            call.answer(Reply.OK);
+            call.reply(Reply.OK);
         }
     }
 
     // ---- RANDOMKEY
 
-    /** From a slot by chance on, round once: one of the first keys that are met. Keys behind a long gap are met more often. */
+    /**
+     * Scans from a random slot, wrapping around, and picks one of the first keys found. Favours keys after empty slots.
+     */
     private void randomKey(CommandCall call) {
         randomKey(call, random.nextInt(Slots.COUNT), 0, 1);
     }
 
-    private void randomKey(CommandCall call, int slot, int passed, int sideBySide) {
-        if (passed > Slots.COUNT) {
-            call.answer(Reply.NIL);
+    private void randomKey(CommandCall call, int slot, int slotsScanned, int concurrency) {
+        if (slotsScanned > Slots.COUNT) {
+            call.reply(Reply.NIL);
             return;
         }
         List<Key> found = new ArrayList<>();
-        int[] missing = {sideBySide};
-        Walk.Once answer = new Walk.Once(call);
-        List<int[]> parts = new ArrayList<>();
+        int[] pending = {concurrency};
+        FullKeyScan.FirstReply reply = new FullKeyScan.FirstReply(call);
+        List<int[]> ranges = new ArrayList<>();
         int first = slot;
-        int looked = 0;
-        for (int i = 0; i < sideBySide; i++) {
-            int last = keyspace.lastListedWith(first);
-            parts.add(new int[] {first, last});
-            looked += last - first + 1;
+        int slotCount = 0;
+        for (int i = 0; i < concurrency; i++) {
+            int last = keyspace.lastSlotOfPartition(first);
+            ranges.add(new int[] {first, last});
+            slotCount += last - first + 1;
             first = (last + 1) % Slots.COUNT;
         }
         int next = first;
-        int soFar = passed + looked;
-        for (int[] part : parts) {
-            some(answer.part(), part[0], part[1], null, keys -> {
+        int soFar = slotsScanned + slotCount;
+        for (int[] range : ranges) {
+            nextKeys(reply.part(), range[0], range[1], null, keys -> {
                 found.addAll(keys);
-                if (--missing[0] > 0 || answer.isGiven()) {
+                if (--pending[0] > 0 || reply.isSent()) {
                     return;
                 }
                 if (found.isEmpty()) {
-                    randomKey(call, next, soFar, Math.min(MAX_SIDE_BY_SIDE, sideBySide * 2));
+                    randomKey(call, next, soFar, Math.min(MAX_CONCURRENCY, concurrency * 2));
                 } else {
-                    call.answer(new Reply.Bulk(
+                    call.reply(new Reply.Bulk(
                             found.get(random.nextInt(found.size())).bytes()));
                 }
             });
         }
     }
 
-    /** Lists until there are keys, or are none. */
-    private void some(CommandCall call, int first, int last, @Nullable Key after, Consumer<List<Key>> then) {
+    /** Lists pages until one contains keys or the slot range is exhausted. */
+    private void nextKeys(CommandCall call, int first, int last, @Nullable Key after, Consumer<List<Key>> callback) {
         keyspace.list(call, first, last, after, MAX_COUNT, listed -> {
-            Key behind = listed.last();
-            if (listed.keys().isEmpty() && behind != null) {
-                some(call, behind.slot(), last, behind, then);
+            Key resumeAfter = listed.last();
+            if (listed.keys().isEmpty() && resumeAfter != null) {
+                nextKeys(call, resumeAfter.slot(), last, resumeAfter, callback);
             } else {
-                then.accept(listed.keys());
+                callback.accept(listed.keys());
             }
         });
     }

@@ -2,16 +2,16 @@ package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.value.BinaryString;
 import io.murmur.redis.value.ScoredMembers.Scored;
-import io.murmur.redis.value.Word;
 import java.util.Arrays;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Ranges of a sorted set, by scores as {@code (1.5} or by words as {@code [a}. */
+/** Parses sorted-set ranges, with score bounds such as {@code (1.5} or lexicographic bounds such as {@code [a}. */
 final class ScoreRange {
 
     private static final Pattern NUMBER = Pattern.compile("[+-]?(\\d++\\.?\\d*|\\.\\d+)([eE][+-]?\\d+)?");
@@ -40,23 +40,27 @@ final class ScoreRange {
         return checksRange && (underflows || Double.isInfinite(number)) ? null : (Double) number;
     }
 
-    /** @throws CommandRefusal when a word is no score */
+    /**
+     * Parses a score.
+     *
+     * @throws CommandException if the argument is not a valid float
+     */
     static double score(byte[] word) {
         Double number = number(word);
         if (number == null) {
-            throw new CommandRefusal(CommandRefusal.NO_FLOAT);
+            throw new CommandException(CommandException.NOT_A_FLOAT);
         }
         return number;
     }
 
-    /** Returns whether a score is in a range. */
-    static Predicate<Scored> ofScores(byte[] least, byte[] greatest) {
-        double from = bound(least);
-        double to = bound(greatest);
-        boolean isAfter = isOpen(least);
-        boolean isBefore = isOpen(greatest);
-        return each -> (isAfter ? each.score() > from : each.score() >= from)
-                && (isBefore ? each.score() < to : each.score() <= to);
+    /** Returns a predicate that tests whether a member's score is within the bounds. */
+    static Predicate<Scored> ofScores(byte[] min, byte[] max) {
+        double from = bound(min);
+        double to = bound(max);
+        boolean excludesMin = isOpen(min);
+        boolean excludesMax = isOpen(max);
+        return each -> (excludesMin ? each.score() > from : each.score() >= from)
+                && (excludesMax ? each.score() < to : each.score() <= to);
     }
 
     private static boolean isOpen(byte[] bound) {
@@ -67,44 +71,44 @@ final class ScoreRange {
         byte[] word = isOpen(bound) ? Arrays.copyOfRange(bound, 1, bound.length) : bound;
         Double number = parse(word.length == 0 ? "0" : new String(word, ISO_8859_1).stripLeading(), false);
         if (number == null) {
-            throw new CommandRefusal("ERR min or max is not a float");
+            throw new CommandException("ERR min or max is not a float");
         }
         return number;
     }
 
-    /** Returns whether a member is in a range of words. */
-    static Predicate<Scored> ofWords(byte[] least, byte[] greatest) {
-        check(least);
-        check(greatest);
-        return each -> isAbove(each.member(), least) && isBelow(each.member(), greatest);
+    /** Returns a predicate that tests whether a member is within the lexicographic bounds. */
+    static Predicate<Scored> lexicographic(byte[] min, byte[] max) {
+        check(min);
+        check(max);
+        return each -> isAbove(each.member(), min) && isBelow(each.member(), max);
     }
 
     private static void check(byte[] bound) {
         boolean isEnd = bound.length == 1 && (bound[0] == '-' || bound[0] == '+');
         if (!isEnd && (bound.length == 0 || (bound[0] != '[' && bound[0] != '('))) {
-            throw new CommandRefusal("ERR min or max not valid string range item");
+            throw new CommandException("ERR min or max not valid string range item");
         }
     }
 
-    private static int compare(Word member, byte[] bound) {
-        return member.compareTo(new Word(Arrays.copyOfRange(bound, 1, bound.length)));
+    private static int compare(BinaryString member, byte[] bound) {
+        return member.compareTo(new BinaryString(Arrays.copyOfRange(bound, 1, bound.length)));
     }
 
-    private static boolean isAbove(Word member, byte[] least) {
-        return switch (least[0]) {
+    private static boolean isAbove(BinaryString member, byte[] min) {
+        return switch (min[0]) {
             case '-' -> true;
             case '+' -> false;
-            case '[' -> compare(member, least) >= 0;
-            default -> compare(member, least) > 0;
+            case '[' -> compare(member, min) >= 0;
+            default -> compare(member, min) > 0;
         };
     }
 
-    private static boolean isBelow(Word member, byte[] greatest) {
-        return switch (greatest[0]) {
+    private static boolean isBelow(BinaryString member, byte[] max) {
+        return switch (max[0]) {
             case '-' -> false;
             case '+' -> true;
-            case '[' -> compare(member, greatest) <= 0;
-            default -> compare(member, greatest) < 0;
+            case '[' -> compare(member, max) <= 0;
+            default -> compare(member, max) < 0;
         };
     }
 }

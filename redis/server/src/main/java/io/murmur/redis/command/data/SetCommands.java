@@ -8,15 +8,15 @@ import static io.murmur.redis.command.data.HashCommands.writing;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.value.BinaryString;
 import io.murmur.redis.value.MemberSet;
-import io.murmur.redis.value.Word;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -25,28 +25,32 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** SADD, SMEMBERS, SINTER and the like. */
+/** Implements the set commands, such as SADD, SMEMBERS and SINTER. */
 public final class SetCommands implements CommandGroup {
 
     private final Keyspace keyspace;
-    private final CollectionKeys<MemberSet> sets;
+    private final CollectionAccessor<MemberSet> sets;
     private final RandomGenerator random;
 
-    /** @param random for any thread */
+    /**
+     * Creates the set commands.
+     *
+     * @param random must be thread-safe
+     */
     public SetCommands(Keyspace keyspace, RandomGenerator random) {
         this.keyspace = keyspace;
-        this.sets = new CollectionKeys<>(keyspace, MemberSet::of);
+        this.sets = new CollectionAccessor<>(keyspace, MemberSet::of);
         this.random = random;
     }
 
-    /** What is made of several sets. */
-    private enum Algebra {
+    /** An operation that combines several sets. */
+    private enum SetOperation {
         INTERSECTION,
         UNION,
         DIFFERENCE;
 
-        Set<Word> of(List<MemberSet> sets) {
-            Set<Word> result = new LinkedHashSet<>(sets.get(0).names());
+        Set<BinaryString> of(List<MemberSet> sets) {
+            Set<BinaryString> result = new LinkedHashSet<>(sets.get(0).names());
             for (MemberSet other : sets.subList(1, sets.size())) {
                 switch (this) {
                     case INTERSECTION -> result.removeIf(member -> !other.contains(member));
@@ -57,10 +61,12 @@ public final class SetCommands implements CommandGroup {
             return result;
         }
 
-        /** Returns the same as a set, whose members expire with the first of those that they come from. */
+        /**
+         * Computes the result as a storable set. Each member gets the earliest of its expiry times in the source sets.
+         */
         MemberSet stored(List<MemberSet> sets) {
             MemberSet result = new MemberSet();
-            for (Word member : of(sets)) {
+            for (BinaryString member : of(sets)) {
                 result.addUntil(
                         member,
                         sets.stream()
@@ -86,7 +92,7 @@ public final class SetCommands implements CommandGroup {
                         .with(Flag.DENYOOM, Flag.FAST),
                 writing("srem", -3, "1.0.0", "Removes members from a set.", this::remove)
                         .with(Flag.FAST),
-                changing("spop", -2, "1.0.0", "Removes some members and returns them.", this::pop)
+                changing("spop", -2, "1.0.0", "Removes and returns random members.", this::pop)
                         .with(Flag.FAST),
                 reading(
                         "smembers",
@@ -105,152 +111,160 @@ public final class SetCommands implements CommandGroup {
                                 "sismember",
                                 3,
                                 "1.0.0",
-                                "Returns whether it is a member.",
-                                call -> sets.read(call, set -> is(set, word(call, 2))))
+                                "Returns whether a set contains a member.",
+                                call -> sets.read(call, set -> membership(set, word(call, 2))))
                         .with(Flag.FAST),
                 reading(
                                 "smismember",
                                 -3,
                                 "6.2.0",
-                                "Returns which are members.",
+                                "Returns whether a set contains each given member.",
                                 call -> sets.read(
                                         call,
-                                        set -> new Reply.Items(call.request().words(2).stream()
-                                                .map(member -> is(set, new Word(member)))
+                                        set -> new Reply.Array(call.request().arguments(2).stream()
+                                                .map(member -> membership(set, new BinaryString(member)))
                                                 .toList())))
                         .with(Flag.FAST),
-                reading("srandmember", -2, "1.0.0", "Returns some members.", this::some),
-                reading("sscan", -3, "2.8.0", "Goes through the members.", this::scan),
-                Command.changing("smove", 4, KeyPlaces.TWO, "1.0.0", "Moves a member to another set.", this::move)
+                reading("srandmember", -2, "1.0.0", "Returns random members.", this::randomMembers),
+                reading("sscan", -3, "2.8.0", "Iterates over the members.", this::scan),
+                Command.readWrite("smove", 4, KeyPositions.TWO, "1.0.0", "Moves a member to another set.", this::move)
                         .with(Flag.FAST),
-                combining("sinter", "Returns the members that all sets have.", Algebra.INTERSECTION),
-                combining("sunion", "Returns the members that any of the sets has.", Algebra.UNION),
-                combining("sdiff", "Returns the members that the first set alone has.", Algebra.DIFFERENCE),
-                storing("sinterstore", "Stores the members that all sets have.", Algebra.INTERSECTION),
-                storing("sunionstore", "Stores the members that any of the sets has.", Algebra.UNION),
-                storing("sdiffstore", "Stores the members that the first set alone has.", Algebra.DIFFERENCE),
-                counting("sintercard", "7.0.0", "Counts the members that all sets have.", Algebra.INTERSECTION),
-                counting("sunioncard", "8.10.0", "Counts the members that any of the sets has.", Algebra.UNION),
+                combining("sinter", "Returns the intersection of sets.", SetOperation.INTERSECTION),
+                combining("sunion", "Returns the union of sets.", SetOperation.UNION),
+                combining("sdiff", "Returns the difference of sets.", SetOperation.DIFFERENCE),
+                storing("sinterstore", "Stores the intersection of sets.", SetOperation.INTERSECTION),
+                storing("sunionstore", "Stores the union of sets.", SetOperation.UNION),
+                storing("sdiffstore", "Stores the difference of sets.", SetOperation.DIFFERENCE),
                 counting(
-                        "sdiffcard", "8.10.0", "Counts the members that the first set alone has.", Algebra.DIFFERENCE));
+                        "sintercard",
+                        "7.0.0",
+                        "Returns the size of the intersection of sets.",
+                        SetOperation.INTERSECTION),
+                counting("sunioncard", "8.10.0", "Returns the size of the union of sets.", SetOperation.UNION),
+                counting(
+                        "sdiffcard", "8.10.0", "Returns the size of the difference of sets.", SetOperation.DIFFERENCE));
     }
 
-    private Command counting(String name, String since, String summary, Algebra algebra) {
-        return Command.reading(name, -3, KeyPlaces.counted(1), since, summary, call -> count(call, algebra))
+    private Command counting(String name, String since, String summary, SetOperation operation) {
+        return Command.reading(name, -3, KeyPositions.counted(1), since, summary, call -> count(call, operation))
                 .with(Flag.MOVABLEKEYS);
     }
 
-    private Command combining(String name, String summary, Algebra algebra) {
+    private Command combining(String name, String summary, SetOperation operation) {
         return Command.reading(
                 name,
                 -2,
-                KeyPlaces.ALL,
+                KeyPositions.ALL,
                 "1.0.0",
                 summary,
-                call -> sets.readAll(call, call.request().words(1), all -> distinct(algebra.of(all))));
+                call -> sets.readAll(call, call.request().arguments(1), all -> distinct(operation.of(all))));
     }
 
-    private Command storing(String name, String summary, Algebra algebra) {
-        return Command.writing(name, -3, KeyPlaces.ALL, "1.0.0", summary, call -> store(call, algebra))
+    private Command storing(String name, String summary, SetOperation operation) {
+        return Command.writing(name, -3, KeyPositions.ALL, "1.0.0", summary, call -> store(call, operation))
                 .with(Flag.DENYOOM);
     }
 
-    private static Reply distinct(Collection<Word> members) {
+    private static Reply distinct(Collection<BinaryString> members) {
         return new Reply.Distinct(
                 members.stream().map(member -> new Reply.Bulk(member.bytes())).toList());
     }
 
-    private static Reply is(MemberSet set, Word member) {
+    private static Reply membership(MemberSet set, BinaryString member) {
         return set.contains(member) ? Reply.ONE : Reply.ZERO;
     }
 
     private void add(CommandCall call) {
-        List<byte[]> members = call.request().words(2);
+        List<byte[]> members = call.request().arguments(2);
         sets.change(
                 call,
                 set -> Reply.number(members.stream()
-                        .filter(member -> set.add(new Word(member)))
+                        .filter(member -> set.add(new BinaryString(member)))
                         .count()));
     }
 
     private void remove(CommandCall call) {
-        List<byte[]> members = call.request().words(2);
+        List<byte[]> members = call.request().arguments(2);
         sets.change(
                 call,
                 set -> Reply.number(members.stream()
-                        .filter(member -> set.remove(new Word(member)))
+                        .filter(member -> set.remove(new BinaryString(member)))
                         .count()));
     }
 
     private void pop(CommandCall call) {
         CommandRequest request = call.request();
         if (request.size() > 3) {
-            throw CommandRefusal.syntax();
+            throw CommandException.syntax();
         }
         if (request.size() == 2) {
             sets.change(call, set -> {
-                List<Word> one = RandomChoice.of(set.names(), 1, random);
-                one.forEach(set::remove);
-                return one.isEmpty() ? Reply.NIL : new Reply.Bulk(one.get(0).bytes());
+                List<BinaryString> picked = RandomChoice.of(set.names(), 1, random);
+                picked.forEach(set::remove);
+                return picked.isEmpty()
+                        ? Reply.NIL
+                        : new Reply.Bulk(picked.get(0).bytes());
             });
             return;
         }
-        long count = positive(request, 2);
+        long count = nonNegative(request, 2);
         sets.change(call, set -> {
-            List<Word> chosen = RandomChoice.of(set.names(), count, random);
+            List<BinaryString> chosen = RandomChoice.of(set.names(), count, random);
             chosen.forEach(set::remove);
             return distinct(chosen);
         });
     }
 
-    /** Returns a number that is not below zero. */
-    static long positive(CommandRequest request, int place) {
+    /** Parses a non-negative integer argument. */
+    static long nonNegative(CommandRequest request, int index) {
         String error = "ERR value is out of range, must be positive";
-        long number = CommandRequest.integer(request.word(place), error);
+        long number = CommandRequest.integer(request.argument(index), error);
         if (number < 0) {
-            throw new CommandRefusal(error);
+            throw new CommandException(error);
         }
         return number;
     }
 
-    private void some(CommandCall call) {
+    private void randomMembers(CommandCall call) {
         CommandRequest request = call.request();
         if (request.size() > 3) {
-            throw CommandRefusal.syntax();
+            throw CommandException.syntax();
         }
         if (request.size() == 2) {
             sets.read(call, set -> {
-                List<Word> one = RandomChoice.of(set.names(), 1, random);
-                return one.isEmpty() ? Reply.NIL : new Reply.Bulk(one.get(0).bytes());
+                List<BinaryString> picked = RandomChoice.of(set.names(), 1, random);
+                return picked.isEmpty()
+                        ? Reply.NIL
+                        : new Reply.Bulk(picked.get(0).bytes());
             });
             return;
         }
         long count = RandomChoice.count(request, 2, false);
         sets.read(
                 call,
-                set -> new Reply.Items(RandomChoice.of(set.names(), count, random).stream()
+                set -> new Reply.Array(RandomChoice.of(set.names(), count, random).stream()
                         .map(member -> new Reply.Bulk(member.bytes()))
                         .toList()));
     }
 
     private void scan(CommandCall call) {
         CollectionScan scan = new CollectionScan(call.request());
-        sets.read(call, set -> scan.of(set.names(), member -> List.of(new Reply.Bulk(member.bytes()))));
+        sets.read(call, set -> scan.nextPage(set.names(), member -> List.of(new Reply.Bulk(member.bytes()))));
     }
 
     private void move(CommandCall call) {
-        byte[] from = call.request().word(1);
-        byte[] to = call.request().word(2);
-        Word member = word(call, 3);
-        keyspace.together(
+        byte[] from = call.request().argument(1);
+        byte[] to = call.request().argument(2);
+        BinaryString member = word(call, 3);
+        keyspace.transact(
                 call,
                 List.of(from, to),
                 staged -> {
-                    MemberSet source = sets.in(staged, call, from);
+                    MemberSet source = sets.readStaged(staged, call, from);
                     if (source.size() == 0) {
                         return Reply.ZERO;
                     }
-                    MemberSet target = sets.in(staged, call, to);
+                    MemberSet target = sets.readStaged(staged, call, to);
                     if (!source.contains(member)) {
                         return Reply.ZERO;
                     }
@@ -265,30 +279,30 @@ public final class SetCommands implements CommandGroup {
                     }
                     return Reply.ONE;
                 },
-                call::answer);
+                call::reply);
     }
 
-    private void store(CommandCall call, Algebra algebra) {
-        List<byte[]> keys = call.request().words(1);
-        keyspace.together(
+    private void store(CommandCall call, SetOperation operation) {
+        List<byte[]> keys = call.request().arguments(1);
+        keyspace.transact(
                 call,
                 keys,
                 staged -> {
-                    MemberSet result = algebra.stored(keys.subList(1, keys.size()).stream()
-                            .map(key -> sets.in(staged, call, key))
+                    MemberSet result = operation.stored(keys.subList(1, keys.size()).stream()
+                            .map(key -> sets.readStaged(staged, call, key))
                             .toList());
                     sets.replace(staged, call, keys.get(0), result);
                     return Reply.number(result.size());
                 },
-                call::answer);
+                call::reply);
     }
 
-    private void count(CommandCall call, Algebra algebra) {
+    private void count(CommandCall call, SetOperation operation) {
         CountedKeys keys = CountedKeys.of(call.request(), 1, "ERR Number of keys can't be greater than number of args");
-        // Where an estimate would do the number itself does as well.
-        long limit = keys.limit(call.request(), algebra == Algebra.UNION ? "APPROX" : null);
+        // APPROX is accepted, but the count is always exact.
+        long limit = keys.limit(call.request(), operation == SetOperation.UNION ? "APPROX" : null);
         sets.readAll(call, keys.keys(), all -> {
-            int count = algebra.of(all).size();
+            int count = operation.of(all).size();
             return Reply.number(limit == 0 ? count : Math.min(count, limit));
         });
     }

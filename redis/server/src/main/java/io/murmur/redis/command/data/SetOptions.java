@@ -1,132 +1,133 @@
 package io.murmur.redis.command.data;
 
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Options behind the keys and values of SET, MSETEX and GETEX. */
+/** Parses the options of SET, MSETEX and GETEX. */
 final class SetOptions {
 
-    private static final List<Expiry> EXPIRIES = List.of(Expiry.EX, Expiry.PX, Expiry.EXAT, Expiry.PXAT);
+    private static final List<ExpiryOption> EXPIRIES =
+            List.of(ExpiryOption.EX, ExpiryOption.PX, ExpiryOption.EXAT, ExpiryOption.PXAT);
 
     private Condition condition = Condition.ALWAYS;
-    private boolean tellsFormer;
+    private boolean returnsPrevious;
     private boolean keepsExpiry;
     private boolean persists;
-    private @Nullable Expiry expiry;
+    private @Nullable ExpiryOption expiry;
 
-    /** Of the number that says when. */
-    private int place;
+    /** The index of the expiry time argument. */
+    private int expiryIndex;
 
     private SetOptions() {}
 
-    /** Those of SET. */
-    static SetOptions ofOne(CommandRequest request, int from) {
+    /** Parses the options of SET. */
+    static SetOptions parseSet(CommandRequest request, int from) {
         SetOptions options = new SetOptions();
-        for (int at = from; at < request.size(); at++) {
-            Condition comparison = options.condition.equals(Condition.ALWAYS) ? comparison(request, at) : null;
+        for (int index = from; index < request.size(); index++) {
+            Condition comparison = options.condition.equals(Condition.ALWAYS) ? comparison(request, index) : null;
             if (comparison != null) {
                 options.condition = comparison;
-                at++;
-            } else if (request.is(at, "GET")) {
-                options.tellsFormer = true;
+                index++;
+            } else if (request.is(index, "GET")) {
+                options.returnsPrevious = true;
             } else {
-                at = options.takeCommon(request, at);
+                index = options.parseCommon(request, index);
             }
         }
         return options;
     }
 
-    /** Those of MSETEX and HSETEX. */
-    static SetOptions ofMany(CommandRequest request, int from, int to) {
+    /** Parses the options of MSETEX. */
+    static SetOptions parseMsetex(CommandRequest request, int from, int to) {
         SetOptions options = new SetOptions();
-        for (int at = from; at < to; at++) {
-            at = options.takeCommon(request, at);
+        for (int index = from; index < to; index++) {
+            index = options.parseCommon(request, index);
         }
         return options;
     }
 
-    /** Those of GETEX. */
-    static SetOptions ofReading(CommandRequest request) {
+    /** Parses the options of GETEX. */
+    static SetOptions parseGetex(CommandRequest request) {
         SetOptions options = new SetOptions();
-        for (int at = 2; at < request.size(); at++) {
-            if (request.is(at, "PERSIST") && options.expiry == null) {
+        for (int index = 2; index < request.size(); index++) {
+            if (request.is(index, "PERSIST") && options.expiry == null) {
                 options.persists = true;
             } else {
-                at = options.takeExpiry(request, at);
+                index = options.parseExpiry(request, index);
             }
         }
         return options;
     }
 
-    /** Returns the comparison with the word behind this one; null when none is said. */
-    static @Nullable Condition comparison(CommandRequest request, int at) {
-        if (at + 1 >= request.size()) {
+    /** Parses an IFEQ, IFNE, IFDEQ or IFDNE option and its operand. Returns null if there is none at this index. */
+    static @Nullable Condition comparison(CommandRequest request, int index) {
+        if (index + 1 >= request.size()) {
             return null;
         }
-        byte[] compared = request.word(at + 1);
-        return request.is(at, "IFEQ")
+        byte[] compared = request.argument(index + 1);
+        return request.is(index, "IFEQ")
                 ? Condition.equal(compared)
-                : request.is(at, "IFNE")
+                : request.is(index, "IFNE")
                         ? Condition.equal(compared).not()
-                        : request.is(at, "IFDEQ")
+                        : request.is(index, "IFDEQ")
                                 ? Condition.digest(compared)
-                                : request.is(at, "IFDNE")
+                                : request.is(index, "IFDNE")
                                         ? Condition.digest(compared).not()
                                         : null;
     }
 
-    private int takeCommon(CommandRequest request, int at) {
-        if (request.is(at, "NX") && (condition.equals(Condition.ALWAYS) || condition.equals(Condition.IF_ABSENT))) {
+    private int parseCommon(CommandRequest request, int index) {
+        if (request.is(index, "NX") && (condition.equals(Condition.ALWAYS) || condition.equals(Condition.IF_ABSENT))) {
             condition = Condition.IF_ABSENT;
-        } else if (request.is(at, "XX")
+        } else if (request.is(index, "XX")
                 && (condition.equals(Condition.ALWAYS) || condition.equals(Condition.IF_PRESENT))) {
             condition = Condition.IF_PRESENT;
-        } else if (request.is(at, "KEEPTTL") && expiry == null) {
+        } else if (request.is(index, "KEEPTTL") && expiry == null) {
             keepsExpiry = true;
         } else {
-            return takeExpiry(request, at);
+            return parseExpiry(request, index);
         }
-        return at;
+        return index;
     }
 
-    /** Takes what is said at this place if it is an expiry, and returns where its number is. */
-    private int takeExpiry(CommandRequest request, int at) {
-        Expiry named = EXPIRIES.stream()
-                .filter(one -> request.is(at, one.name()))
+    /** Parses an expiry option and returns the index of its time argument. Any other option is a syntax error. */
+    private int parseExpiry(CommandRequest request, int index) {
+        ExpiryOption option = EXPIRIES.stream()
+                .filter(candidate -> request.is(index, candidate.name()))
                 .findFirst()
                 .orElse(null);
-        boolean isAlone = !keepsExpiry && !persists && (expiry == null || expiry.equals(named));
-        if (named == null || !isAlone || at + 1 == request.size()) {
-            throw CommandRefusal.syntax();
+        boolean isCompatible = !keepsExpiry && !persists && (expiry == null || expiry.equals(option));
+        if (option == null || !isCompatible || index + 1 == request.size()) {
+            throw CommandException.syntax();
         }
-        expiry = named;
-        place = at + 1;
-        return place;
+        expiry = option;
+        expiryIndex = index + 1;
+        return expiryIndex;
     }
 
-    /** When what is written expires; null when nothing is said of it. */
+    /** Returns the requested lifetime, or null if the request has no expiry option. */
     @Nullable
     Lifetime lifetime(CommandRequest request, Keyspace keyspace) {
-        return expiry == null ? null : expiry.toWrite(request, place, keyspace);
+        return expiry == null ? null : expiry.parseForWrite(request, expiryIndex, keyspace);
     }
 
     Condition condition() {
         return condition;
     }
 
-    /** Whether the former value is wanted. */
-    boolean tellsFormer() {
-        return tellsFormer;
+    /** Returns whether the GET option was given. */
+    boolean returnsPrevious() {
+        return returnsPrevious;
     }
 
     boolean keepsExpiry() {
         return keepsExpiry;
     }
 
-    /** Whether the key is to expire no more. */
+    /** Returns whether the PERSIST option was given. */
     boolean persists() {
         return persists;
     }

@@ -1,132 +1,135 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.value.Word;
+import io.murmur.redis.value.BinaryString;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Options of a SORT, and the order that follows from them. */
+/** Parses the options of SORT, and orders elements accordingly. */
 final class SortOptions {
 
     private boolean isDescending;
     private boolean isAlphabetic;
-    private long first;
+    private long offset;
     private long count = -1;
     private @Nullable SortPattern by;
     private byte @Nullable [] target;
-    private final List<SortPattern> wanted = new ArrayList<>();
+    private final List<SortPattern> getPatterns = new ArrayList<>();
 
-    /** @throws CommandRefusal when they are no options of it */
+    /**
+     * Parses a request.
+     *
+     * @throws CommandException if an option is invalid
+     */
     SortOptions(CommandRequest request, boolean mayStore) {
-        for (int place = 2; place < request.size(); place++) {
-            int left = request.size() - place - 1;
-            if (request.is(place, "ASC")) {
+        for (int index = 2; index < request.size(); index++) {
+            int left = request.size() - index - 1;
+            if (request.is(index, "ASC")) {
                 isDescending = false;
-            } else if (request.is(place, "DESC")) {
+            } else if (request.is(index, "DESC")) {
                 isDescending = true;
-            } else if (request.is(place, "ALPHA")) {
+            } else if (request.is(index, "ALPHA")) {
                 isAlphabetic = true;
-            } else if (request.is(place, "LIMIT") && left >= 2) {
-                first = request.integer(++place);
-                count = request.integer(++place);
-            } else if (request.is(place, "STORE") && mayStore && left >= 1) {
-                target = request.word(++place);
-            } else if (request.is(place, "BY") && left >= 1) {
-                by = new SortPattern(request.word(++place));
-            } else if (request.is(place, "GET") && left >= 1) {
-                wanted.add(new SortPattern(request.word(++place)));
+            } else if (request.is(index, "LIMIT") && left >= 2) {
+                offset = request.integer(++index);
+                count = request.integer(++index);
+            } else if (request.is(index, "STORE") && mayStore && left >= 1) {
+                target = request.argument(++index);
+            } else if (request.is(index, "BY") && left >= 1) {
+                by = new SortPattern(request.argument(++index));
+            } else if (request.is(index, "GET") && left >= 1) {
+                getPatterns.add(new SortPattern(request.argument(++index)));
             } else {
-                throw CommandRefusal.syntax();
+                throw CommandException.syntax();
             }
         }
     }
 
-    /** Returns the key that takes the result; null when it is answered. */
+    /** Returns the STORE destination, or null if the result is returned to the client. */
     byte @Nullable [] target() {
         return target;
     }
 
-    /** Returns what is told of each element: the element itself when nothing is said. */
-    List<SortPattern> wanted() {
-        return wanted;
+    /** Returns the GET patterns. If there are none, SORT returns the elements themselves. */
+    List<SortPattern> getPatterns() {
+        return getPatterns;
     }
 
-    /** Returns what the elements are ordered by; null for themselves, or for no order. */
+    /** Returns the BY pattern, or null if elements are compared directly or are not sorted. */
     @Nullable
     SortPattern weights() {
         return by != null && by.hasStar() ? by : null;
     }
 
-    /** Returns whether elements stay in the order that they have. */
-    boolean leavesOrder() {
+    /** Returns whether sorting is skipped because the BY pattern has no wildcard. */
+    boolean skipsSorting() {
         return by != null && !by.hasStar();
     }
 
-    /** Returns the elements in their own order, or in that from their end. */
-    List<Word> unsorted(List<Word> elements) {
-        List<Word> all = new ArrayList<>(elements);
+    /** Applies DESC and LIMIT to the elements without sorting them. */
+    List<BinaryString> unsorted(List<BinaryString> elements) {
+        List<BinaryString> all = new ArrayList<>(elements);
         if (isDescending) {
             Collections.reverse(all);
         }
-        return part(all);
+        return applyLimit(all);
     }
 
     /**
-     * Returns the elements of a set in an order that is the same each time, although none is asked for.
+     * Puts set members in a deterministic order when the request skips sorting.
      *
      * @see #unsorted
      */
-    List<Word> unsortedSet(List<Word> members) {
+    List<BinaryString> unsortedSet(List<BinaryString> members) {
         return sorted(members, Comparator.naturalOrder());
     }
 
-    /** An element, and what it is ordered by. */
-    private record Weighed(Word element, @Nullable Word weight, double score) {}
+    /** An element and its sort key. */
+    private record Weighted(BinaryString element, @Nullable BinaryString weight, double score) {}
 
     /**
-     * Returns the elements in the order that is asked for.
+     * Sorts the elements by weight and applies LIMIT.
      *
-     * @param weights one for each element, null where there is none
-     * @throws CommandRefusal when a weight is no number and has to be one
+     * @param weights one weight per element; null for a missing weight
+     * @throws CommandException if the sort is numeric and a weight is not a number
      */
-    List<Word> sorted(List<Word> elements, List<byte @Nullable []> weights) {
-        List<Weighed> all = new ArrayList<>(elements.size());
+    List<BinaryString> sorted(List<BinaryString> elements, List<byte @Nullable []> weights) {
+        List<Weighted> all = new ArrayList<>(elements.size());
         for (int i = 0; i < elements.size(); i++) {
             byte[] weight = weights.get(i);
-            all.add(new Weighed(
+            all.add(new Weighted(
                     elements.get(i),
-                    weight == null ? null : new Word(weight),
+                    weight == null ? null : new BinaryString(weight),
                     isAlphabetic || weight == null ? 0 : score(weight)));
         }
-        Comparator<Weighed> order = isAlphabetic
-                ? Comparator.comparing(Weighed::weight, Comparator.nullsFirst(Comparator.naturalOrder()))
-                : Comparator.comparingDouble(Weighed::score).thenComparing(Weighed::element);
-        return sorted(all, order).stream().map(Weighed::element).toList();
+        Comparator<Weighted> order = isAlphabetic
+                ? Comparator.comparing(Weighted::weight, Comparator.nullsFirst(Comparator.naturalOrder()))
+                : Comparator.comparingDouble(Weighted::score).thenComparing(Weighted::element);
+        return sorted(all, order).stream().map(Weighted::element).toList();
     }
 
     private static double score(byte[] weight) {
         Double score = ScoreRange.number(weight);
         if (score == null) {
-            throw new CommandRefusal("ERR One or more scores can't be converted into double");
+            throw new CommandException("ERR One or more scores can't be converted into double");
         }
-        // Both zeros are one.
+        // Normalizes -0.0 to 0.0.
         return score + 0.0;
     }
 
     private <T> List<T> sorted(List<T> all, Comparator<T> order) {
         List<T> sorted = new ArrayList<>(all);
         sorted.sort(isDescending ? order.reversed() : order);
-        return part(sorted);
+        return applyLimit(sorted);
     }
 
-    /** What LIMIT leaves. */
-    private <T> List<T> part(List<T> all) {
-        int from = (int) Math.min(Math.max(first, 0), all.size());
-        int most = all.size() - from;
-        return all.subList(from, from + (count < 0 ? most : (int) Math.min(count, most)));
+    private <T> List<T> applyLimit(List<T> all) {
+        int from = (int) Math.min(Math.max(offset, 0), all.size());
+        int max = all.size() - from;
+        return all.subList(from, from + (count < 0 ? max : (int) Math.min(count, max)));
     }
 }

@@ -5,21 +5,21 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
 import io.murmur.model.TaggedValue;
+import io.murmur.redis.value.BinaryString;
 import io.murmur.redis.value.HashFields;
-import io.murmur.redis.value.Word;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pattern behind BY or GET of a SORT, which names a value for each element: {@code weight_*} a string, {@code user_*->name} the field of a hash, and {@code #}
- * the element itself. One without a star names nothing.
+ * A BY or GET pattern of SORT. For each element, {@code weight_*} refers to a string, {@code user_*->name} to a hash
+ * field, and {@code #} to the element itself. Any other pattern without a wildcard refers to nothing.
  */
 final class SortPattern {
 
     private static final String FIELD = "->";
 
-    private final byte[] before;
-    private final byte[] behind;
-    private final @Nullable Word field;
+    private final byte[] prefix;
+    private final byte[] suffix;
+    private final @Nullable BinaryString field;
     private final boolean isElement;
     private final boolean hasStar;
 
@@ -30,42 +30,44 @@ final class SortPattern {
         boolean hasField = arrow >= 0 && arrow + FIELD.length() < text.length();
         this.isElement = text.equals("#");
         this.hasStar = star >= 0;
-        this.before = text.substring(0, Math.max(0, star)).getBytes(ISO_8859_1);
-        this.behind = text.substring(star + 1, hasField ? arrow : text.length()).getBytes(ISO_8859_1);
-        this.field = hasField ? new Word(text.substring(arrow + FIELD.length()).getBytes(ISO_8859_1)) : null;
+        this.prefix = text.substring(0, Math.max(0, star)).getBytes(ISO_8859_1);
+        this.suffix = text.substring(star + 1, hasField ? arrow : text.length()).getBytes(ISO_8859_1);
+        this.field = hasField
+                ? new BinaryString(text.substring(arrow + FIELD.length()).getBytes(ISO_8859_1))
+                : null;
     }
 
-    /** Returns whether it is the element itself. */
+    /** Returns whether the pattern is {@code #}. */
     boolean isElement() {
         return isElement;
     }
 
-    /** Returns whether it has a star, in whose place an element comes. */
+    /** Returns whether the pattern contains the wildcard that is replaced by an element. */
     boolean hasStar() {
         return hasStar;
     }
 
-    /** Returns how many bytes it has, but for those of a field. */
+    /** Returns the pattern's length in bytes, excluding the wildcard and the field name. */
     int length() {
-        return before.length + behind.length;
+        return prefix.length + suffix.length;
     }
 
-    /** Returns whether it names a key for an element: no key is longer than one may be. */
-    boolean hasKey(Word element) {
+    /** Returns whether substituting the element yields a key within the key size limit. */
+    boolean hasKey(BinaryString element) {
         return hasStar && length() + element.bytes().length <= Limits.KEY_CEILING_BYTES;
     }
 
-    /** Returns the key that it names for an element. */
-    byte[] key(Word element) {
+    /** Returns the key formed by substituting the element for the wildcard. */
+    byte[] key(BinaryString element) {
         byte[] middle = element.bytes();
         byte[] key = new byte[length() + middle.length];
-        System.arraycopy(before, 0, key, 0, before.length);
-        System.arraycopy(middle, 0, key, before.length, middle.length);
-        System.arraycopy(behind, 0, key, before.length + middle.length, behind.length);
+        System.arraycopy(prefix, 0, key, 0, prefix.length);
+        System.arraycopy(middle, 0, key, prefix.length, middle.length);
+        System.arraycopy(suffix, 0, key, prefix.length + middle.length, suffix.length);
         return key;
     }
 
-    /** Returns the value that it names, of what its key holds; null when there is none. */
+    /** Extracts the referenced string or hash field from a cell. Returns null if it is absent or has the wrong type. */
     byte @Nullable [] value(Cell.@Nullable Live found, long nowMillis) {
         if (found == null) {
             return null;

@@ -3,13 +3,13 @@ package io.murmur.redis.command.data;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.value.ScoredMembers;
 import io.murmur.redis.value.ScoredMembers.Scored;
 import java.util.ArrayList;
@@ -20,15 +20,17 @@ import java.util.function.DoubleBinaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** ZUNION, ZINTER, ZDIFF and the like: what is made of several sorted sets, or of sets, whose members have the score 1. */
+/**
+ * Implements ZUNION, ZINTER, ZDIFF and their variants. Plain sets are accepted as inputs, with every score equal to 1.
+ */
 public final class SortedSetAlgebra implements CommandGroup {
 
     private final Keyspace keyspace;
-    private final CollectionKeys<ScoredMembers> sets;
+    private final CollectionAccessor<ScoredMembers> sets;
 
     public SortedSetAlgebra(Keyspace keyspace) {
         this.keyspace = keyspace;
-        this.sets = new CollectionKeys<>(keyspace, ScoredMembers::ofAnySet);
+        this.sets = new CollectionAccessor<>(keyspace, ScoredMembers::ofAnySet);
     }
 
     private enum Operation {
@@ -45,84 +47,84 @@ public final class SortedSetAlgebra implements CommandGroup {
     @Override
     public List<Command> commands() {
         return List.of(
-                combining("zunion", "Returns the members that any of the sets has.", Operation.UNION),
-                combining("zinter", "Returns the members that all sets have.", Operation.INTERSECTION),
-                combining("zdiff", "Returns the members that the first set alone has.", Operation.DIFFERENCE),
-                storing("zunionstore", "Stores the members that any of the sets has.", Operation.UNION),
-                storing("zinterstore", "Stores the members that all sets have.", Operation.INTERSECTION),
-                storing("zdiffstore", "Stores the members that the first set alone has.", Operation.DIFFERENCE),
+                combining("zunion", "Returns the union of sets.", Operation.UNION),
+                combining("zinter", "Returns the intersection of sets.", Operation.INTERSECTION),
+                combining("zdiff", "Returns the difference of sets.", Operation.DIFFERENCE),
+                storing("zunionstore", "Stores the union of sets.", Operation.UNION),
+                storing("zinterstore", "Stores the intersection of sets.", Operation.INTERSECTION),
+                storing("zdiffstore", "Stores the difference of sets.", Operation.DIFFERENCE),
                 Command.reading(
                                 "zintercard",
                                 -3,
-                                KeyPlaces.counted(1),
+                                KeyPositions.counted(1),
                                 "7.0.0",
-                                "Counts the members that all sets have.",
+                                "Returns the size of the intersection of sets.",
                                 this::countCommon)
                         .with(Flag.MOVABLEKEYS));
     }
 
     private Command combining(String name, String summary, Operation operation) {
-        return Command.reading(name, -3, KeyPlaces.counted(1), "6.2.0", summary, call -> combine(call, operation))
+        return Command.reading(name, -3, KeyPositions.counted(1), "6.2.0", summary, call -> combine(call, operation))
                 .with(Flag.MOVABLEKEYS);
     }
 
     private Command storing(String name, String summary, Operation operation) {
-        return Command.writing(name, -4, new KeyPlaces(1, 1, 1, 2), "2.0.0", summary, call -> store(call, operation))
+        return Command.writing(name, -4, new KeyPositions(1, 1, 1, 2), "2.0.0", summary, call -> store(call, operation))
                 .with(Flag.DENYOOM, Flag.MOVABLEKEYS);
     }
 
-    /** What is said of it. */
+    /** A parsed union, intersection or difference, with its weights and aggregate function. */
     private static final class Combination {
         private final Operation operation;
         private final CountedKeys keys;
         private final double[] weights;
         private DoubleBinaryOperator aggregate = Combination::sum;
-        /** Whether each set that has a member counts with its weight, whatever the score. */
+        /** True for AGGREGATE COUNT, which sums the weights of the sets containing a member and ignores scores. */
         private boolean isCounting;
 
         private boolean withScores;
 
-        Combination(CommandRequest request, int count, Operation operation, boolean mayTellScores) {
+        Combination(CommandRequest request, int numKeysIndex, Operation operation, boolean allowsWithScores) {
             this.operation = operation;
-            this.keys = CountedKeys.ofSortedSets(request, count);
+            this.keys = CountedKeys.ofSortedSets(request, numKeysIndex);
             this.weights = new double[keys.keys().size()];
             Arrays.fill(weights, 1);
-            for (int at = keys.end(); at < request.size(); at++) {
-                if (mayTellScores && request.is(at, "WITHSCORES")) {
+            for (int index = keys.end(); index < request.size(); index++) {
+                if (allowsWithScores && request.is(index, "WITHSCORES")) {
                     withScores = true;
                 } else if (operation == Operation.DIFFERENCE) {
-                    throw CommandRefusal.syntax();
-                } else if (request.is(at, "WEIGHTS") && at + weights.length < request.size()) {
+                    throw CommandException.syntax();
+                } else if (request.is(index, "WEIGHTS") && index + weights.length < request.size()) {
                     for (int i = 0; i < weights.length; i++) {
-                        Double weight = ScoreRange.number(request.word(++at));
+                        Double weight = ScoreRange.number(request.argument(++index));
                         if (weight == null) {
-                            throw new CommandRefusal("ERR weight value is not a float");
+                            throw new CommandException("ERR weight value is not a float");
                         }
                         weights[i] = weight;
                     }
-                } else if (request.is(at, "AGGREGATE") && at + 1 < request.size()) {
-                    isCounting = request.is(++at, "COUNT");
-                    aggregate = isCounting ? Combination::sum : aggregate(request, at);
+                } else if (request.is(index, "AGGREGATE") && index + 1 < request.size()) {
+                    isCounting = request.is(++index, "COUNT");
+                    aggregate = isCounting ? Combination::sum : aggregate(request, index);
                 } else {
-                    throw CommandRefusal.syntax();
+                    throw CommandException.syntax();
                 }
             }
         }
 
-        private static DoubleBinaryOperator aggregate(CommandRequest request, int at) {
-            if (request.is(at, "SUM")) {
+        private static DoubleBinaryOperator aggregate(CommandRequest request, int index) {
+            if (request.is(index, "SUM")) {
                 return Combination::sum;
             }
-            if (request.is(at, "MIN")) {
+            if (request.is(index, "MIN")) {
                 return (a, b) -> b < a ? b : a;
             }
-            if (request.is(at, "MAX")) {
+            if (request.is(index, "MAX")) {
                 return (a, b) -> b > a ? b : a;
             }
-            throw CommandRefusal.syntax();
+            throw CommandException.syntax();
         }
 
-        /** Of opposite infinities it is 0, as in Redis. */
+        /** Adds two scores. The sum of opposite infinities is 0, as in Redis. */
         private static double sum(double a, double b) {
             return zeroIfNaN(a + b);
         }
@@ -159,11 +161,11 @@ public final class SortedSetAlgebra implements CommandGroup {
             return isCounting ? weights[set] : score * weights[set];
         }
 
-        private double union(@Nullable Double former, double next) {
-            return former == null ? next : aggregate.applyAsDouble(former, next);
+        private double union(@Nullable Double previous, double next) {
+            return previous == null ? next : aggregate.applyAsDouble(previous, next);
         }
 
-        /** Of a member of the first set, null when it is not in the result. */
+        /** Returns the resulting score for a member of the first set, or null if the member is excluded. */
         private @Nullable Double score(List<ScoredMembers> sets, List<Integer> order, Scored first) {
             double score = zeroIfNaN(weighted(first.score(), order.getFirst()));
             for (int i : order.subList(1, order.size())) {
@@ -182,25 +184,25 @@ public final class SortedSetAlgebra implements CommandGroup {
         sets.readAll(
                 call,
                 combination.keys.keys(),
-                all -> SortedSetCommands.told(combination.of(all).sorted(), combination.withScores));
+                all -> SortedSetCommands.membersReply(combination.of(all).sorted(), combination.withScores));
     }
 
     private void store(CommandCall call, Operation operation) {
-        byte[] target = call.request().word(1);
+        byte[] target = call.request().argument(1);
         Combination combination = new Combination(call.request(), 2, operation, false);
         List<byte[]> keys = new ArrayList<>(combination.keys.keys());
         keys.add(target);
-        keyspace.together(
+        keyspace.transact(
                 call,
                 keys,
                 staged -> {
                     ScoredMembers result = combination.of(combination.keys.keys().stream()
-                            .map(key -> sets.in(staged, call, key))
+                            .map(key -> sets.readStaged(staged, call, key))
                             .toList());
                     sets.replace(staged, call, target, result);
                     return Reply.number(result.size());
                 },
-                call::answer);
+                call::reply);
     }
 
     private void countCommon(CommandCall call) {

@@ -3,16 +3,16 @@ package io.murmur.redis.command.data;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.value.BinaryString;
 import io.murmur.redis.value.ScoredMembers;
 import io.murmur.redis.value.ScoredMembers.Scored;
-import io.murmur.redis.value.Word;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -21,18 +21,18 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** ZMOVE and ZMOVEMEMBER: members that go from one sorted set to another with their scores. */
+/** Implements ZMOVE and ZMOVEMEMBER, which move members and their scores between sorted sets. */
 public final class SortedSetMoves implements CommandGroup {
 
     private final Keyspace keyspace;
-    private final CollectionKeys<ScoredMembers> sets;
+    private final CollectionAccessor<ScoredMembers> sets;
 
     public SortedSetMoves(Keyspace keyspace) {
         this.keyspace = keyspace;
-        this.sets = new CollectionKeys<>(keyspace, ScoredMembers::of);
+        this.sets = new CollectionAccessor<>(keyspace, ScoredMembers::of);
     }
 
-    /** What is to be moved. */
+    /** Selects the members to move. */
     interface Selection {
         List<Scored> of(ScoredMembers source, ScoredMembers target);
     }
@@ -45,132 +45,132 @@ public final class SortedSetMoves implements CommandGroup {
     @Override
     public List<Command> commands() {
         return List.of(
-                moving("zmove", -4, "Moves members of some scores to another sorted set.", SortedSetMoves::byScore),
-                moving("zmovemember", -6, "Moves members to another sorted set.", SortedSetMoves::named));
+                moveCommand("zmove", -4, "Moves members to another sorted set by score.", SortedSetMoves::byScore),
+                moveCommand("zmovemember", -6, "Moves members to another sorted set.", SortedSetMoves::byName));
     }
 
-    private interface Reading {
+    private interface SelectionParser {
         Selection of(CommandRequest request);
     }
 
-    private Command moving(String name, int arity, String summary, Reading reading) {
-        return Command.changing(
+    private Command moveCommand(String name, int arity, String summary, SelectionParser parser) {
+        return Command.readWrite(
                         name,
                         arity,
-                        KeyPlaces.TWO,
+                        KeyPositions.TWO,
                         "8.12.0",
                         summary,
-                        call -> move(call, reading.of(call.request()), Reply.NIL_ITEMS))
+                        call -> move(call, parser.of(call.request()), Reply.NIL_ARRAY))
                 .with(Flag.DENYOOM);
     }
 
     private static Selection byScore(CommandRequest request) {
         if (!request.is(3, "BYSCORE")) {
-            return ofEnd(request, 4);
+            return byMinOrMax(request, 4);
         }
-        long most = most(request, 6, Long.MAX_VALUE);
-        Predicate<Scored> range = ScoreRange.ofScores(request.word(4), request.word(5));
-        return (source, target) -> source.within(range).stream().limit(most).toList();
+        long maxCount = maxCount(request, 6, Long.MAX_VALUE);
+        Predicate<Scored> range = ScoreRange.ofScores(request.argument(4), request.argument(5));
+        return (source, target) -> source.within(range).stream().limit(maxCount).toList();
     }
 
     /**
-     * Returns the members with the least or greatest scores, as the third word behind the name says.
+     * Parses a MIN or MAX selection of the members with the lowest or highest scores.
      *
-     * @param place where it may say how many
+     * @param index the index of the optional COUNT clause
      */
-    static Selection ofEnd(CommandRequest request, int place) {
-        boolean isLeast = request.is(3, "MIN");
-        if (!isLeast && !request.is(3, "MAX")) {
-            throw CommandRefusal.syntax();
+    static Selection byMinOrMax(CommandRequest request, int index) {
+        boolean isMin = request.is(3, "MIN");
+        if (!isMin && !request.is(3, "MAX")) {
+            throw CommandException.syntax();
         }
-        long most = most(request, place, 1);
+        long maxCount = maxCount(request, index, 1);
         return (source, target) -> {
             List<Scored> all = source.within(ignored -> true);
-            return (isLeast ? all : all.reversed()).stream().limit(most).toList();
+            return (isMin ? all : all.reversed()).stream().limit(maxCount).toList();
         };
     }
 
-    private static long most(CommandRequest request, int place, long usual) {
-        if (request.size() == place) {
-            return usual;
+    private static long maxCount(CommandRequest request, int index, long defaultCount) {
+        if (request.size() == index) {
+            return defaultCount;
         }
-        if (request.size() != place + 2 || !request.is(place, "COUNT")) {
-            throw CommandRefusal.syntax();
+        if (request.size() != index + 2 || !request.is(index, "COUNT")) {
+            throw CommandException.syntax();
         }
-        return CountedKeys.wanted(request, place + 1);
+        return CountedKeys.parseCount(request, index + 1);
     }
 
-    private static Selection named(CommandRequest request) {
+    private static Selection byName(CommandRequest request) {
         List<byte[]> names = null;
-        Boolean isIfThere = null;
+        Boolean mustExist = null;
         for (int at = 3; at < request.size(); at++) {
             if (names == null && request.is(at, "MEMBERS")) {
                 names = members(request, at + 1);
                 at += 1 + names.size();
             } else if (request.is(at, "NX") || request.is(at, "XX")) {
-                isIfThere = condition(isIfThere, request.is(at, "XX"));
+                mustExist = condition(mustExist, request.is(at, "XX"));
             } else {
-                throw CommandRefusal.syntax();
+                throw CommandException.syntax();
             }
         }
         if (names == null) {
-            throw CommandRefusal.syntax();
+            throw CommandException.syntax();
         }
-        List<Word> members = new ArrayList<>(
-                new LinkedHashSet<>(names.stream().map(Word::new).toList()));
-        Boolean wanted = isIfThere;
+        List<BinaryString> members = new ArrayList<>(
+                new LinkedHashSet<>(names.stream().map(BinaryString::new).toList()));
+        Boolean requiredPresence = mustExist;
         return (source, target) -> members.stream()
                 .filter(member -> source.score(member) != null)
-                .filter(member -> wanted == null || wanted == (target.score(member) != null))
+                .filter(member -> requiredPresence == null || requiredPresence == (target.score(member) != null))
                 .map(member -> new Scored(member, Objects.requireNonNull(source.score(member))))
                 .toList();
     }
 
-    private static boolean condition(@Nullable Boolean former, boolean isIfThere) {
-        if (former != null && former != isIfThere) {
-            throw new CommandRefusal("ERR XX and NX options at the same time are not compatible");
+    private static boolean condition(@Nullable Boolean previous, boolean mustExist) {
+        if (previous != null && previous != mustExist) {
+            throw new CommandException("ERR XX and NX options at the same time are not compatible");
         }
-        if (former != null) {
-            throw CommandRefusal.syntax();
+        if (previous != null) {
+            throw CommandException.syntax();
         }
-        return isIfThere;
+        return mustExist;
     }
 
-    private static List<byte[]> members(CommandRequest request, int place) {
-        if (place >= request.size()) {
-            throw new CommandRefusal("ERR wrong number of arguments for '" + request.name() + "' command");
+    private static List<byte[]> members(CommandRequest request, int index) {
+        if (index >= request.size()) {
+            throw new CommandException("ERR wrong number of arguments for '" + request.name() + "' command");
         }
         String error = "ERR Number of members must be a positive integer";
-        long count = CommandRequest.integer(request.word(place), error);
+        long count = CommandRequest.integer(request.argument(index), error);
         if (count < 1) {
-            throw new CommandRefusal(error);
+            throw new CommandException(error);
         }
-        if (count > request.size() - place - 1) {
-            throw new CommandRefusal("ERR The `num-members` parameter must match the number of arguments");
+        if (count > request.size() - index - 1) {
+            throw new CommandException("ERR The `num-members` parameter must match the number of arguments");
         }
-        return request.words(place + 1).subList(0, (int) count);
+        return request.arguments(index + 1).subList(0, (int) count);
     }
 
     /**
-     * Moves members from the sorted set under the call's first key to that under the second.
+     * Atomically moves members from the sorted set at the command's first key to the one at its second key.
      *
-     * @param nothing the answer when there are none
+     * @param emptyReply the reply if no member is moved
      */
-    void move(CommandCall call, Selection selection, Reply nothing) {
-        byte[] from = call.request().word(1);
-        byte[] to = call.request().word(2);
-        keyspace.together(
+    void move(CommandCall call, Selection selection, Reply emptyReply) {
+        byte[] from = call.request().argument(1);
+        byte[] to = call.request().argument(2);
+        keyspace.transact(
                 call,
                 List.of(from, to),
                 staged -> {
-                    ScoredMembers source = sets.in(staged, call, from);
+                    ScoredMembers source = sets.readStaged(staged, call, from);
                     if (source.size() == 0 || Arrays.equals(from, to)) {
-                        return nothing;
+                        return emptyReply;
                     }
-                    ScoredMembers target = sets.in(staged, call, to);
+                    ScoredMembers target = sets.readStaged(staged, call, to);
                     List<Scored> moved = selection.of(source, target);
                     if (moved.isEmpty()) {
-                        return nothing;
+                        return emptyReply;
                     }
                     for (Scored each : moved) {
                         source.remove(each.member());
@@ -178,11 +178,11 @@ public final class SortedSetMoves implements CommandGroup {
                     }
                     sets.put(staged, call, from, source);
                     sets.put(staged, call, to, target);
-                    return new Reply.Items(moved.stream()
-                            .map(each -> new Reply.Items(
+                    return new Reply.Array(moved.stream()
+                            .map(each -> new Reply.Array(
                                     List.of(ListCommands.bulk(each.member()), new Reply.Real(each.score()))))
                             .toList());
                 },
-                call::answer);
+                call::reply);
     }
 }

@@ -1,6 +1,6 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.value.ScoredMembers;
 import io.murmur.redis.value.ScoredMembers.Scored;
@@ -10,19 +10,19 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Part of a sorted set that ZRANGE and its elder relatives ask for. */
+/** A parsed range query of ZRANGE or one of its older variants, such as ZRANGEBYSCORE. */
 final class SortedSetRange {
 
-    /** What the two ends are. */
+    /** The type of the range's bounds. */
     enum By {
-        PLACE,
+        RANK,
         SCORE,
-        WORD
+        LEX
     }
 
     private final CommandRequest request;
-    private final int least;
-    private final int greatest;
+    private final int startIndex;
+    private final int stopIndex;
     private By by;
     private boolean isReversed;
     private boolean withScores;
@@ -32,73 +32,73 @@ final class SortedSetRange {
     private long first;
     private long last;
 
-    /** @param from the place of the first end */
+    /** Creates a range whose bounds are the arguments at {@code from} and {@code from + 1}. */
     private SortedSetRange(CommandRequest request, int from, By by, boolean isReversed) {
         this.request = request;
         this.by = by;
         this.isReversed = isReversed;
-        this.least = from;
-        this.greatest = from + 1;
+        this.startIndex = from;
+        this.stopIndex = from + 1;
     }
 
-    /** Of ZRANGE and ZRANGESTORE, which say in their options what the ends are. */
-    static SortedSetRange ofAny(CommandRequest request, int from) {
-        SortedSetRange it = new SortedSetRange(request, from, By.PLACE, false);
-        for (int at = from + 2; at < request.size(); at++) {
-            if (it.by == By.PLACE && request.is(at, "BYSCORE")) {
-                it.by = By.SCORE;
-            } else if (it.by == By.PLACE && request.is(at, "BYLEX")) {
-                it.by = By.WORD;
-            } else if (!it.isReversed && request.is(at, "REV")) {
-                it.isReversed = true;
+    /** Parses ZRANGE or ZRANGESTORE, whose options specify the type of bounds and the direction. */
+    static SortedSetRange parseZrange(CommandRequest request, int from) {
+        SortedSetRange parsed = new SortedSetRange(request, from, By.RANK, false);
+        for (int index = from + 2; index < request.size(); index++) {
+            if (parsed.by == By.RANK && request.is(index, "BYSCORE")) {
+                parsed.by = By.SCORE;
+            } else if (parsed.by == By.RANK && request.is(index, "BYLEX")) {
+                parsed.by = By.LEX;
+            } else if (!parsed.isReversed && request.is(index, "REV")) {
+                parsed.isReversed = true;
             } else {
-                at = it.takeOption(at);
+                index = parsed.parseOption(index);
             }
         }
-        it.readEnds();
-        return it;
+        parsed.parseBounds();
+        return parsed;
     }
 
-    /** Of the others, whose names say it. */
+    /** Parses an older range command, whose name implies the type of bounds and the direction. */
     static SortedSetRange of(CommandRequest request, By by, boolean isReversed) {
-        SortedSetRange it = new SortedSetRange(request, 2, by, isReversed);
-        for (int at = 4; at < request.size(); at++) {
-            at = it.takeOption(at);
+        SortedSetRange parsed = new SortedSetRange(request, 2, by, isReversed);
+        for (int index = 4; index < request.size(); index++) {
+            index = parsed.parseOption(index);
         }
-        it.readEnds();
-        return it;
+        parsed.parseBounds();
+        return parsed;
     }
 
-    private int takeOption(int at) {
-        if (request.is(at, "WITHSCORES") && !request.name().equals("zrangestore")) {
+    private int parseOption(int index) {
+        if (request.is(index, "WITHSCORES") && !request.name().equals("zrangestore")) {
             withScores = true;
-            return at;
+            return index;
         }
-        if (request.is(at, "LIMIT") && at + 2 < request.size()) {
-            offset = request.integer(at + 1);
-            count = request.integer(at + 2);
-            return at + 2;
+        if (request.is(index, "LIMIT") && index + 2 < request.size()) {
+            offset = request.integer(index + 1);
+            count = request.integer(index + 2);
+            return index + 2;
         }
-        throw CommandRefusal.syntax();
+        throw CommandException.syntax();
     }
 
-    private void readEnds() {
-        if (count != -1 && by == By.PLACE) {
-            throw new CommandRefusal(
+    private void parseBounds() {
+        if (count != -1 && by == By.RANK) {
+            throw new CommandException(
                     "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");
         }
-        if (withScores && by == By.WORD) {
-            throw new CommandRefusal("ERR syntax error, WITHSCORES not supported in combination with BYLEX");
+        if (withScores && by == By.LEX) {
+            throw new CommandException("ERR syntax error, WITHSCORES not supported in combination with BYLEX");
         }
-        byte[] from = request.word(isReversed ? greatest : least);
-        byte[] to = request.word(isReversed ? least : greatest);
+        byte[] from = request.argument(isReversed ? stopIndex : startIndex);
+        byte[] to = request.argument(isReversed ? startIndex : stopIndex);
         switch (by) {
-            case PLACE -> {
-                first = request.integer(least);
-                last = request.integer(greatest);
+            case RANK -> {
+                first = request.integer(startIndex);
+                last = request.integer(stopIndex);
             }
             case SCORE -> range = ScoreRange.ofScores(from, to);
-            case WORD -> range = ScoreRange.ofWords(from, to);
+            case LEX -> range = ScoreRange.lexicographic(from, to);
         }
     }
 
@@ -106,7 +106,7 @@ final class SortedSetRange {
         return withScores;
     }
 
-    /** Returns the part of a set, in the order that was asked for. */
+    /** Returns the members within this range, in the requested order. */
     List<Scored> of(ScoredMembers set) {
         Predicate<Scored> inRange = range;
         List<Scored> all = new ArrayList<>(inRange == null ? set.sorted() : set.within(inRange));
@@ -123,7 +123,7 @@ final class SortedSetRange {
         return all.subList((int) offset, (int) end);
     }
 
-    /** Returns those from one place to another, both included, counted from the end when below zero. */
+    /** Returns the elements in an inclusive index range. Negative indexes count from the end. */
     static <T> List<T> between(List<T> all, long first, long last) {
         long from = Math.max(0, first < 0 ? first + all.size() : first);
         long to = Math.min(all.size() - 1L, last < 0 ? last + all.size() : last);

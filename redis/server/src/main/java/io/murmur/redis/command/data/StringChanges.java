@@ -4,7 +4,7 @@ import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
 import io.murmur.model.TaggedValue;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.nio.charset.StandardCharsets;
@@ -12,42 +12,42 @@ import java.util.Arrays;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Functions that Redis' commands on strings apply to a value. Pure. */
+/** Pure functions that implement the effect of the string commands on a value. */
 final class StringChanges {
 
     static final String TOO_LONG = "ERR string exceeds maximum allowed size (proto-max-bulk-len)";
     static final String WOULD_OVERFLOW = "ERR increment or decrement would overflow";
-    static final String NO_NUMBER = "ERR increment would produce NaN or Infinity";
+    static final String NAN_OR_INFINITY = "ERR increment would produce NaN or Infinity";
 
     private static final byte[] EMPTY = {};
 
     private StringChanges() {}
 
     /**
-     * What a key holds, the empty string when there is nothing.
+     * Returns a cell's string value, or an empty array if the key is absent.
      *
-     * @throws CommandRefusal when it is no string
+     * @throws CommandException if the value is not a string
      */
     static byte[] bytes(Cell.@Nullable Live current) {
         if (current == null) {
             return EMPTY;
         }
         if (TaggedValue.kindOf(current.value()) != null) {
-            throw CommandRefusal.wrongType();
+            throw CommandException.wrongType();
         }
         return current.value();
     }
 
     /**
-     * What a key holds, as GET answers it.
+     * Returns the GET reply for a cell.
      *
-     * @throws CommandRefusal when it is no string
+     * @throws CommandException if the value is not a string
      */
     static Reply bulk(Cell.@Nullable Live current) {
         return current == null ? Reply.NIL : new Reply.Bulk(bytes(current));
     }
 
-    /** As {@link #bulk}, and nil for what is no string. */
+    /** Returns the MGET reply for a cell, which is nil if the value is not a string. */
     static Reply bulkOrNil(Cell.@Nullable Live current) {
         return isStringOrAbsent(current) ? bulk(current) : Reply.NIL;
     }
@@ -57,26 +57,27 @@ final class StringChanges {
     }
 
     /** Puts a value, or removes the key when the value would have expired by now. */
-    static <R> Step<R> put(byte[] value, long expiresAtMillis, long nowMillis, R answer) {
-        return expiresAtMillis <= nowMillis
-                ? new Step.Remove<>(answer)
-                : new Step.Put<>(value, expiresAtMillis, answer);
+    static <R> Step<R> put(byte[] value, long expiresAtMillis, long nowMillis, R reply) {
+        return expiresAtMillis <= nowMillis ? new Step.Remove<>(reply) : new Step.Put<>(value, expiresAtMillis, reply);
     }
 
     /**
-     * @param done the answer when the value has been written
-     * @param not the answer when it has not, of what the key holds
+     * Returns a function that writes a value if the condition is met.
+     *
+     * @param successReply the reply if the value is written
+     * @param failureReply the reply if the condition is not met
      */
-    static ChangeFunction<Reply> set(byte[] value, Lifetime lifetime, Condition condition, Reply done, Reply not) {
-        CommandRefusal.string(value);
+    static ChangeFunction<Reply> set(
+            byte[] value, Lifetime lifetime, Condition condition, Reply successReply, Reply failureReply) {
+        CommandException.checkStringValue(value);
         return (current, now) -> condition.isMetBy(current)
-                ? put(value, lifetime.expiresAtMillis(current, now), now, done)
-                : new Step.Keep<>(not);
+                ? put(value, lifetime.expiresAtMillis(current, now), now, successReply)
+                : new Step.Keep<>(failureReply);
     }
 
-    /** As {@link #set}, and answers what the key held. */
+    /** Returns a function like {@link #set} that replies with the previous value. */
     static ChangeFunction<Reply> getAndSet(byte[] value, Lifetime lifetime, Condition condition) {
-        CommandRefusal.string(value);
+        CommandException.checkStringValue(value);
         return (current, now) -> condition.isMetBy(current)
                 ? put(value, lifetime.expiresAtMillis(current, now), now, bulk(current))
                 : new Step.Keep<>(bulk(current));
@@ -99,13 +100,15 @@ final class StringChanges {
     }
 
     /**
-     * @param fresh of a key that is made
-     * @param mostBytes of a value
+     * Returns the function for APPEND.
+     *
+     * @param defaultLifetime the lifetime of a newly created key
+     * @param maxBytes the maximum size of a value
      */
-    static ChangeFunction<Reply> append(byte[] tail, Lifetime fresh, int mostBytes) {
+    static ChangeFunction<Reply> append(byte[] tail, Lifetime defaultLifetime, int maxBytes) {
         return (current, now) -> {
             byte[] head = bytes(current);
-            if ((long) head.length + tail.length > mostBytes) {
+            if ((long) head.length + tail.length > maxBytes) {
                 return new Step.Keep<>(Reply.error(TOO_LONG));
             }
             Reply length = Reply.number(head.length + tail.length);
@@ -114,52 +117,55 @@ final class StringChanges {
             }
             byte[] joined = Arrays.copyOf(head, head.length + tail.length);
             System.arraycopy(tail, 0, joined, head.length, tail.length);
-            return rewritten(current, now, fresh, joined, length);
+            return putKeepingTtl(current, now, defaultLifetime, joined, length);
         };
     }
 
     /**
-     * @param offset at least 0
-     * @param fresh as of {@link #append}
+     * Returns the function for SETRANGE.
+     *
+     * @param offset a non-negative byte offset
+     * @param defaultLifetime the lifetime of a newly created key
      */
-    static ChangeFunction<Reply> setRange(long offset, byte[] part, Lifetime fresh, int mostBytes) {
+    static ChangeFunction<Reply> setRange(long offset, byte[] part, Lifetime defaultLifetime, int maxBytes) {
         return (current, now) -> {
-            byte[] former = bytes(current);
+            byte[] previous = bytes(current);
             if (part.length == 0) {
-                return new Step.Keep<>(Reply.number(former.length));
+                return new Step.Keep<>(Reply.number(previous.length));
             }
-            if (offset > mostBytes - part.length) {
+            if (offset > maxBytes - part.length) {
                 return new Step.Keep<>(Reply.error(TOO_LONG));
             }
-            byte[] next = Arrays.copyOf(former, Math.max(former.length, (int) offset + part.length));
+            byte[] next = Arrays.copyOf(previous, Math.max(previous.length, (int) offset + part.length));
             System.arraycopy(part, 0, next, (int) offset, part.length);
-            return rewritten(current, now, fresh, next, Reply.number(next.length));
+            return putKeepingTtl(current, now, defaultLifetime, next, Reply.number(next.length));
         };
     }
 
-    static ChangeFunction<Reply> increment(long by, Lifetime fresh) {
+    static ChangeFunction<Reply> increment(long delta, Lifetime defaultLifetime) {
         return (current, now) -> {
-            long former = current == null ? 0 : CommandRequest.integer(bytes(current), CommandRefusal.NO_INTEGER);
-            if (by > 0 ? former > Long.MAX_VALUE - by : former < Long.MIN_VALUE - by) {
-                throw new CommandRefusal(WOULD_OVERFLOW);
+            long previous =
+                    current == null ? 0 : CommandRequest.integer(bytes(current), CommandException.NOT_AN_INTEGER);
+            if (delta > 0 ? previous > Long.MAX_VALUE - delta : previous < Long.MIN_VALUE - delta) {
+                throw new CommandException(WOULD_OVERFLOW);
             }
-            long next = former + by;
-            return rewritten(current, now, fresh, digits(next), Reply.number(next));
+            long next = previous + delta;
+            return putKeepingTtl(current, now, defaultLifetime, digits(next), Reply.number(next));
         };
     }
 
-    static ChangeFunction<Reply> increment(LongDouble by, Lifetime fresh) {
+    static ChangeFunction<Reply> increment(LongDouble delta, Lifetime defaultLifetime) {
         return (current, now) -> {
-            LongDouble former = current == null ? LongDouble.ZERO : LongDouble.parse(bytes(current));
-            if (former == null) {
-                throw new CommandRefusal(CommandRefusal.NO_FLOAT);
+            LongDouble previous = current == null ? LongDouble.ZERO : LongDouble.parse(bytes(current));
+            if (previous == null) {
+                throw new CommandException(CommandException.NOT_A_FLOAT);
             }
-            LongDouble sum = former.plus(by);
+            LongDouble sum = previous.plus(delta);
             if (sum == null) {
-                throw new CommandRefusal(NO_NUMBER);
+                throw new CommandException(NAN_OR_INFINITY);
             }
-            byte[] next = sum.decimals();
-            return rewritten(current, now, fresh, next, new Reply.Bulk(next));
+            byte[] next = sum.format();
+            return putKeepingTtl(current, now, defaultLifetime, next, new Reply.Bulk(next));
         };
     }
 
@@ -167,18 +173,21 @@ final class StringChanges {
         return Long.toString(number).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** A value in the place of another, which keeps its expiry. */
-    static <R> Step<R> rewritten(Cell.@Nullable Live current, long now, Lifetime fresh, byte[] next, R answer) {
+    /** Returns a step that replaces the value and keeps the key's expiry time. */
+    static <R> Step<R> putKeepingTtl(
+            Cell.@Nullable Live current, long now, Lifetime defaultLifetime, byte[] next, R reply) {
         return new Step.Put<>(
-                CommandRefusal.string(next), new Lifetime.Kept(fresh).expiresAtMillis(current, now), answer);
+                CommandException.checkStringValue(next),
+                new Lifetime.KeepTtl(defaultLifetime).expiresAtMillis(current, now),
+                reply);
     }
 
-    /** Changes nothing: what an atomic read is. */
-    static <R> ChangeFunction<R> reading(Function<Cell.@Nullable Live, R> answer) {
-        return (current, now) -> new Step.Keep<>(answer.apply(current));
+    /** Returns a function that leaves the key unchanged, for use as an atomic read. */
+    static <R> ChangeFunction<R> reading(Function<Cell.@Nullable Live, R> reply) {
+        return (current, now) -> new Step.Keep<>(reply.apply(current));
     }
 
-    /** Those bytes of a string, both ends included, counted from its end when below 0. */
+    /** Returns the bytes in an inclusive range. Negative indexes count from the end. */
     static byte[] range(byte[] bytes, long start, long end) {
         if (start < 0 && end < 0 && start > end) {
             return EMPTY;

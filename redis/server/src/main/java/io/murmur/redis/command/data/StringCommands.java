@@ -9,14 +9,14 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPlaces;
-import io.murmur.security.Right;
+import io.murmur.redis.session.KeyPositions;
+import io.murmur.security.Permission;
 import io.murmur.security.User;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,25 +27,28 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * GET, SET, and all that is about a string as a whole, as a number, or by ranges of bytes.
+ * Implements the string commands, such as GET, SET, INCR and GETRANGE.
  *
- * <p>What only reads is a read, at the connection's level. SET, SETEX, PSETEX and MSET are writes, at the connection's level, unless they
- * look before they write (NX, XX, GET, KEEPTTL) or say to the millisecond when to expire (EXAT, PXAT). All others are atomic.
+ * <p>Read-only commands use the connection's read level. SET, SETEX, PSETEX and MSET are plain writes at the
+ * connection's write level, unless they depend on the current value (NX, XX, GET, KEEPTTL) or set an absolute expiry
+ * time (EXAT, PXAT). All other writes are atomic operations.
  */
 public final class StringCommands implements CommandGroup {
 
-    /** What a write may say that is not atomic: {@link ClientRequest.Put}. 100 years. */
+    /** The longest TTL that a plain write ({@link ClientRequest.Put}) supports: 100 years. */
     private static final long MAX_MILLIS_TO_LIVE = 36_500L * 24 * 60 * 60 * 1000;
 
     private final Keyspace keyspace;
-    private final int mostBytes;
+    private final int maxBytes;
 
     /**
-     * @param mostBytes of a value
+     * Creates the string commands.
+     *
+     * @param maxBytes the maximum size of a value, in bytes
      */
-    public StringCommands(Keyspace keyspace, int mostBytes) {
+    public StringCommands(Keyspace keyspace, int maxBytes) {
         this.keyspace = keyspace;
-        this.mostBytes = mostBytes;
+        this.maxBytes = maxBytes;
     }
 
     @Override
@@ -55,7 +58,7 @@ public final class StringCommands implements CommandGroup {
 
     @Override
     public List<Command> commands() {
-        KeyPlaces one = KeyPlaces.ONE;
+        KeyPositions one = KeyPositions.ONE;
         return List.of(
                 Command.reading("get", 2, one, "1.0.0", "Returns the string value of a key.", this::get)
                         .with(Flag.FAST),
@@ -63,21 +66,39 @@ public final class StringCommands implements CommandGroup {
                         .with(Flag.DENYOOM),
                 Command.writing("setnx", 3, one, "1.0.0", "Sets a key that does not exist.", this::setIfAbsent)
                         .with(Flag.DENYOOM, Flag.FAST),
-                Command.writing("setex", 4, one, "2.0.0", "Sets a key, to expire in seconds.", setFor(Expiry.EX))
+                Command.writing(
+                                "setex",
+                                4,
+                                one,
+                                "2.0.0",
+                                "Sets a key with a TTL in seconds.",
+                                setWithExpiry(ExpiryOption.EX))
                         .with(Flag.DENYOOM),
-                Command.writing("psetex", 4, one, "2.6.0", "Sets a key, to expire in milliseconds.", setFor(Expiry.PX))
+                Command.writing(
+                                "psetex",
+                                4,
+                                one,
+                                "2.6.0",
+                                "Sets a key with a TTL in milliseconds.",
+                                setWithExpiry(ExpiryOption.PX))
                         .with(Flag.DENYOOM),
-                Command.changing("getset", 3, one, "1.0.0", "Sets a key and returns what it held.", this::getAndSet)
+                Command.readWrite(
+                                "getset",
+                                3,
+                                one,
+                                "1.0.0",
+                                "Sets a key and returns its previous value.",
+                                this::getAndSet)
                         .with(Flag.DENYOOM, Flag.FAST),
-                Command.changing(
+                Command.readWrite(
                                 "getdel",
                                 2,
                                 one,
                                 "6.2.0",
-                                "Deletes a key and returns what it held.",
+                                "Deletes a key and returns its value.",
                                 call -> change(call, StringChanges.getAndDelete()))
                         .with(Flag.FAST),
-                Command.changing(
+                Command.readWrite(
                                 "getex",
                                 -2,
                                 one,
@@ -85,14 +106,20 @@ public final class StringCommands implements CommandGroup {
                                 "Returns a key's value, and sets its expiry.",
                                 this::getAndExpire)
                         .with(Flag.FAST),
-                Command.reading("mget", -2, KeyPlaces.ALL, "1.0.0", "Returns the values of keys.", this::getAll)
+                Command.reading("mget", -2, KeyPositions.ALL, "1.0.0", "Returns the values of keys.", this::getAll)
                         .with(Flag.FAST),
-                Command.writing("mset", -3, KeyPlaces.PAIRS, "1.0.1", "Sets keys, each on its own.", this::setAll)
+                Command.writing(
+                                "mset",
+                                -3,
+                                KeyPositions.PAIRS,
+                                "1.0.1",
+                                "Sets multiple keys, not atomically.",
+                                this::setAll)
                         .with(Flag.DENYOOM),
                 Command.writing(
                                 "msetnx",
                                 -3,
-                                KeyPlaces.PAIRS,
+                                KeyPositions.PAIRS,
                                 "1.0.1",
                                 "Sets keys unless one of them exists.",
                                 this::setAllIfAbsent)
@@ -108,94 +135,106 @@ public final class StringCommands implements CommandGroup {
                                 "Returns the length of a key's value.",
                                 reading(found -> Reply.number(bytes(found).length)))
                         .with(Flag.FAST),
-                Command.reading("getrange", 4, one, "2.4.0", "Returns a part of a key's value.", this::range),
-                Command.reading("substr", 4, one, "1.0.0", "Returns a part of a key's value.", this::range),
+                Command.reading("getrange", 4, one, "2.4.0", "Returns a substring of a key's value.", this::range),
+                Command.reading("substr", 4, one, "1.0.0", "Returns a substring of a key's value.", this::range),
                 Command.writing("setrange", 4, one, "2.2.0", "Overwrites a part of a key's value.", this::setRange)
                         .with(Flag.DENYOOM),
-                Command.changing("incr", 2, one, "1.0.0", "Adds one to a key's number.", by(request -> 1))
+                Command.readWrite("incr", 2, one, "1.0.0", "Increments a key's value by one.", by(request -> 1))
                         .with(Flag.DENYOOM, Flag.FAST),
-                Command.changing("decr", 2, one, "1.0.0", "Takes one from a key's number.", by(request -> -1))
+                Command.readWrite("decr", 2, one, "1.0.0", "Decrements a key's value by one.", by(request -> -1))
                         .with(Flag.DENYOOM, Flag.FAST),
-                Command.changing("incrby", 3, one, "1.0.0", "Adds to a key's number.", by(StringCommands::added))
+                Command.readWrite(
+                                "incrby",
+                                3,
+                                one,
+                                "1.0.0",
+                                "Increments a value by an integer.",
+                                by(StringCommands::parseIncrement))
                         .with(Flag.DENYOOM, Flag.FAST),
-                Command.changing("decrby", 3, one, "1.0.0", "Takes from a key's number.", by(StringCommands::taken))
+                Command.readWrite(
+                                "decrby",
+                                3,
+                                one,
+                                "1.0.0",
+                                "Decrements a value by an integer.",
+                                by(StringCommands::parseDecrement))
                         .with(Flag.DENYOOM, Flag.FAST),
-                Command.changing(
+                Command.readWrite(
                                 "incrbyfloat",
                                 3,
                                 one,
                                 "2.6.0",
-                                "Adds to a key's floating-point number.",
+                                "Increments a value by a floating-point number.",
                                 this::incrementByFloat)
                         .with(Flag.DENYOOM, Flag.FAST),
                 Command.reading(
                         "lcs",
                         -3,
-                        KeyPlaces.TWO,
+                        KeyPositions.TWO,
                         "7.0.0",
                         "Returns the longest common subsequence of two keys' values.",
                         this::commonSubsequence),
                 Command.reading("digest", 2, one, "8.4.0", "Returns the XXH3 digest of a string.", this::digest)
                         .with(Flag.FAST),
-                Command.changing(
+                Command.readWrite(
                                 "delex",
                                 -2,
                                 one,
                                 "8.4.0",
-                                "Deletes a key if it holds a value, or does not.",
+                                "Deletes a key if its value meets a condition.",
                                 this::deleteIf)
                         .with(Flag.FAST),
-                Command.changing(
+                Command.readWrite(
                                 "delifeq",
                                 3,
                                 one,
                                 "9.0.0",
-                                "Deletes a key if it holds a value.",
+                                "Deletes a key if it has the given value.",
                                 call -> delete(
-                                        call, Condition.equal(call.request().word(2))))
+                                        call, Condition.equal(call.request().argument(2))))
                         .with(Flag.FAST),
                 Command.writing(
                                 "msetex",
                                 -4,
-                                new KeyPlaces(0, 0, 2, 1),
+                                new KeyPositions(0, 0, 2, 1),
                                 "8.4.0",
-                                "Sets keys together, with one expiry.",
+                                "Atomically sets multiple keys with one expiry.",
                                 this::setAllWithOptions)
                         .with(Flag.DENYOOM, Flag.MOVABLEKEYS),
-                Command.changing(
+                Command.readWrite(
                                 "increx",
                                 -2,
                                 one,
                                 "8.8.0",
-                                "Adds to a key's number within bounds, and sets when it expires.",
+                                "Increments a value within bounds and sets its expiry.",
                                 this::incrementWithinBounds)
                         .with(Flag.DENYOOM, Flag.FAST));
     }
 
     private void change(CommandCall call, ChangeFunction<Reply> change) {
-        keyspace.change(call, call.request().word(1), change, call::answer);
+        keyspace.change(call, call.request().argument(1), change, call::reply);
     }
 
-    private Command.Handler reading(Function<Cell.@Nullable Live, Reply> answer) {
-        return call -> read(call, answer);
+    private Command.Handler reading(Function<Cell.@Nullable Live, Reply> toReply) {
+        return call -> read(call, toReply);
     }
 
-    private void read(CommandCall call, Function<Cell.@Nullable Live, Reply> answer) {
-        keyspace.get(call, call.request().word(1), found -> call.answer(answer.apply(found)));
+    private void read(CommandCall call, Function<Cell.@Nullable Live, Reply> toReply) {
+        keyspace.get(call, call.request().argument(1), found -> call.reply(toReply.apply(found)));
     }
 
-    private static Lifetime fresh(CommandCall call) {
+    private static Lifetime defaultLifetime(CommandCall call) {
         return Lifetime.of(call.cache());
     }
 
     private byte[] value(byte[] word) {
-        if (word.length > mostBytes) {
-            throw new CommandRefusal(StringChanges.TOO_LONG);
+        if (word.length > maxBytes) {
+            throw new CommandException(StringChanges.TOO_LONG);
         }
         return word;
     }
 
-    // ---- as a whole
+    // ---- GET and SET
 
     private void get(CommandCall call) {
         read(call, StringChanges::bulk);
@@ -203,153 +242,156 @@ public final class StringCommands implements CommandGroup {
 
     private void set(CommandCall call) {
         CommandRequest request = call.request();
-        SetOptions options = SetOptions.ofOne(request, 3);
-        byte[] value = value(request.word(2));
-        if (options.tellsFormer()) {
+        SetOptions options = SetOptions.parseSet(request, 3);
+        byte[] value = value(request.argument(2));
+        if (options.returnsPrevious()) {
             requireRead(call);
         }
-        Lifetime said = options.lifetime(request, keyspace);
-        Lifetime lifetime = said == null ? fresh(call) : said;
+        Lifetime requested = options.lifetime(request, keyspace);
+        Lifetime lifetime = requested == null ? defaultLifetime(call) : requested;
         if (options.keepsExpiry()) {
-            change(call, set(value, new Lifetime.Kept(lifetime), options));
-        } else if (!options.condition().equals(Condition.ALWAYS) || options.tellsFormer()) {
+            change(call, set(value, new Lifetime.KeepTtl(lifetime), options));
+        } else if (!options.condition().equals(Condition.ALWAYS) || options.returnsPrevious()) {
             change(call, set(value, lifetime, options));
         } else {
-            write(call, value, said);
+            write(call, value, requested);
         }
     }
 
     private static ChangeFunction<Reply> set(byte[] value, Lifetime lifetime, SetOptions options) {
-        return options.tellsFormer()
+        return options.returnsPrevious()
                 ? StringChanges.getAndSet(value, lifetime, options.condition())
                 : StringChanges.set(value, lifetime, options.condition(), Reply.OK, Reply.NIL);
     }
 
     private static void requireRead(CommandCall call) {
         User user = call.session().user();
-        if (user != null && !user.may(Right.READ, call.cache().name())) {
-            throw new CommandRefusal("NOPERM this user has no permissions to access one of the keys used as arguments");
+        if (user != null && !user.hasPermission(Permission.READ, call.cache().name())) {
+            throw new CommandException(
+                    "NOPERM this user has no permissions to access one of the keys used as arguments");
         }
     }
 
-    /** A plain write, if it can say what is asked of it. */
+    /** Uses a plain write if it can express the lifetime, and an atomic operation otherwise. */
     private void write(CommandCall call, byte[] value, @Nullable Lifetime lifetime) {
         long timeToLive = lifetime == null
-                ? ClientRequest.TTL_OF_CACHE
+                ? ClientRequest.TTL_CACHE_DEFAULT
                 : lifetime instanceof Lifetime.In in && in.millis() <= MAX_MILLIS_TO_LIVE
                         ? in.millis()
                         : ClientRequest.TTL_NONE;
         if (lifetime != null && timeToLive == ClientRequest.TTL_NONE) {
             change(call, StringChanges.set(value, lifetime, Condition.ALWAYS, Reply.OK, Reply.NIL));
         } else {
-            keyspace.put(call, call.request().word(1), value, timeToLive, () -> call.answer(Reply.OK));
+            keyspace.put(call, call.request().argument(1), value, timeToLive, () -> call.reply(Reply.OK));
         }
     }
 
     private void setIfAbsent(CommandCall call) {
-        byte[] value = value(call.request().word(2));
-        change(call, StringChanges.set(value, fresh(call), Condition.IF_ABSENT, Reply.ONE, Reply.ZERO));
+        byte[] value = value(call.request().argument(2));
+        change(call, StringChanges.set(value, defaultLifetime(call), Condition.IF_ABSENT, Reply.ONE, Reply.ZERO));
     }
 
-    private Command.Handler setFor(Expiry expiry) {
+    private Command.Handler setWithExpiry(ExpiryOption expiry) {
         return call -> {
-            Lifetime lifetime = expiry.toWrite(call.request(), 2, keyspace);
-            write(call, value(call.request().word(3)), lifetime);
+            Lifetime lifetime = expiry.parseForWrite(call.request(), 2, keyspace);
+            write(call, value(call.request().argument(3)), lifetime);
         };
     }
 
     private void getAndSet(CommandCall call) {
-        change(call, StringChanges.getAndSet(value(call.request().word(2)), fresh(call), Condition.ALWAYS));
+        change(
+                call,
+                StringChanges.getAndSet(value(call.request().argument(2)), defaultLifetime(call), Condition.ALWAYS));
     }
 
     private void getAndExpire(CommandCall call) {
-        SetOptions options = SetOptions.ofReading(call.request());
-        Lifetime said = options.persists() ? new Lifetime.At(Cell.NEVER) : options.lifetime(call.request(), keyspace);
-        if (said != null) {
-            change(call, StringChanges.getAndExpire(said));
+        SetOptions options = SetOptions.parseGetex(call.request());
+        Lifetime requested =
+                options.persists() ? new Lifetime.At(Cell.NEVER) : options.lifetime(call.request(), keyspace);
+        if (requested != null) {
+            change(call, StringChanges.getAndExpire(requested));
         } else {
             get(call);
         }
     }
 
-    // ---- many
+    // ---- multiple keys
 
     private void getAll(CommandCall call) {
         keyspace.getAll(
                 call,
-                call.request().words(1),
-                found -> call.answer(new Reply.Items(
+                call.request().arguments(1),
+                found -> call.reply(new Reply.Array(
                         found.stream().map(StringChanges::bulkOrNil).toList())));
     }
 
-    /** A key and the value it is to hold. */
-    private record Pair(byte[] key, byte[] value) {}
+    private record KeyValue(byte[] key, byte[] value) {}
 
-    /** In the order of keys; of a key that is there twice with the last value. */
-    private List<Pair> pairs(CommandRequest request) {
+    /** Parses key-value pairs and sorts them by key. For a duplicate key, the last value wins. */
+    private List<KeyValue> pairs(CommandRequest request) {
         if (request.size() % 2 == 0) {
-            throw new CommandRefusal("ERR wrong number of arguments for '" + request.name() + "' command");
+            throw new CommandException("ERR wrong number of arguments for '" + request.name() + "' command");
         }
-        Map<byte[], Pair> pairs = new TreeMap<>(Arrays::compareUnsigned);
-        for (int place = 1; place < request.size(); place += 2) {
-            byte[] key = request.word(place);
-            pairs.put(key, new Pair(key, value(request.word(place + 1))));
+        Map<byte[], KeyValue> pairs = new TreeMap<>(Arrays::compareUnsigned);
+        for (int index = 1; index < request.size(); index += 2) {
+            byte[] key = request.argument(index);
+            pairs.put(key, new KeyValue(key, value(request.argument(index + 1))));
         }
         return List.copyOf(pairs.values());
     }
 
     private void setAll(CommandCall call) {
         List<byte[]> words = new ArrayList<>();
-        for (Pair pair : pairs(call.request())) {
+        for (KeyValue pair : pairs(call.request())) {
             words.add(pair.key());
             words.add(pair.value());
         }
-        keyspace.putAll(call, words, ClientRequest.TTL_OF_CACHE, () -> call.answer(Reply.OK));
+        keyspace.putAll(call, words, ClientRequest.TTL_CACHE_DEFAULT, () -> call.reply(Reply.OK));
     }
 
     /**
-     * Looks that none of the keys is there, then sets one after another where there is nothing still, and takes back what it has set when
-     * there was something after all. In the order of keys: of two that want the same keys, one finds out with the first.
+     * Handles MSETNX. Checks that no key exists, then sets each key if it is still absent, and rolls back on a
+     * conflict. Keys are set in sorted order, so competing commands conflict on their first common key.
      */
     private void setAllIfAbsent(CommandCall call) {
-        List<Pair> pairs = pairs(call.request());
-        List<byte[]> keys = pairs.stream().map(Pair::key).toList();
+        List<KeyValue> pairs = pairs(call.request());
+        List<byte[]> keys = pairs.stream().map(KeyValue::key).toList();
         keyspace.changeAll(call, keys, StringChanges.reading(found -> found != null), found -> {
             if (found.contains(true)) {
-                call.answer(Reply.ZERO);
+                call.reply(Reply.ZERO);
             } else {
                 setIfAbsent(call, pairs, 0);
             }
         });
     }
 
-    private void setIfAbsent(CommandCall call, List<Pair> pairs, int next) {
+    private void setIfAbsent(CommandCall call, List<KeyValue> pairs, int next) {
         if (next == pairs.size()) {
-            call.answer(Reply.ONE);
+            call.reply(Reply.ONE);
             return;
         }
-        Pair pair = pairs.get(next);
+        KeyValue pair = pairs.get(next);
         ChangeFunction<Reply> change =
-                StringChanges.set(pair.value(), fresh(call), Condition.IF_ABSENT, Reply.ONE, Reply.ZERO);
+                StringChanges.set(pair.value(), defaultLifetime(call), Condition.IF_ABSENT, Reply.ONE, Reply.ZERO);
         keyspace.change(call, pair.key(), change, done -> {
             if (done.equals(Reply.ONE)) {
                 setIfAbsent(call, pairs, next + 1);
             } else {
-                takeBack(call, pairs, next - 1);
+                rollBack(call, pairs, next - 1);
             }
         });
     }
 
-    private void takeBack(CommandCall call, List<Pair> pairs, int last) {
+    private void rollBack(CommandCall call, List<KeyValue> pairs, int last) {
         if (last < 0) {
-            call.answer(Reply.ZERO);
+            call.reply(Reply.ZERO);
             return;
         }
-        Pair pair = pairs.get(last);
-        keyspace.change(call, pair.key(), removeIfStill(pair.value()), done -> takeBack(call, pairs, last - 1));
+        KeyValue pair = pairs.get(last);
+        keyspace.change(call, pair.key(), removeIfUnchanged(pair.value()), done -> rollBack(call, pairs, last - 1));
     }
 
-    private static ChangeFunction<Boolean> removeIfStill(byte[] value) {
+    private static ChangeFunction<Boolean> removeIfUnchanged(byte[] value) {
         return (current, now) -> current != null && Arrays.equals(current.value(), value)
                 ? new Step.Remove<>(true)
                 : new Step.Keep<>(false);
@@ -358,7 +400,7 @@ public final class StringCommands implements CommandGroup {
     // ---- ranges
 
     private void append(CommandCall call) {
-        change(call, StringChanges.append(call.request().word(2), fresh(call), mostBytes));
+        change(call, StringChanges.append(call.request().argument(2), defaultLifetime(call), maxBytes));
     }
 
     private void range(CommandCall call) {
@@ -370,79 +412,79 @@ public final class StringCommands implements CommandGroup {
     private void setRange(CommandCall call) {
         long offset = call.request().integer(2);
         if (offset < 0) {
-            throw new CommandRefusal("ERR offset is out of range");
+            throw new CommandException("ERR offset is out of range");
         }
-        change(call, StringChanges.setRange(offset, call.request().word(3), fresh(call), mostBytes));
+        change(call, StringChanges.setRange(offset, call.request().argument(3), defaultLifetime(call), maxBytes));
     }
 
     // ---- numbers
 
-    private interface By {
+    private interface DeltaParser {
         long of(CommandRequest request);
     }
 
-    private Command.Handler by(By by) {
-        return call -> change(call, StringChanges.increment(by.of(call.request()), fresh(call)));
+    private Command.Handler by(DeltaParser by) {
+        return call -> change(call, StringChanges.increment(by.of(call.request()), defaultLifetime(call)));
     }
 
-    private static long added(CommandRequest request) {
+    private static long parseIncrement(CommandRequest request) {
         return request.integer(2);
     }
 
-    private static long taken(CommandRequest request) {
+    private static long parseDecrement(CommandRequest request) {
         long by = request.integer(2);
         if (by == Long.MIN_VALUE) {
-            throw new CommandRefusal("ERR decrement would overflow");
+            throw new CommandException("ERR decrement would overflow");
         }
         return -by;
     }
 
     private void incrementByFloat(CommandCall call) {
-        LongDouble by = LongDouble.parse(call.request().word(2));
+        LongDouble by = LongDouble.parse(call.request().argument(2));
         if (by == null) {
-            throw new CommandRefusal(CommandRefusal.NO_FLOAT);
+            throw new CommandException(CommandException.NOT_A_FLOAT);
         }
-        change(call, StringChanges.increment(by, fresh(call)));
+        change(call, StringChanges.increment(by, defaultLifetime(call)));
     }
 
-    // ---- two
+    // ---- LCS
 
     private void commonSubsequence(CommandCall call) {
         CommandRequest request = call.request();
         boolean wantsLength = false;
         boolean wantsMatches = false;
         boolean withLengths = false;
-        long leastLength = 0;
-        for (int place = 3; place < request.size(); place++) {
-            if (request.is(place, "LEN")) {
+        long minLength = 0;
+        for (int index = 3; index < request.size(); index++) {
+            if (request.is(index, "LEN")) {
                 wantsLength = true;
-            } else if (request.is(place, "IDX")) {
+            } else if (request.is(index, "IDX")) {
                 wantsMatches = true;
-            } else if (request.is(place, "WITHMATCHLEN")) {
+            } else if (request.is(index, "WITHMATCHLEN")) {
                 withLengths = true;
-            } else if (request.is(place, "MINMATCHLEN") && place + 1 < request.size()) {
-                leastLength = request.integer(++place);
+            } else if (request.is(index, "MINMATCHLEN") && index + 1 < request.size()) {
+                minLength = request.integer(++index);
             } else {
-                throw CommandRefusal.syntax();
+                throw CommandException.syntax();
             }
         }
         if (wantsLength && wantsMatches) {
-            throw new CommandRefusal("ERR If you want both the length and indexes, please just use IDX.");
+            throw new CommandException("ERR If you want both the length and indexes, please just use IDX.");
         }
         boolean lengthOnly = wantsLength;
-        CommonMatches matches = wantsMatches ? new CommonMatches(leastLength, withLengths) : null;
-        keyspace.getAll(call, request.words(1).subList(0, 2), found -> {
+        LcsMatchesReply matches = wantsMatches ? new LcsMatchesReply(minLength, withLengths) : null;
+        keyspace.getAll(call, request.arguments(1).subList(0, 2), found -> {
             if (!found.stream().allMatch(StringChanges::isStringOrAbsent)) {
-                throw new CommandRefusal("ERR The specified keys must contain string values");
+                throw new CommandException("ERR The specified keys must contain string values");
             }
             byte[] first = bytes(found.get(0));
             byte[] second = bytes(found.get(1));
-            if (CommonSubsequence.isTooMuch(first, second)) {
-                call.refuse(CommonSubsequence.TOO_LONG);
+            if (CommonSubsequence.isTooLarge(first, second)) {
+                call.fail(CommonSubsequence.TOO_LONG);
                 return;
             }
             CommonSubsequence common = CommonSubsequence.of(first, second);
-            call.answer(
+            call.reply(
                     matches != null
                             ? matches.of(common)
                             : lengthOnly ? Reply.number(common.length()) : new Reply.Bulk(common.bytes()));
@@ -454,8 +496,8 @@ public final class StringCommands implements CommandGroup {
     private void digest(CommandCall call) {
         keyspace.get(
                 call,
-                call.request().word(1),
-                found -> call.answer(
+                call.request().argument(1),
+                found -> call.reply(
                         found == null ? Reply.NIL : new Reply.Bulk(StringDigests.of(StringChanges.bytes(found)))));
     }
 
@@ -467,11 +509,11 @@ public final class StringCommands implements CommandGroup {
         }
         Condition condition = request.size() == 4 ? SetOptions.comparison(request, 2) : null;
         if (condition == null) {
-            throw new CommandRefusal("ERR wrong number of arguments for 'delex' command");
+            throw new CommandException("ERR wrong number of arguments for 'delex' command");
         }
         delete(call, current -> {
             if (!StringChanges.isStringOrAbsent(current)) {
-                throw new CommandRefusal("ERR Key should be of string type if conditions are specified");
+                throw new CommandException("ERR Key should be of string type if conditions are specified");
             }
             return condition.isMetBy(current);
         });
@@ -481,37 +523,37 @@ public final class StringCommands implements CommandGroup {
         ChangeFunction<Reply> change = (current, now) -> current != null && condition.isMetBy(current)
                 ? new Step.Remove<>(Reply.ONE)
                 : new Step.Keep<>(Reply.ZERO);
-        keyspace.change(call, call.request().word(1), change, call::answer);
+        keyspace.change(call, call.request().argument(1), change, call::reply);
     }
 
     private void incrementWithinBounds(CommandCall call) {
         BoundedIncrement increment = BoundedIncrement.of(call.request(), keyspace);
-        keyspace.change(call, call.request().word(1), increment.change(Lifetime.of(call.cache())), call::answer);
+        keyspace.change(call, call.request().argument(1), increment.change(Lifetime.of(call.cache())), call::reply);
     }
 
     private void setAllWithOptions(CommandCall call) {
         CommandRequest request = call.request();
         String invalid = "ERR invalid numkeys value";
-        long count = CommandRequest.integer(request.word(1), invalid);
+        long count = CommandRequest.integer(request.argument(1), invalid);
         if (count < 1 || count > Integer.MAX_VALUE) {
-            throw new CommandRefusal(invalid);
+            throw new CommandException(invalid);
         }
         if (count * 2 + 2 > request.size()) {
-            throw new CommandRefusal("ERR wrong number of key-value pairs");
+            throw new CommandException("ERR wrong number of key-value pairs");
         }
         int end = (int) count * 2 + 2;
-        SetOptions options = SetOptions.ofMany(request, end, request.size());
-        Lifetime said = options.lifetime(request, keyspace);
-        Lifetime fresh = said == null ? Lifetime.of(call.cache()) : said;
-        Lifetime lifetime = options.keepsExpiry() ? new Lifetime.Kept(fresh) : fresh;
+        SetOptions options = SetOptions.parseMsetex(request, end, request.size());
+        Lifetime requested = options.lifetime(request, keyspace);
+        Lifetime defaultLifetime = requested == null ? Lifetime.of(call.cache()) : requested;
+        Lifetime lifetime = options.keepsExpiry() ? new Lifetime.KeepTtl(defaultLifetime) : defaultLifetime;
         List<byte[]> keys = new ArrayList<>();
-        for (int place = 2; place < end; place += 2) {
-            keys.add(request.word(place));
-            if (request.word(place + 1).length > mostBytes) {
-                throw new CommandRefusal(StringChanges.TOO_LONG);
+        for (int index = 2; index < end; index += 2) {
+            keys.add(request.argument(index));
+            if (request.argument(index + 1).length > maxBytes) {
+                throw new CommandException(StringChanges.TOO_LONG);
             }
         }
-        keyspace.together(
+        keyspace.transact(
                 call,
                 keys,
                 staged -> {
@@ -521,7 +563,7 @@ public final class StringCommands implements CommandGroup {
                         return Reply.ZERO;
                     }
                     for (int i = 0; i < keys.size(); i++) {
-                        byte[] value = request.word(2 * i + 3);
+                        byte[] value = request.argument(2 * i + 3);
                         staged.change(
                                 call,
                                 keys.get(i),
@@ -530,6 +572,6 @@ public final class StringCommands implements CommandGroup {
                     }
                     return Reply.ONE;
                 },
-                call::answer);
+                call::reply);
     }
 }

@@ -10,7 +10,7 @@
  *       {@link io.murmur.redis.command.data.ListCommands}, {@link io.murmur.redis.command.data.SetCommands},
  *       {@link io.murmur.redis.command.data.SortedSetCommands} and
  *       {@link io.murmur.redis.command.data.BlockingCommands}, with
- *       {@link io.murmur.redis.command.data.CollectionKeys}.
+ *       {@link io.murmur.redis.command.data.CollectionAccessor}.
  *   <li>Any type: {@link io.murmur.redis.command.data.KeyCommands},
  *       {@link io.murmur.redis.command.data.ExpiryCommands}, {@link io.murmur.redis.command.data.DumpCommands},
  *       {@link io.murmur.redis.command.data.SortCommands} and {@link io.murmur.redis.command.data.ScanCommands}.

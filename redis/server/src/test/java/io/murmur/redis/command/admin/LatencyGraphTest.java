@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class LatencyGraphTest {
 
-    /** What Redis 7.0 drew of these. */
+    /** The expected graph is the output of Redis 7.0 for the same spikes. */
     @Test
     void spikesAreDrawnAsRedisDoes() {
         List<Spike> spikes = List.of(
@@ -35,7 +35,7 @@ class LatencyGraphTest {
     }
 
     @Test
-    void whatIsTooWideGoesOnBelow() {
+    void wrapsWideGraph() {
         List<Spike> spikes =
                 LongStream.range(0, 95).mapToObj(second -> new Spike(second, 5)).toList();
 

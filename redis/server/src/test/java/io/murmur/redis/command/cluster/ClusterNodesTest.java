@@ -11,7 +11,7 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.Levels;
-import io.murmur.redis.session.NoLine;
+import io.murmur.redis.session.StubConnection;
 import io.netty.channel.DefaultEventLoop;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whom CLUSTER NODES leads clients to while nodes come and go. */
+/** Tests which nodes CLUSTER NODES lists while nodes start and stop. */
 @Timeout(60)
 class ClusterNodesTest {
 
@@ -42,32 +42,34 @@ class ClusterNodesTest {
                 .filter(each -> each.name().equals("cluster|nodes"))
                 .findAny()
                 .orElseThrow();
-        CompletableFuture<Reply> answer = new CompletableFuture<>();
+        CompletableFuture<Reply> reply = new CompletableFuture<>();
         CommandRequest request = new CommandRequest(
                 new byte[][] {"CLUSTER".getBytes(StandardCharsets.UTF_8), "NODES".getBytes(StandardCharsets.UTF_8)});
-        ClientSession session = new ClientSession(1, loop, CacheSettings.named("test"), new NoLine());
-        loop.execute(() -> command.handler().run(new CommandCall(request, session, Levels.OF_CACHE, answer::complete)));
-        return answer.get();
+        ClientSession session = new ClientSession(1, loop, CacheSettings.named("test"), new StubConnection());
+        loop.execute(
+                () -> command.handler().run(new CommandCall(request, session, Levels.CACHE_DEFAULTS, reply::complete)));
+        return reply.get();
     }
 
     @Test
-    void whoDoesNotServeIsNotNamed() throws Exception {
-        Reply answer = nodes(SlotMapTest.topology(3, 1));
+    void omitsNodesThatAreNotServing() throws Exception {
+        Reply reply = nodes(SlotMapTest.topology(3, 1));
 
-        assertThat(answer).isInstanceOf(Reply.Verbatim.class);
-        assertThat(answer.toString()).doesNotContain("10.1.0.0:").contains("10.1.0.1:", "10.1.0.2:6379@7101 myself");
+        assertThat(reply).isInstanceOf(Reply.Verbatim.class);
+        assertThat(reply.toString()).doesNotContain("10.1.0.0:").contains("10.1.0.1:", "10.1.0.2:6379@7101 myself");
     }
 
-    /** Lettuce would fail what is under way on its connection if it were not named any more. */
+    /** If the node were not listed, Lettuce would fail the commands in flight on its connection. */
     @Test
-    void aNodeThatStopsIsNamedWithoutSlotsAsLongAsItAnswers() throws Exception {
+    void listsStoppingNodeWithoutSlots() throws Exception {
         RedisTopology whole = SlotMapTest.topology(3, 0);
-        Map<NodeId, RedisTopology.Place> places = new LinkedHashMap<>(whole.places());
-        places.computeIfPresent(
-                whole.self(), (id, place) -> new RedisTopology.Place(place.member(), place.respPort(), false, true, 0));
+        Map<NodeId, RedisTopology.NodeEndpoint> nodeStates = new LinkedHashMap<>(whole.endpoints());
+        nodeStates.computeIfPresent(
+                whole.self(),
+                (id, place) -> new RedisTopology.NodeEndpoint(place.member(), place.respPort(), false, true, 0));
 
         String lines =
-                nodes(new RedisTopology(whole.self(), whole.ring(), places)).toString();
+                nodes(new RedisTopology(whole.self(), whole.ring(), nodeStates)).toString();
 
         assertThat(lines)
                 .contains("10.1.0.0:")
@@ -75,7 +77,7 @@ class ClusterNodesTest {
     }
 
     @Test
-    void aNodeThatTheOthersDoNotKnowYetSendsToThem() throws Exception {
+    void repliesClusterDownUntilKnownToPeers() throws Exception {
         assertThat(nodes(SlotMapTest.topology(3, 3)))
                 .isInstanceOfSatisfying(
                         Reply.Failed.class, failed -> assertThat(failed.text()).startsWith("CLUSTERDOWN "));

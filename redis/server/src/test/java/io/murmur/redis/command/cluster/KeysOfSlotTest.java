@@ -9,7 +9,7 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.Levels;
-import io.murmur.redis.session.NoLine;
+import io.murmur.redis.session.StubConnection;
 import io.netty.channel.DefaultEventLoop;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A slot with more keys than one answer may have. */
+/** Tests CLUSTER GETKEYSINSLOT and COUNTKEYSINSLOT on a slot whose keys exceed the reply size limit. */
 @Timeout(60)
 class KeysOfSlotTest {
 
@@ -43,8 +43,8 @@ class KeysOfSlotTest {
         loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 
-    private Reply say(String... words) throws Exception {
-        CompletableFuture<Reply> answer = new CompletableFuture<>();
+    private Reply execute(String... words) throws Exception {
+        CompletableFuture<Reply> reply = new CompletableFuture<>();
         CommandRequest request = new CommandRequest(Arrays.stream(words)
                 .map(word -> word.getBytes(StandardCharsets.UTF_8))
                 .toArray(byte[][]::new));
@@ -52,23 +52,23 @@ class KeysOfSlotTest {
                 .filter(one -> one.name().equals(words[0] + "|" + words[1]))
                 .findFirst()
                 .orElseThrow();
-        ClientSession session = new ClientSession(1, loop, CacheSettings.named("test"), new NoLine());
-        command.handler().run(new CommandCall(request, session, Levels.OF_CACHE, answer::complete));
-        return answer.get();
+        ClientSession session = new ClientSession(1, loop, CacheSettings.named("test"), new StubConnection());
+        command.handler().run(new CommandCall(request, session, Levels.CACHE_DEFAULTS, reply::complete));
+        return reply.get();
     }
 
     @Test
-    void anAnswerIsBoundedByBytes() throws Exception {
-        assertThat(((Reply.Items) say("cluster", "getkeysinslot", "1", "1000")).items())
+    void limitsReplySize() throws Exception {
+        assertThat(((Reply.Array) execute("cluster", "getkeysinslot", "1", "1000")).items())
                 .hasSize(16);
-        assertThat(((Reply.Items) say("cluster", "getkeysinslot", "1", "3")).items())
+        assertThat(((Reply.Array) execute("cluster", "getkeysinslot", "1", "3")).items())
                 .hasSize(3);
-        assertThat(((Reply.Items) say("cluster", "getkeysinslot", "1", "0")).items())
+        assertThat(((Reply.Array) execute("cluster", "getkeysinslot", "1", "0")).items())
                 .isEmpty();
     }
 
     @Test
-    void allAreCounted() throws Exception {
-        assertThat(say("cluster", "countkeysinslot", "1")).isEqualTo(Reply.number(KEYS));
+    void countsAllKeys() throws Exception {
+        assertThat(execute("cluster", "countkeysinslot", "1")).isEqualTo(Reply.number(KEYS));
     }
 }

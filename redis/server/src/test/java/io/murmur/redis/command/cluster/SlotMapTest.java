@@ -20,18 +20,18 @@ class SlotMapTest {
 
     private static final int PARTITIONS = 1024;
 
-    /** As the last of these nodes sees it; the first are dead. */
+    /** Returns the topology as seen by the last node, with the first {@code dead} nodes down. */
     static RedisTopology topology(int nodes, int dead) {
         List<Member> members = new ArrayList<>();
         for (int i = 0; i < nodes; i++) {
             members.add(new Member(new NodeId(i * 31L, i + 1), "n" + i, "10.1.0." + i, 7101, "r", "z" + i, 1));
         }
         Ring ring = RingPlanner.first(PARTITIONS, 3, members);
-        Map<NodeId, RedisTopology.Place> places = new LinkedHashMap<>();
+        Map<NodeId, RedisTopology.NodeEndpoint> nodeStates = new LinkedHashMap<>();
         for (int i = 0; i < nodes; i++) {
-            places.put(members.get(i).id(), new RedisTopology.Place(members.get(i), 6379, i >= dead, 0));
+            nodeStates.put(members.get(i).id(), new RedisTopology.NodeEndpoint(members.get(i), 6379, i >= dead, 0));
         }
-        return new RedisTopology(members.get(nodes - 1).id(), ring, places);
+        return new RedisTopology(members.get(nodes - 1).id(), ring, nodeStates);
     }
 
     @ParameterizedTest
@@ -46,7 +46,7 @@ class SlotMapTest {
         "10, 1, 700",
         "50, 0, 950"
     })
-    void eachNodeHasItsShareInFewRanges(int nodes, int dead, int mostRanges) {
+    void balancesSlotsUsingFewRanges(int nodes, int dead, int maxRanges) {
         RedisTopology topology = topology(nodes, dead);
         List<SlotMap.Range> ranges = SlotMap.of(topology, 3);
 
@@ -54,20 +54,20 @@ class SlotMapTest {
         int next = 0;
         for (SlotMap.Range range : ranges) {
             assertThat(range.first()).isEqualTo(next);
-            assertThat(range.owners()).allMatch(RedisTopology.Place::serves);
+            assertThat(range.owners()).allMatch(RedisTopology.NodeEndpoint::serves);
             next = range.last() + 1;
         }
         assertThat(next).isEqualTo(Slots.COUNT);
         Map<NodeId, List<SlotMap.Range>> byMaster = SlotMap.byMaster(ranges);
         assertThat(byMaster).hasSize(nodes - dead);
-        assertThat(byMaster.values().stream().mapToInt(List::size).sum()).isLessThanOrEqualTo(mostRanges);
-        byMaster.forEach((node, own) -> assertThat(
-                        own.stream().mapToInt(SlotMapTest::slots).sum())
+        assertThat(byMaster.values().stream().mapToInt(List::size).sum()).isLessThanOrEqualTo(maxRanges);
+        byMaster.forEach((node, nodeRanges) -> assertThat(
+                        nodeRanges.stream().mapToInt(SlotMapTest::slots).sum())
                 .as("slots of %s", node)
                 .isBetween((int) (0.85 * share(node, ranges)), (int) (1.15 * share(node, ranges))));
     }
 
-    /** What a node would have if all owners of each slot shared it. */
+    /** Returns a node's slot count if every slot were split equally among its owners. */
     private static double share(NodeId node, List<SlotMap.Range> ranges) {
         return ranges.stream()
                 .filter(range -> range.owners().stream()
@@ -81,7 +81,7 @@ class SlotMapTest {
     }
 
     @Test
-    void eachOwnerIsTheFirstReplicaOfAnother() {
+    void rotatesFirstReplicaAmongOwners() {
         List<SlotMap.Range> ranges = SlotMap.of(topology(3, 0), 3);
 
         assertThat(ranges.stream().map(range -> range.owners().get(1)).distinct())
@@ -89,7 +89,7 @@ class SlotMapTest {
     }
 
     @Test
-    void whenAllOwnersAreDeadAllAreNamed() {
+    void listsAllOwnersWhenAllAreDead() {
         assertThat(SlotMap.of(topology(3, 3), 3))
                 .allMatch(range -> range.owners().size() == 3);
     }

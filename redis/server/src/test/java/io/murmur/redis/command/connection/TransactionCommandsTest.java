@@ -12,7 +12,7 @@ final class TransactionCommandsTest {
     private final Transcript transcript = new Transcript();
 
     @Test
-    void commandsAreQueuedAndDoneTogether() {
+    void execRunsQueuedCommands() {
         transcript.check("""
                 > MULTI
                 OK
@@ -38,18 +38,18 @@ final class TransactionCommandsTest {
     }
 
     @Test
-    void partsThatHaveNotBegunAreNotDoneForAClientThatHasGivenUp() {
+    void skipsRemainingSlotsAfterClientTimeout() {
         CommandLine line = new CommandLine();
         CommandLine other = new CommandLine(line.keyspace);
-        line.hasGivenUp = () -> other.say("EXISTS a").equals("1");
-        List.of("MULTI", "SET a 1", "SET b 1", "SET c 1").forEach(line::say);
+        line.hasGivenUp = () -> other.execute("EXISTS a").equals("1");
+        List.of("MULTI", "SET a 1", "SET b 1", "SET c 1").forEach(line::execute);
 
-        assertThat(line.say("EXEC")).contains("TIMEOUT", "a part");
-        assertThat(other.say("EXISTS a b c")).isEqualTo("1");
+        assertThat(line.execute("EXEC")).contains("TIMEOUT", "a part");
+        assertThat(other.execute("EXISTS a b c")).isEqualTo("1");
     }
 
     @Test
-    void whatIsDiscardedOrRefusedHasNoEffect() {
+    void handlesDiscardAndNestedMulti() {
         transcript.check("""
                 > MULTI
                 OK
@@ -75,7 +75,7 @@ final class TransactionCommandsTest {
     }
 
     @Test
-    void nothingIsDoneWhenAWatchedKeyHasChanged() {
+    void abortsWhenWatchedKeyChanges() {
         CommandLine other = new CommandLine(transcript.commands.keyspace);
         transcript.check("""
                 > SET {a}1 1
@@ -83,7 +83,7 @@ final class TransactionCommandsTest {
                 > WATCH {a}1 {a}2
                 OK
                 """);
-        other.say("SET {a}2 1");
+        other.execute("SET {a}2 1");
         transcript.check("""
                 > MULTI
                 OK
@@ -96,8 +96,8 @@ final class TransactionCommandsTest {
                 > WATCH {a}1 {a}2
                 OK
                 """);
-        other.say("EXPIRE {a}2 10");
-        other.say("PERSIST {a}2");
+        other.execute("EXPIRE {a}2 10");
+        other.execute("PERSIST {a}2");
         transcript.check("""
                 > MULTI
                 OK
@@ -110,7 +110,7 @@ final class TransactionCommandsTest {
                 > UNWATCH
                 OK
                 """);
-        other.say("DEL {a}1");
+        other.execute("DEL {a}1");
         transcript.check("""
                 > MULTI
                 OK
@@ -124,7 +124,7 @@ final class TransactionCommandsTest {
     }
 
     @Test
-    void keysOfSeveralSlotsAreNotWatchedTogether() {
+    void rejectsCrossSlotTransactionWithWatch() {
         transcript.check("""
                 > WATCH a
                 OK

@@ -11,7 +11,7 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.Levels;
-import io.murmur.redis.session.NoLine;
+import io.murmur.redis.session.StubConnection;
 import io.netty.channel.DefaultEventLoop;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -29,9 +29,9 @@ class WaitCommandTest {
     private static final NodeId WRITER = new NodeId(0, 1);
 
     private final DefaultEventLoop loop = new DefaultEventLoop();
-    private final ClientSession session = new ClientSession(1, loop, CacheSettings.named("test"), new NoLine());
-    private final List<Key> asked = new ArrayList<>();
-    private CompletableFuture<Integer> holders = CompletableFuture.completedFuture(3);
+    private final ClientSession session = new ClientSession(1, loop, CacheSettings.named("test"), new StubConnection());
+    private final List<Key> queriedKeys = new ArrayList<>();
+    private CompletableFuture<Integer> replicaCount = CompletableFuture.completedFuture(3);
 
     @AfterEach
     void stop() {
@@ -43,79 +43,79 @@ class WaitCommandTest {
     }
 
     private void wrote(String key, int version, int acknowledged) {
-        session.wrote(key(key), new Version(version, WRITER), acknowledged);
+        session.recordWrite(key(key), new Version(version, WRITER), acknowledged);
     }
 
-    private Reply say(String line) throws Exception {
-        return begin(line).get();
+    private Reply execute(String line) throws Exception {
+        return start(line).get();
     }
 
-    private CompletableFuture<Reply> begin(String line) {
-        CompletableFuture<Reply> answer = new CompletableFuture<>();
+    private CompletableFuture<Reply> start(String line) {
+        CompletableFuture<Reply> reply = new CompletableFuture<>();
         WaitCommand command = new WaitCommand((key, version) -> {
-            asked.add(key);
-            return holders;
+            queriedKeys.add(key);
+            return replicaCount;
         });
         CommandRequest request = new CommandRequest(Arrays.stream(line.split(" "))
                 .map(word -> word.getBytes(StandardCharsets.UTF_8))
                 .toArray(byte[][]::new));
-        CommandCall call = new CommandCall(request, session, Levels.OF_CACHE, answer::complete);
+        CommandCall call = new CommandCall(request, session, Levels.CACHE_DEFAULTS, reply::complete);
         loop.execute(() -> command.commands().get(0).handler().run(call));
-        return answer;
+        return reply;
     }
 
     @Test
-    void whatIsKnownOfOlderWritesIsToldOnceAndNotForGood() throws Exception {
+    void olderWritesLimitTheCountOnlyOnce() throws Exception {
         for (int i = 0; i < 130; i++) {
             wrote("key-" + i, i, 1);
         }
-        assertThat(say("WAIT 1 0")).isEqualTo(Reply.ZERO);
-        assertThat(say("WAIT 2 0")).isEqualTo(Reply.number(2));
+        assertThat(execute("WAIT 1 0")).isEqualTo(Reply.ZERO);
+        assertThat(execute("WAIT 2 0")).isEqualTo(Reply.number(2));
     }
 
     @Test
-    void whoeverWaitsCanBeUnblocked() throws Exception {
+    void clientUnblockEndsWait() throws Exception {
         wrote("a", 1, 1);
-        holders = new CompletableFuture<>();
-        CompletableFuture<Reply> answer = begin("WAIT 2 0");
+        replicaCount = new CompletableFuture<>();
+        CompletableFuture<Reply> reply = start("WAIT 2 0");
         assertThat(loop.submit(session::isBlocked).get()).isTrue();
         loop.submit(() -> session.unblock(true)).get();
 
-        assertThat(answer.get()).isEqualTo(Reply.error("UNBLOCKED client unblocked via CLIENT UNBLOCK"));
+        assertThat(reply.get()).isEqualTo(Reply.error("UNBLOCKED client unblocked via CLIENT UNBLOCK"));
         assertThat(loop.submit(session::isBlocked).get()).isFalse();
     }
 
     @Test
-    void theLastWriteOfAKeyStandsForThoseBefore() throws Exception {
+    void queriesOnlyLatestWriteOfEachKey() throws Exception {
         for (int i = 0; i < 1000; i++) {
             wrote("a", i, 1);
         }
-        assertThat(say("WAIT 2 0")).isEqualTo(Reply.number(2));
-        assertThat(asked).containsExactly(key("a"));
+        assertThat(execute("WAIT 2 0")).isEqualTo(Reply.number(2));
+        assertThat(queriedKeys).containsExactly(key("a"));
     }
 
     @Test
-    void whatSufficesIsNotAskedForAgain() throws Exception {
+    void skipsQueryWhenEnoughReplicasConfirmed() throws Exception {
         wrote("a", 1, 2);
-        assertThat(say("WAIT 1 0")).isEqualTo(Reply.ONE);
-        assertThat(asked).isEmpty();
-        assertThat(say("WAIT 2 0")).isEqualTo(Reply.number(2));
-        assertThat(say("WAIT 2 0")).isEqualTo(Reply.number(2));
-        assertThat(asked).hasSize(1);
+        assertThat(execute("WAIT 1 0")).isEqualTo(Reply.ONE);
+        assertThat(queriedKeys).isEmpty();
+        assertThat(execute("WAIT 2 0")).isEqualTo(Reply.number(2));
+        assertThat(execute("WAIT 2 0")).isEqualTo(Reply.number(2));
+        assertThat(queriedKeys).hasSize(1);
     }
 
     @Test
-    void theTimeoutHoldsThoughAnOwnerIsSilent() throws Exception {
-        holders = new CompletableFuture<>();
+    void timesOutWhenReplicaDoesNotRespond() throws Exception {
+        replicaCount = new CompletableFuture<>();
         wrote("a", 1, 2);
-        assertThat(say("WAIT 2 20")).isEqualTo(Reply.ONE);
+        assertThat(execute("WAIT 2 20")).isEqualTo(Reply.ONE);
     }
 
     @Test
-    void itLooksUntilThereAreEnough() throws Exception {
-        holders = CompletableFuture.completedFuture(1);
+    void keepsPollingWhileTooFewReplicasConfirm() throws Exception {
+        replicaCount = CompletableFuture.completedFuture(1);
         wrote("a", 1, 1);
-        assertThat(say("WAIT 1 50")).isEqualTo(Reply.ZERO);
-        assertThat(asked).hasSizeGreaterThan(1);
+        assertThat(execute("WAIT 1 50")).isEqualTo(Reply.ZERO);
+        assertThat(queriedKeys).hasSizeGreaterThan(1);
     }
 }

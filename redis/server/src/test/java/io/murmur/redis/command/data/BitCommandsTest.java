@@ -81,7 +81,7 @@ final class BitCommandsTest {
     }
 
     @Test
-    void theFirstBitIsFound() {
+    void bitposFindsFirstMatchingBit() {
         transcript.check("""
                 > BITPOS none 0
                 0
@@ -123,7 +123,7 @@ final class BitCommandsTest {
     }
 
     @Test
-    void stringsArePutTogether() {
+    void bitopCombinesStrings() {
         transcript.check("""
                 > MSET a "\\x0f\\xff" b "\\x3c" empty ""
                 OK
@@ -231,17 +231,18 @@ final class BitCommandsTest {
     }
 
     @Test
-    void whatTakesTooLongToPutTogetherIsRefused() {
+    void rejectsOversizedBitop() {
         CommandLine line = new CommandLine();
-        line.say("SETBIT k 8388607 1");
-        assertEquals("1048576", line.say("BITOP OR d" + " k".repeat(64)));
+        line.execute("SETBIT k 8388607 1");
+        assertEquals("1048576", line.execute("BITOP OR d" + " k".repeat(64)));
         assertEquals(
-                "(error) ERR BITOP of 65 strings of up to 1048576 bytes: more than 67108864 bytes together",
-                line.say("BITOP OR d" + " k".repeat(65)));
+                "(error) ERR BITOP of 65 strings of up to 1048576 bytes exceeds the limit of 67108864 bytes in total",
+                line.execute("BITOP OR d" + " k".repeat(65)));
         assertEquals(
-                "(error) ERR BITOP of 1024 strings of up to 1048576 bytes: more than 67108864 bytes together",
-                line.say("BITOP OR d k" + " none".repeat(1023)));
-        assertEquals("0", line.say("BITOP OR d" + " none".repeat(1024)));
-        assertEquals("(error) ERR BITOP takes at most 1024 source keys", line.say("BITOP OR d" + " none".repeat(1025)));
+                "(error) ERR BITOP of 1024 strings of up to 1048576 bytes exceeds the limit of 67108864 bytes in total",
+                line.execute("BITOP OR d k" + " none".repeat(1023)));
+        assertEquals("0", line.execute("BITOP OR d" + " none".repeat(1024)));
+        assertEquals(
+                "(error) ERR BITOP takes at most 1024 source keys", line.execute("BITOP OR d" + " none".repeat(1025)));
     }
 }

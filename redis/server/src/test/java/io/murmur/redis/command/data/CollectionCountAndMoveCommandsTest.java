@@ -2,13 +2,13 @@ package io.murmur.redis.command.data;
 
 import org.junit.jupiter.api.Test;
 
-/** Commands and options that Redis has had since 8.8, by the examples of its documentation. */
+/** Tests commands and options added in Redis 8.8 and later, using examples from the Redis documentation. */
 final class CollectionCountAndMoveCommandsTest {
 
     private final Transcript transcript = new Transcript();
 
     @Test
-    void setsAreCountedTogether() {
+    void countsUnionDifferenceAndIntersection() {
         transcript.check("""
                 > SADD a x y z
                 3
@@ -32,7 +32,7 @@ final class CollectionCountAndMoveCommandsTest {
     }
 
     @Test
-    void setsThatHaveAMemberAreCounted() {
+    void aggregateCountCountsSetsContainingMember() {
         transcript.check("""
                 > ZADD a 10 one 20 two
                 2
@@ -136,7 +136,7 @@ final class CollectionCountAndMoveCommandsTest {
     }
 
     @Test
-    void theBitsThatAreSetAreTold() {
+    void listsBitOffsetsInRange() {
         transcript.check("""
                 > SET a "A@\\x00\\x02"
                 OK
@@ -170,7 +170,7 @@ final class CollectionCountAndMoveCommandsTest {
     }
 
     @Test
-    void membersAreMovedOrWaitedFor() {
+    void bzmoveMovesAvailableMembers() {
         transcript.check("""
                 > ZADD a 1 x 2 y 3 z
                 3
@@ -192,7 +192,7 @@ final class CollectionCountAndMoveCommandsTest {
     }
 
     @Test
-    void elementsAreMovedAsSoonAsThereAreSoMany() {
+    void blmovemMovesAvailableElements() {
         transcript.check("""
                 > RPUSH a 1 2 3 4
                 4

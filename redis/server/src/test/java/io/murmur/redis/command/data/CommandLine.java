@@ -7,12 +7,12 @@ import io.murmur.model.ring.Caches;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.command.connection.TransactionCommands;
+import io.murmur.redis.keyspace.BlockedCommands;
 import io.murmur.redis.keyspace.CallKeyspace;
 import io.murmur.redis.keyspace.Databases;
-import io.murmur.redis.keyspace.HeldKeyspace;
+import io.murmur.redis.keyspace.InMemoryKeyspace;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.keyspace.Waiters;
-import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.script.ScriptCommands;
@@ -20,9 +20,9 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.Levels;
-import io.murmur.redis.session.NoLine;
 import io.murmur.redis.session.QueuedCommands;
 import io.murmur.redis.session.ResolvedCommand;
+import io.murmur.redis.session.StubConnection;
 import io.netty.channel.DefaultEventLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,13 +32,13 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Commands said and answered as text, over keys that are held in memory. */
+/** Runs textual Redis commands against an in-memory keyspace and formats the replies as text. */
 public final class CommandLine {
 
-    /** Of a value. */
+    /** The maximum size of a value. */
     public static final int MAX_BYTES = 1 << 20;
 
-    public final HeldKeyspace keyspace;
+    public final InMemoryKeyspace keyspace;
     public BooleanSupplier hasGivenUp = () -> false;
     private final Commands commands;
     private final ClientSession session;
@@ -48,15 +48,15 @@ public final class CommandLine {
     }
 
     public CommandLine(CacheSettings cache) {
-        this(new HeldKeyspace(), cache);
+        this(new InMemoryKeyspace(), cache);
     }
 
-    /** Over the same keys as another. */
-    public CommandLine(HeldKeyspace keyspace) {
+    /** Creates another session on an existing keyspace. */
+    public CommandLine(InMemoryKeyspace keyspace) {
         this(keyspace, CacheSettings.named("test"));
     }
 
-    private CommandLine(HeldKeyspace keyspace, CacheSettings cache) {
+    private CommandLine(InMemoryKeyspace keyspace, CacheSettings cache) {
         this.keyspace = keyspace;
         Databases databases = new Databases(
                 Caches.of(Map.of(cache.name(), cache)),
@@ -66,42 +66,45 @@ public final class CommandLine {
                 (selected, key) -> selected);
         Keyspace keys = new CallKeyspace(keyspace, databases);
         List<CommandGroup> groups =
-                new ArrayList<>(List.of(new TransactionCommands(keys), ScriptCommands.lookingAlways(keys)));
-        groups.addAll(DataCommands.of(keys, databases, MAX_BYTES, new Waiters(), key -> -1, new Random(3)));
+                new ArrayList<>(List.of(new TransactionCommands(keys), ScriptCommands.withoutLibraryCache(keys)));
+        groups.addAll(DataCommands.of(keys, databases, MAX_BYTES, new BlockedCommands(), key -> -1, new Random(3)));
         commands = new Commands(groups);
-        session = new ClientSession(1, new DefaultEventLoop(), cache, new NoLine() {
+        session = new ClientSession(1, new DefaultEventLoop(), cache, new StubConnection() {
             @Override
-            public boolean hasGivenUp(long nowNanos) {
+            public boolean isAbandoned(long nowNanos) {
                 return hasGivenUp.getAsBoolean();
             }
 
             @Override
-            public ResolvedCommand resolve(CommandRequest request, CacheSettings ofKeys) {
-                return new ResolvedCommand(commands.of(request), request, Levels.OF_CACHE, ofKeys, new int[0]);
+            public ResolvedCommand resolve(CommandRequest request, CacheSettings keyCache) {
+                return new ResolvedCommand(commands.of(request), request, Levels.CACHE_DEFAULTS, keyCache, new int[0]);
             }
         });
     }
 
-    /** The answer to a line of words between spaces; quoted ones may have spaces and {@code \xff}. */
-    public String say(String line) {
-        return text(answer(new CommandRequest(words(line).toArray(new byte[0][]))));
+    /**
+     * Runs a space-separated command and returns its reply. Quoted arguments may contain spaces and escapes like
+     * {@code \xff}.
+     */
+    public String execute(String line) {
+        return text(send(new CommandRequest(words(line).toArray(new byte[0][]))));
     }
 
-    public Reply answer(CommandRequest request) {
-        List<Reply> answers = new ArrayList<>();
-        CommandCall call = new CommandCall(request, session, Levels.OF_CACHE, answers::add);
+    public Reply send(CommandRequest request) {
+        List<Reply> replies = new ArrayList<>();
+        CommandCall call = new CommandCall(request, session, Levels.CACHE_DEFAULTS, replies::add);
         try {
             Command command = commands.of(request);
-            if (!QueuedCommands.take(session, command, request, answers::add)) {
+            if (!QueuedCommands.tryQueue(session, command, request, replies::add)) {
                 command.handler().run(call);
             }
-        } catch (CommandRefusal refusal) {
-            answers.add(refusal.reply());
+        } catch (CommandException refusal) {
+            replies.add(refusal.reply());
         }
-        if (answers.size() != 1) {
-            throw new AssertionError(answers.size() + " answers to " + request);
+        if (replies.size() != 1) {
+            throw new AssertionError(replies.size() + " replies to " + request);
         }
-        return answers.get(0);
+        return replies.get(0);
     }
 
     public static List<byte[]> words(String line) {
@@ -140,10 +143,10 @@ public final class CommandLine {
             case Reply.Failed failed -> "(error) " + failed.text();
             case Reply.Int number -> Long.toString(number.value());
             case Reply.Bulk bulk -> quoted(bulk.bytes());
-            case Reply.Silence ignored -> "";
+            case Reply.NoReply ignored -> "";
             case Reply.Nil ignored -> "nil";
-            case Reply.NilItems ignored -> "nil";
-            case Reply.Items items -> list(items.items());
+            case Reply.NilArray ignored -> "nil";
+            case Reply.Array items -> list(items.items());
             case Reply.Distinct items -> list(items.items());
             case Reply.Push push -> list(push.items());
             case Reply.Series series -> list(series.replies());
@@ -160,7 +163,7 @@ public final class CommandLine {
             case Reply.Real real -> "\"" + Reply.Real.text(real.value()) + "\"";
             case Reply.Decimal number -> '"' + number.text() + '"';
             case Reply.BigNumber number -> '"' + number.text() + '"';
-            case Reply.Truth truth -> truth.value() ? "1" : "0";
+            case Reply.Bool truth -> truth.value() ? "1" : "0";
             case Reply.Verbatim verbatim -> quoted(verbatim.text().getBytes(ISO_8859_1));
         };
     }
@@ -171,11 +174,11 @@ public final class CommandLine {
 
     static String quoted(byte[] bytes) {
         StringBuilder text = new StringBuilder("\"");
-        for (byte one : bytes) {
-            if (one >= ' ' && one <= '~' && one != '"') {
-                text.append((char) one);
+        for (byte b : bytes) {
+            if (b >= ' ' && b <= '~' && b != '"') {
+                text.append((char) b);
             } else {
-                text.append(String.format("\\x%02x", one & 0xFF));
+                text.append(String.format("\\x%02x", b & 0xFF));
             }
         }
         return text.append('"').toString();

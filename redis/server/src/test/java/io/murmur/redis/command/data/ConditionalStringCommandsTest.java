@@ -7,7 +7,7 @@ final class ConditionalStringCommandsTest {
     private final Transcript transcript = new Transcript();
 
     @Test
-    void aDigestIsTheOneThatRedisTells() {
+    void digestMatchesRedis() {
         transcript.check("""
                 > SET a "Hello world"
                 OK
@@ -23,7 +23,7 @@ final class ConditionalStringCommandsTest {
     }
 
     @Test
-    void aValueIsSetOrDeletedIfTheKeyHoldsAnother() {
+    void setsAndDeletesOnlyWhenComparisonHolds() {
         transcript.check("""
                 > SET a 1 IFEQ 0
                 nil
@@ -65,7 +65,7 @@ final class ConditionalStringCommandsTest {
     }
 
     @Test
-    void severalKeysAreSetTogether() {
+    void msetexSetsAllKeysOrNone() {
         transcript.check("""
                 > MSETEX 2 a 1 b 2 NX EX 10
                 1
@@ -91,7 +91,7 @@ final class ConditionalStringCommandsTest {
     }
 
     @Test
-    void aNumberStaysWithinItsBounds() {
+    void increxRespectsBounds() {
         transcript.check("""
                 > INCREX n EX 10
                 [1, 1]

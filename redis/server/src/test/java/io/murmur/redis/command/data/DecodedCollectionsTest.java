@@ -8,19 +8,19 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.redis.value.BinaryString;
 import io.murmur.redis.value.HashFields;
-import io.murmur.redis.value.Word;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 final class DecodedCollectionsTest {
 
-    private static final CollectionKeys.Reading<HashFields> READING = HashFields::of;
+    private static final CollectionAccessor.Decoder<HashFields> DECODER = HashFields::of;
 
     private final DecodedCollections decoded = new DecodedCollections();
 
-    private static Word word(String text) {
-        return new Word(text.getBytes(StandardCharsets.UTF_8));
+    private static BinaryString word(String text) {
+        return new BinaryString(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static HashFields large() {
@@ -32,52 +32,52 @@ final class DecodedCollectionsTest {
     }
 
     private static Cell.Live cell(HashFields hash) {
-        return new Cell.Live(new Version(1, new NodeId(0, 1)), Cell.NEVER, hash.value());
+        return new Cell.Live(new Version(1, new NodeId(0, 1)), Cell.NEVER, hash.encode());
     }
 
     @Test
-    void whatACommandHasLeftIsThereForTheNextOneAlone() {
+    void cachedCollectionIsTakenOnlyOnce() {
         HashFields hash = large();
         Cell.Live cell = cell(hash);
-        decoded.keep(READING, cell, hash);
+        decoded.store(DECODER, cell, hash);
 
-        assertSame(hash, decoded.take(READING, cell, 0));
-        assertNotSame(hash, decoded.take(READING, cell, 0));
+        assertSame(hash, decoded.take(DECODER, cell, 0));
+        assertNotSame(hash, decoded.take(DECODER, cell, 0));
     }
 
-    /** An operation is applied once more to what was there before, when somebody else was quicker. */
+    /** After a conflict, an operation may be applied to the previous value again. */
     @Test
-    void theValueOfBeforeIsAsItWas() {
+    void updateDoesNotAffectPreviousValue() {
         HashFields hash = large();
         Cell.Live before = cell(hash);
-        decoded.keep(READING, before, hash);
-        HashFields changing = decoded.take(READING, before, 0);
+        decoded.store(DECODER, before, hash);
+        HashFields changing = decoded.take(DECODER, before, 0);
         changing.put(word("new"), new byte[10], Cell.NEVER);
         Cell.Live after = cell(changing);
-        decoded.keep(READING, after, changing);
+        decoded.store(DECODER, after, changing);
 
-        assertNull(decoded.take(READING, before, 0).get(word("new")));
-        assertEquals(201, decoded.take(READING, after, 0).size());
+        assertNull(decoded.take(DECODER, before, 0).get(word("new")));
+        assertEquals(201, decoded.take(DECODER, after, 0).size());
     }
 
     @Test
-    void aChangeThatWasNotWrittenIsForgotten() {
+    void doesNotCacheUnwrittenChanges() {
         HashFields hash = large();
         Cell.Live cell = cell(hash);
         hash.remove(word("field0"));
-        decoded.keep(READING, cell, hash);
+        decoded.store(DECODER, cell, hash);
 
-        assertEquals(200, decoded.take(READING, cell, 0).size());
+        assertEquals(200, decoded.take(DECODER, cell, 0).size());
     }
 
     @Test
-    void fieldsThatExpireAreGoneWhenTheyHave() {
+    void neverReturnsExpiredFields() {
         HashFields hash = large();
         hash.put(word("mortal"), new byte[10], 1000);
         Cell.Live cell = cell(hash);
-        decoded.keep(READING, cell, hash);
+        decoded.store(DECODER, cell, hash);
 
-        assertEquals(201, decoded.take(READING, cell, 999).size());
-        assertEquals(200, decoded.take(READING, cell, 1000).size());
+        assertEquals(201, decoded.take(DECODER, cell, 999).size());
+        assertEquals(200, decoded.take(DECODER, cell, 1000).size());
     }
 }

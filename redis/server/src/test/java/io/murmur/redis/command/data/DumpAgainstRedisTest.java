@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Values by chance that move from a Redis 7 to this code, and back. */
+/** Transfers random values between Redis 7 and Murmur with DUMP and RESTORE. */
 @Timeout(120)
 final class DumpAgainstRedisTest {
 
@@ -49,13 +49,13 @@ final class DumpAgainstRedisTest {
         }
     }
 
-    private String here(String... words) {
+    private String runOnMurmur(String... words) {
         byte[][] bytes =
                 Arrays.stream(words).map(word -> word.getBytes(ISO_8859_1)).toArray(byte[][]::new);
-        return CommandLine.text(commands.answer(new CommandRequest(bytes)));
+        return CommandLine.text(commands.send(new CommandRequest(bytes)));
     }
 
-    /** Short and long, numbers of all sizes, what can be compressed and what cannot. */
+    /** Returns a random string: small or large, numeric or binary, compressible or not. */
     private String word() {
         return switch (random.nextInt(6)) {
             case 0 -> Long.toString(random.nextLong() >> random.nextInt(64));
@@ -75,7 +75,7 @@ final class DumpAgainstRedisTest {
         String command = List.of("SET", "RPUSH", "SADD", "ZADD", "HSET").get(random.nextInt(5));
         words.add(command);
         words.add("k");
-        // Large ones are not packed.
+        // Include some collections that are too large for Redis' compact encodings.
         int parts = command.equals("SET") ? 1 : 1 + random.nextInt(random.nextInt(10) == 0 ? 1000 : 20);
         for (int i = 0; i < parts; i++) {
             if (command.equals("ZADD")) {
@@ -89,8 +89,8 @@ final class DumpAgainstRedisTest {
         return words.toArray(String[]::new);
     }
 
-    /** Asks for all that a value was made of. */
-    private static String[] reading(String[] creation, String key) {
+    /** Returns a command that reads back everything written by {@code creation}. */
+    private static String[] readCommand(String[] creation, String key) {
         return switch (creation[0]) {
             case "SET" -> new String[] {"GET", key};
             case "RPUSH" -> new String[] {"LRANGE", key, "0", "-1"};
@@ -113,8 +113,8 @@ final class DumpAgainstRedisTest {
         };
     }
 
-    private static String value(String answer) {
-        return answer.substring(1, answer.length() - 1);
+    private static String value(String reply) {
+        return reply.substring(1, reply.length() - 1);
     }
 
     @Tag("soak")
@@ -131,23 +131,25 @@ final class DumpAgainstRedisTest {
         try (RespClient client = requireNonNull(redis).client()) {
             for (int i = 0; i < VALUES; i++) {
                 String[] creation = creation();
-                client.ask("DEL", "k");
-                here("DEL", "k");
-                assertThat(here(creation)).isEqualTo(client.ask(creation));
+                client.execute("DEL", "k");
+                runOnMurmur("DEL", "k");
+                assertThat(runOnMurmur(creation)).isEqualTo(client.execute(creation));
 
-                assertThat(here("RESTORE", "moved", "0", value(client.ask("DUMP", "k")), "REPLACE"))
+                assertThat(runOnMurmur("RESTORE", "moved", "0", value(client.execute("DUMP", "k")), "REPLACE"))
                         .isEqualTo("OK");
-                assertThat(here(reading(creation, "moved"))).isEqualTo(here(reading(creation, "k")));
+                assertThat(runOnMurmur(readCommand(creation, "moved")))
+                        .isEqualTo(runOnMurmur(readCommand(creation, "k")));
 
-                assertThat(client.ask("RESTORE", "moved", "0", dump("k"), "REPLACE"))
+                assertThat(client.execute("RESTORE", "moved", "0", dump("k"), "REPLACE"))
                         .isEqualTo("OK");
-                assertThat(client.ask(reading(creation, "moved"))).isEqualTo(client.ask(reading(creation, "k")));
+                assertThat(client.execute(readCommand(creation, "moved")))
+                        .isEqualTo(client.execute(readCommand(creation, "k")));
             }
         }
     }
 
     private String dump(String key) {
-        Reply answer = commands.answer(CommandRequest.of("DUMP", key));
-        return new String(((Reply.Bulk) answer).bytes(), ISO_8859_1);
+        Reply reply = commands.send(CommandRequest.of("DUMP", key));
+        return new String(((Reply.Bulk) reply).bytes(), ISO_8859_1);
     }
 }

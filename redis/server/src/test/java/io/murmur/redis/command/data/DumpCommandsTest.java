@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.redis.rdb.DumpPayload;
+import io.murmur.redis.rdb.RecordedPayload;
 import io.murmur.redis.rdb.RedisValue;
-import io.murmur.redis.rdb.WrittenPayload;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.io.IOException;
@@ -20,36 +20,36 @@ final class DumpCommandsTest {
 
     private final CommandLine commands = new CommandLine();
 
-    private static Stream<WrittenPayload> written() throws IOException {
-        return WrittenPayload.all();
+    private static Stream<RecordedPayload> written() throws IOException {
+        return RecordedPayload.all();
     }
 
     private String restore(String key, byte[] payload) {
-        return CommandLine.text(commands.answer(
+        return CommandLine.text(commands.send(
                 new CommandRequest("restore".getBytes(UTF_8), key.getBytes(UTF_8), new byte[] {'0'}, payload)));
     }
 
     private byte[] dump(String key) {
-        return ((Reply.Bulk) commands.answer(CommandRequest.of("dump", key))).bytes();
+        return ((Reply.Bulk) commands.send(CommandRequest.of("dump", key))).bytes();
     }
 
-    /** All that a key holds, whatever the order of what has none. */
+    /** Returns a key's type and contents as text, with unordered collections sorted. */
     private String content(String key) {
-        String type = commands.say("TYPE " + key);
+        String type = commands.execute("TYPE " + key);
         return type
                 + switch (type) {
-                    case "string" -> commands.say("GET " + key);
-                    case "list" -> commands.say("LRANGE " + key + " 0 -1");
-                    case "set" -> commands.say("SORT " + key + " ALPHA");
-                    case "zset" -> commands.say("ZRANGE " + key + " 0 -1 WITHSCORES");
+                    case "string" -> commands.execute("GET " + key);
+                    case "list" -> commands.execute("LRANGE " + key + " 0 -1");
+                    case "set" -> commands.execute("SORT " + key + " ALPHA");
+                    case "zset" -> commands.execute("ZRANGE " + key + " 0 -1 WITHSCORES");
                     case "hash" ->
-                        Arrays.stream(commands.say("HKEYS " + key)
+                        Arrays.stream(commands.execute("HKEYS " + key)
                                         .replaceAll("[\\[\\]]", "")
                                         .split(", "))
                                 .sorted()
                                 .map(field -> field
-                                        + commands.say("HGET " + key + " " + field)
-                                        + commands.say("HPEXPIRETIME " + key + " FIELDS 1 " + field))
+                                        + commands.execute("HGET " + key + " " + field)
+                                        + commands.execute("HPEXPIRETIME " + key + " FIELDS 1 " + field))
                                 .toList();
                     default -> "";
                 };
@@ -57,8 +57,8 @@ final class DumpCommandsTest {
 
     @ParameterizedTest
     @MethodSource("written")
-    void whatAnyServerHasWrittenIsRestored(WrittenPayload written) {
-        written.commands().forEach(commands::say);
+    void restoresPayloadsOfRedisAndValkey(RecordedPayload written) {
+        written.commands().forEach(commands::execute);
 
         assertThat(restore("restored", written.bytes())).isEqualTo("OK");
         assertThat(content("restored")).isEqualTo(content("k")).isNotEqualTo("none");
@@ -68,7 +68,7 @@ final class DumpCommandsTest {
     }
 
     @Test
-    void aKeyIsMovedUnderAnotherName() {
+    void restoreValidatesAndAppliesOptions() {
         Transcript transcript = new Transcript();
         transcript.check("""
                 > DUMP none
@@ -95,37 +95,37 @@ final class DumpCommandsTest {
                 (error) ERR syntax error
                 """);
         String payload = " \"\\x00\\x01v\\x09\\x00A\\xfa\\x9f~M\\xbe\\xe9\\x7f\" ";
-        assertThat(transcript.commands.say("RESTORE new 5000" + payload + "IDLETIME 10"))
+        assertThat(transcript.commands.execute("RESTORE new 5000" + payload + "IDLETIME 10"))
                 .isEqualTo("OK");
-        assertThat(transcript.commands.say("PTTL new")).isEqualTo("5000");
-        assertThat(transcript.commands.say("RESTORE new 1900000000000" + payload + "ABSTTL REPLACE FREQ 5"))
+        assertThat(transcript.commands.execute("PTTL new")).isEqualTo("5000");
+        assertThat(transcript.commands.execute("RESTORE new 1900000000000" + payload + "ABSTTL REPLACE FREQ 5"))
                 .isEqualTo("OK");
-        assertThat(transcript.commands.say("PEXPIRETIME new")).isEqualTo("1900000000000");
-        assertThat(transcript.commands.say("RESTORE new 1" + payload + "ABSTTL REPLACE"))
+        assertThat(transcript.commands.execute("PEXPIRETIME new")).isEqualTo("1900000000000");
+        assertThat(transcript.commands.execute("RESTORE new 1" + payload + "ABSTTL REPLACE"))
                 .isEqualTo("OK");
-        assertThat(transcript.commands.say("EXISTS new")).isEqualTo("0");
+        assertThat(transcript.commands.execute("EXISTS new")).isEqualTo("0");
     }
 
     @Test
-    void aHashOfWhichAllFieldsExpireGoesWithTheLastOfThem() {
-        commands.say("HSET k a 1 b 2");
-        commands.say("HPEXPIRE k 1000 FIELDS 1 a");
-        commands.say("HPEXPIRE k 2000 FIELDS 1 b");
+    void restoredHashExpiresWithItsLastField() {
+        commands.execute("HSET k a 1 b 2");
+        commands.execute("HPEXPIRE k 1000 FIELDS 1 a");
+        commands.execute("HPEXPIRE k 2000 FIELDS 1 b");
         assertThat(restore("restored", dump("k"))).isEqualTo("OK");
 
-        commands.keyspace.pass(1000);
-        assertThat(commands.say("HGETALL restored")).isEqualTo("[\"b\", \"2\"]");
-        commands.keyspace.pass(1000);
-        assertThat(commands.say("EXISTS restored")).isEqualTo("0");
+        commands.keyspace.advanceClock(1000);
+        assertThat(commands.execute("HGETALL restored")).isEqualTo("[\"b\", \"2\"]");
+        commands.keyspace.advanceClock(1000);
+        assertThat(commands.execute("EXISTS restored")).isEqualTo("0");
     }
 
     @Test
     void membersOfASetKeepTheirExpiries() {
-        commands.say("SADD k a b");
-        commands.say("SPEXPIRE k 1000 MEMBERS 1 a");
+        commands.execute("SADD k a b");
+        commands.execute("SPEXPIRE k 1000 MEMBERS 1 a");
         assertThat(restore("restored", dump("k"))).isEqualTo("OK");
 
-        assertThat(commands.say("SPTTL restored MEMBERS 2 a b")).isEqualTo("[1000, -1]");
+        assertThat(commands.execute("SPTTL restored MEMBERS 2 a b")).isEqualTo("[1000, -1]");
     }
 
     private static Stream<RedisValue> noValues() {
@@ -144,7 +144,7 @@ final class DumpCommandsTest {
 
     @ParameterizedTest
     @MethodSource("noValues")
-    void whatHasNoElementsOrOneTwiceIsNoValue(RedisValue value) {
+    void rejectsEmptyCollectionsAndDuplicates(RedisValue value) {
         assertThat(restore("restored", DumpPayload.write(value))).isEqualTo("(error) ERR Bad data format");
     }
 }

@@ -78,17 +78,17 @@ final class ExpiryCommandsTest {
         "XX LT, 0, 0",
         "XX LT, 200, 1"
     })
-    void anExpiryIsSetOnItsConditions(String options, int formerSeconds, String answer) {
-        transcript.commands.say("SET a v" + (formerSeconds == 0 ? "" : " EX " + formerSeconds));
+    void expireRespectsConditions(String options, int previousSeconds, String reply) {
+        transcript.commands.execute("SET a v" + (previousSeconds == 0 ? "" : " EX " + previousSeconds));
 
-        assertEquals(answer, transcript.commands.say("EXPIRE a 100 " + options));
+        assertEquals(reply, transcript.commands.execute("EXPIRE a 100 " + options));
         assertEquals(
-                answer.equals("1") ? "100" : formerSeconds == 0 ? "-1" : "" + formerSeconds,
-                transcript.commands.say("TTL a"));
+                reply.equals("1") ? "100" : previousSeconds == 0 ? "-1" : "" + previousSeconds,
+                transcript.commands.execute("TTL a"));
     }
 
     @Test
-    void aTimeThatIsOverRemovesTheKey() {
+    void pastExpiryDeletesKey() {
         transcript.check("""
                 > MSET a 1 b 2
                 OK
@@ -102,7 +102,7 @@ final class ExpiryCommandsTest {
     }
 
     @Test
-    void whatMakesNoSenseIsRefused() {
+    void rejectsInvalidArguments() {
         transcript.check("""
                 > SET a v
                 OK

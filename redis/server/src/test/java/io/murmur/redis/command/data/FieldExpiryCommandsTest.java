@@ -7,7 +7,7 @@ final class FieldExpiryCommandsTest {
     private final Transcript transcript = new Transcript();
 
     @Test
-    void eachFieldExpiresByItself() {
+    void fieldsExpireIndependently() {
         transcript.check("""
                 > HSET h a 1 b 2 c 3
                 3
@@ -26,7 +26,7 @@ final class FieldExpiryCommandsTest {
                 > HTTL none FIELDS 1 a
                 [-2]
                 """);
-        transcript.commands.keyspace.pass(10_000);
+        transcript.commands.keyspace.advanceClock(10_000);
         transcript.check("""
                 > HGETALL h
                 ["b", "2"]
@@ -36,7 +36,7 @@ final class FieldExpiryCommandsTest {
     }
 
     @Test
-    void aHashGoesWithTheLastOfItsFields() {
+    void hashExpiresWithItsLastField() {
         transcript.check("""
                 > HSETEX h EX 10 FIELDS 1 a 1
                 1
@@ -47,7 +47,7 @@ final class FieldExpiryCommandsTest {
                 > HTTL h FIELDS 1 a
                 [10]
                 """);
-        transcript.commands.keyspace.pass(10_000);
+        transcript.commands.keyspace.advanceClock(10_000);
         transcript.check("""
                 > EXISTS h
                 0
@@ -56,7 +56,7 @@ final class FieldExpiryCommandsTest {
                 > HSET h b 2
                 1
                 """);
-        transcript.commands.keyspace.pass(10_000);
+        transcript.commands.keyspace.advanceClock(10_000);
         transcript.check("""
                 > HKEYS h
                 ["b"]
@@ -66,7 +66,7 @@ final class FieldExpiryCommandsTest {
     }
 
     @Test
-    void fieldsAreReadAndDeletedOrExpireAtOnce() {
+    void hgetexAndHgetdelReturnAndUpdateFields() {
         transcript.check("""
                 > HSET h a 1 b 2
                 2
@@ -84,7 +84,7 @@ final class FieldExpiryCommandsTest {
     }
 
     @Test
-    void whatIsSaidWronglyIsNamed() {
+    void rejectsInvalidArguments() {
         transcript.check("""
                 > HEXPIRE h 10 FIELD 1 a
                 (error) ERR unknown argument: FIELD
@@ -112,7 +112,7 @@ final class FieldExpiryCommandsTest {
     }
 
     @Test
-    void aHashIsWrittenOnlyIfItIsThereOrNot() {
+    void hsetexRespectsNxAndXx() {
         transcript.check("""
                 > HSETEX h XX FIELDS 1 a 1
                 0
@@ -147,7 +147,7 @@ final class FieldExpiryCommandsTest {
                 > TTL h
                 900
                 """);
-        transcript.commands.keyspace.pass(900_000);
+        transcript.commands.keyspace.advanceClock(900_000);
         transcript.check("> EXISTS h\n0\n");
     }
 
@@ -171,7 +171,7 @@ final class FieldExpiryCommandsTest {
                 > TTL k
                 -1
                 """);
-        transcript.commands.keyspace.pass(100_000);
+        transcript.commands.keyspace.advanceClock(100_000);
         transcript.check("> EXISTS k\n0\n");
     }
 

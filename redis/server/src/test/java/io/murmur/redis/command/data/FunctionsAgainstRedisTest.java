@@ -22,7 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the replies to random FUNCTION and FCALL commands with those of Redis 7. Skipped if that is not installed. */
+/**
+ * Compares the replies to random FUNCTION and FCALL commands with those of Redis 7. Skipped if that is not installed.
+ */
 @Timeout(120)
 final class FunctionsAgainstRedisTest {
 
@@ -71,7 +73,7 @@ final class FunctionsAgainstRedisTest {
         }
     }
 
-    private String one(List<String> of) {
+    private String pick(List<String> of) {
         return of.get(random.nextInt(of.size()));
     }
 
@@ -83,7 +85,7 @@ final class FunctionsAgainstRedisTest {
         return all;
     }
 
-    private List<String> and(List<String> words, String... options) {
+    private List<String> withRandomOptions(List<String> words, String... options) {
         List<String> left = new ArrayList<>(List.of(options));
         for (int i = random.nextInt(3); i > 0 && !left.isEmpty(); i--) {
             words.addAll(List.of(left.remove(random.nextInt(left.size())).split(" ")));
@@ -91,7 +93,7 @@ final class FunctionsAgainstRedisTest {
         return words;
     }
 
-    /** Texts of libraries, of which most are refused. */
+    /** Library source code, most of it invalid. */
     private static final List<String> LIBRARIES = List.of(
             "redis.register_function('NAME', function(keys, args) return {'NAME', #keys, args[1]} end)",
             "redis.register_function('NAME', function(keys) return redis.call('INCR', keys[1]) end)",
@@ -128,44 +130,45 @@ final class FunctionsAgainstRedisTest {
             "#!lua name=NAME ",
             "");
 
-    private List<String> onFunctions() {
-        String name = one(List.of("f", "g", "h"));
-        String line = random.nextInt(3) > 0 ? FIRST_LINES.get(0) : one(FIRST_LINES);
-        String library = random.nextBoolean() ? one(LIBRARIES.subList(0, 4)) : one(LIBRARIES);
-        String code = line.replace("NAME", "library_" + one(List.of("a", "b", "c"))) + library.replace("NAME", name);
+    private List<String> randomCommand() {
+        String name = pick(List.of("f", "g", "h"));
+        String line = random.nextInt(3) > 0 ? FIRST_LINES.get(0) : pick(FIRST_LINES);
+        String library = random.nextBoolean() ? pick(LIBRARIES.subList(0, 4)) : pick(LIBRARIES);
+        String code = line.replace("NAME", "library_" + pick(List.of("a", "b", "c"))) + library.replace("NAME", name);
         return switch (random.nextInt(12)) {
             case 0, 1 -> words("FUNCTION", "LOAD", code);
-            case 2, 3 -> words("FUNCTION", "LOAD", one(List.of("REPLACE", "replace", "x")), code);
-            case 4 -> words("FUNCTION", "DELETE", "library_" + one(List.of("a", "b", "c", "d")));
-            case 5 -> and(words("FUNCTION", "LIST"), "WITHCODE", "LIBRARYNAME *_[AB]", "LIBRARYNAME", "x");
+            case 2, 3 -> words("FUNCTION", "LOAD", pick(List.of("REPLACE", "replace", "x")), code);
+            case 4 -> words("FUNCTION", "DELETE", "library_" + pick(List.of("a", "b", "c", "d")));
+            case 5 ->
+                withRandomOptions(words("FUNCTION", "LIST"), "WITHCODE", "LIBRARYNAME *_[AB]", "LIBRARYNAME", "x");
             case 6 -> words("FUNCTION", "STATS");
-            case 7 -> and(words("FUNCTION", "FLUSH"), "SYNC", "x");
-            case 8 -> words(one(List.of("FCALL", "FCALL_RO")), name, one(NUMBERS), "k");
-            default -> words(one(List.of("FCALL", "FCALL_RO")), one(List.of("f", "G", "h", "x")), "1", "k", "x");
+            case 7 -> withRandomOptions(words("FUNCTION", "FLUSH"), "SYNC", "x");
+            case 8 -> words(pick(List.of("FCALL", "FCALL_RO")), name, pick(NUMBERS), "k");
+            default -> words(pick(List.of("FCALL", "FCALL_RO")), pick(List.of("f", "G", "h", "x")), "1", "k", "x");
         };
     }
 
     @Tag("soak")
     @ParameterizedTest
     @ValueSource(longs = {2, 3, 4})
-    void everyAnswerAboutFunctionsIsThatOfRedisWithMoreSeeds(long seed) throws IOException {
-        everyAnswerAboutFunctionsIsThatOfRedis(seed);
+    void repliesMatchRedisWithMoreSeeds(long seed) throws IOException {
+        repliesMatchRedis(seed);
     }
 
     @ParameterizedTest
     @ValueSource(longs = 1)
-    void everyAnswerAboutFunctionsIsThatOfRedis(long seed) throws IOException {
+    void repliesMatchRedis(long seed) throws IOException {
         random = new Random(seed);
         try (RespClient client = requireNonNull(redis).client()) {
-            client.say("FLUSHALL");
-            client.say("FUNCTION FLUSH");
+            client.run("FLUSHALL");
+            client.run("FUNCTION FLUSH");
             for (int i = 0; i < COMMANDS; i++) {
-                String[] words = onFunctions().toArray(String[]::new);
-                String expected = escaped(client.ask(words));
-                String actual = CommandLine.text(commands.answer(CommandRequest.of(words)))
+                String[] words = randomCommand().toArray(String[]::new);
+                String expected = escaped(client.execute(words));
+                String actual = CommandLine.text(commands.send(CommandRequest.of(words)))
                         .replace("\\x22", "\"")
                         .replace('\n', ' ');
-                // Redis does not look at a text when there is a library of its name already.
+                // Redis reports a duplicate library name before it validates the source code.
                 if (expected.endsWith("' already exists") && actual.startsWith("(error)")) {
                     continue;
                 }

@@ -7,7 +7,7 @@ final class HashImportCommandsTest {
     private final Transcript transcript = new Transcript();
 
     @Test
-    void hashesAreWrittenWithFieldsThatAreNamedOnce() {
+    void writesHashFromPreparedFieldset() {
         transcript.check("""
                 > HIMPORT PREPARE u name email age
                 OK
@@ -31,7 +31,7 @@ final class HashImportCommandsTest {
     }
 
     @Test
-    void whatIsSaidWronglyIsNamed() {
+    void rejectsInvalidArguments() {
         transcript.check("""
                 > HIMPORT SET h none 1
                 (error) ERR no such fieldset: prepare it on this connection (HIMPORT PREPARE)
@@ -51,10 +51,11 @@ final class HashImportCommandsTest {
     }
 
     @Test
-    void aConnectionPreparesNoEndOfThem() {
+    void limitsFieldsetBytesPerConnection() {
         String long1 = "x".repeat(600_000);
         transcript.check("> HIMPORT PREPARE a " + long1 + "\nOK\n> HIMPORT PREPARE a " + long1 + "\nOK\n"
-                + "> HIMPORT PREPARE b " + long1 + "\n(error) ERR the fieldsets of a connection may have 1048576 bytes;"
+                + "> HIMPORT PREPARE b " + long1
+                + "\n(error) ERR the fieldsets of a connection are limited to 1048576 bytes;"
                 + " discard some, or set these fields with HSET\n");
     }
 }

@@ -97,8 +97,8 @@ final class KeyCommandsTest {
     }
 
     @Test
-    void whatIsWrittenToAKeyWhileItIsRenamedStays() {
-        transcript.commands.keyspace.beforeChange("a", 3, () -> transcript.commands.say("SET a theirs"));
+    void renamePreservesConcurrentWriteToSource() {
+        transcript.commands.keyspace.beforeChange("a", 3, () -> transcript.commands.execute("SET a theirs"));
 
         transcript.check("""
                 > SET a mine NX
@@ -111,7 +111,7 @@ final class KeyCommandsTest {
     }
 
     @Test
-    void objectTellsWhatThereIsToTell() {
+    void objectReportsEncodingRefcountAndIdleTime() {
         transcript.check("""
                 > MSET number -12 short abc almost 012
                 OK
@@ -134,7 +134,7 @@ final class KeyCommandsTest {
                 > OBJECT FOO short
                 (error) ERR unknown subcommand 'FOO'. Try OBJECT HELP.
                 """);
-        transcript.commands.keyspace.pass(61_000);
-        assertEquals("61", transcript.commands.say("OBJECT IDLETIME short"));
+        transcript.commands.keyspace.advanceClock(61_000);
+        assertEquals("61", transcript.commands.execute("OBJECT IDLETIME short"));
     }
 }

@@ -45,7 +45,7 @@ final class LongDoubleTest {
     void sumsHaveTheDigitsOfExtendedPrecision(String a, String b, String sum) {
         LongDouble found = number(a).plus(number(b));
         assertNotNull(found);
-        assertEquals(sum, new String(found.decimals(), US_ASCII));
+        assertEquals(sum, new String(found.format(), US_ASCII));
     }
 
     @ParameterizedTest
@@ -71,23 +71,23 @@ final class LongDoubleTest {
                 "1e99999999999999999999",
                 "0x1p20000"
             })
-    void whatIsNoNumberIsNone(String text) {
+    void rejectsInvalidNumbers(String text) {
         assertNull(parse(text));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"inf", "+inf", "-inf", "Infinity", "-INFINITY"})
-    void anInfinityHasNoSum(String text) {
+    void sumWithInfinityIsNull(String text) {
         assertNull(number(text).plus(LongDouble.ZERO));
     }
 
     @Test
-    void aSumThatIsTooGreatIsNone() {
+    void overflowingSumIsNull() {
         assertNull(number("1.1e4932").plus(number("1.1e4932")));
     }
 
     @Test
-    void theGreatestAndTheLeastNumberAreOnes() {
+    void parsesLargestAndSmallestValues() {
         assertNotNull(parse("1.18973149535723176502e+4932"));
         assertNotNull(parse("3.6451995318824746025e-4951"));
         assertNull(parse("1.2e4932"));

@@ -2,13 +2,13 @@ package io.murmur.redis.command.data;
 
 import org.junit.jupiter.api.Test;
 
-/** Members of sets that expire, as Redis 8.12 has them. */
+/** Tests set member expiry, introduced in Redis 8.12. */
 final class MemberExpiryCommandsTest {
 
     private final Transcript transcript = new Transcript();
 
     @Test
-    void eachMemberExpiresByItself() {
+    void membersExpireIndependently() {
         transcript.check("""
                 > SADD s a b c
                 3
@@ -29,7 +29,7 @@ final class MemberExpiryCommandsTest {
                 > STTL none MEMBERS 1 a
                 [-2]
                 """);
-        transcript.commands.keyspace.pass(10_000);
+        transcript.commands.keyspace.advanceClock(10_000);
         transcript.check("""
                 > SMEMBERS s
                 ["a", "c", "d"]
@@ -73,12 +73,12 @@ final class MemberExpiryCommandsTest {
     }
 
     @Test
-    void aSetGoesWithTheLastOfItsMembers() {
+    void setExpiresWithItsLastMember() {
         transcript.check("""
                 > SADDEX s EX 10 MEMBERS 1 a
                 1
                 """);
-        transcript.commands.keyspace.pass(10_000);
+        transcript.commands.keyspace.advanceClock(10_000);
         transcript.check("""
                 > EXISTS s
                 0
@@ -86,7 +86,7 @@ final class MemberExpiryCommandsTest {
     }
 
     @Test
-    void whoMovesOrCombinesSetsKeepsTheFirstExpiry() {
+    void setOperationsPreserveMemberExpiry() {
         transcript.check("""
                 > SADD a x y z
                 3
@@ -118,7 +118,7 @@ final class MemberExpiryCommandsTest {
     }
 
     @Test
-    void whatIsSaidWronglyIsNamed() {
+    void rejectsInvalidArguments() {
         transcript.check("""
                 > SET x 1
                 OK
@@ -143,9 +143,9 @@ final class MemberExpiryCommandsTest {
                 """);
     }
 
-    /** Whatever is said of the key: there is no empty set. */
+    /** An empty set never exists, regardless of the key's TTL. */
     @Test
-    void aSetGoesWithItsLastMember() {
+    void setExpiresWithLastMemberDespiteKeyTtl() {
         transcript.check("""
                 > SADDEX s EX 10 MEMBERS 2 a b
                 1
@@ -162,7 +162,7 @@ final class MemberExpiryCommandsTest {
                 > EXPIRE h 60
                 1
                 """);
-        transcript.commands.keyspace.pass(10_000);
+        transcript.commands.keyspace.advanceClock(10_000);
         transcript.check("""
                 > EXISTS s kept h
                 0

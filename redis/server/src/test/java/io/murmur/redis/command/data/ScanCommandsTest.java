@@ -21,24 +21,24 @@ final class ScanCommandsTest {
 
     private void set(String prefix, int count) {
         for (int i = 0; i < count; i++) {
-            commands.say("SET " + prefix + i + " v");
+            commands.execute("SET " + prefix + i + " v");
         }
     }
 
-    /** One answer of a SCAN. */
-    private record Answer(String cursor, List<String> keys) {}
+    /** A parsed SCAN reply. */
+    private record ScanReply(String cursor, List<String> keys) {}
 
-    private Answer scan(String cursor, String... options) {
+    private ScanReply scan(String cursor, String... options) {
         return scanWith("SCAN", cursor, options);
     }
 
-    private Answer scanWith(String command, String cursor, String... options) {
+    private ScanReply scanWith(String command, String cursor, String... options) {
         List<String> words = new ArrayList<>(List.of(command, cursor));
         words.addAll(List.of(options));
-        Reply.Items items = (Reply.Items) commands.answer(CommandRequest.of(words.toArray(String[]::new)));
-        List<String> keys = ((Reply.Items) items.items().get(1))
+        Reply.Array items = (Reply.Array) commands.send(CommandRequest.of(words.toArray(String[]::new)));
+        List<String> keys = ((Reply.Array) items.items().get(1))
                 .items().stream().map(ScanCommandsTest::text).toList();
-        return new Answer(text(items.items().get(0)), keys);
+        return new ScanReply(text(items.items().get(0)), keys);
     }
 
     private static String text(Reply reply) {
@@ -53,7 +53,7 @@ final class ScanCommandsTest {
         List<String> all = new ArrayList<>();
         String cursor = "0";
         do {
-            Answer answer = scanWith(command, cursor, options);
+            ScanReply answer = scanWith(command, cursor, options);
             all.addAll(answer.keys());
             cursor = answer.cursor();
         } while (!cursor.equals("0"));
@@ -70,14 +70,14 @@ final class ScanCommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1", "3", "10", "64", "100", "1000", "1000000"})
-    void aScanMeetsEveryKey(String count) {
+    void scanReturnsEveryKey(String count) {
         set("key:", 500);
 
         assertThat(scanAll("COUNT", count)).hasSize(500).containsAll(names("key:", 500));
     }
 
     @Test
-    void aCursorOfTheClusterNamesASlot() {
+    void clusterScanCursorHashesToItsSlot() {
         set("key:", 50);
         set("{tag}", 200);
 
@@ -92,16 +92,17 @@ final class ScanCommandsTest {
                 .cursor();
         assertThat(Slots.of(cursor.getBytes(ISO_8859_1))).isEqualTo(slot);
         for (int each = 0; each < Slots.COUNT; each++) {
-            assertThat(Cursor.parseTagged(new Cursor(each, 5).tagged().getBytes(ISO_8859_1)))
-                    .isEqualTo(new Cursor(each, 5));
+            assertThat(KeyScanCursor.parseTagged(
+                            new KeyScanCursor(each, 5).tagged().getBytes(ISO_8859_1)))
+                    .isEqualTo(new KeyScanCursor(each, 5));
         }
-        assertThat(commands.say("CLUSTERSCAN 0 SLOT 16384")).isEqualTo("(error) ERR Invalid or out of range slot");
-        assertThat(commands.say("CLUSTERSCAN m1-{x}-5")).isEqualTo("(error) ERR invalid cursor");
+        assertThat(commands.execute("CLUSTERSCAN 0 SLOT 16384")).isEqualTo("(error) ERR Invalid or out of range slot");
+        assertThat(commands.execute("CLUSTERSCAN m1-{x}-5")).isEqualTo("(error) ERR invalid cursor");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"1", "10", "100"})
-    void aSlotOfManyKeysIsGoneThroughInPages(String count) {
+    void paginatesLargeSlot(String count) {
         set("{tag}", 500);
 
         List<String> found = scanAll("COUNT", count);
@@ -111,24 +112,24 @@ final class ScanCommandsTest {
     }
 
     @Test
-    void aCursorIsUnderstoodByAnyNode() {
+    void resumesCursorOnAnotherNode() {
         set("{tag}", 300);
-        Answer first = scan("0", "COUNT", "100");
+        ScanReply first = scan("0", "COUNT", "100");
         assertThat(first.cursor()).isNotEqualTo("0");
 
         commands = new CommandLine(commands.keyspace);
         Set<String> found = new HashSet<>(first.keys());
-        Answer second = scan(first.cursor(), "COUNT", "100");
+        ScanReply second = scan(first.cursor(), "COUNT", "100");
         found.addAll(second.keys());
 
         assertThat(found).hasSize(200);
     }
 
     @Test
-    void aCursorWhoseKeyIsGoneBeginsItsSlotAnew() {
+    void restartsSlotWhenCursorKeyIsDeleted() {
         set("{tag}", 300);
-        Answer first = scan("0", "COUNT", "100");
-        commands.say("DEL " + String.join(" ", first.keys()));
+        ScanReply first = scan("0", "COUNT", "100");
+        commands.execute("DEL " + String.join(" ", first.keys()));
 
         commands = new CommandLine(commands.keyspace);
         Collection<String> rest = scan(first.cursor(), "COUNT", "1000").keys();
@@ -137,17 +138,17 @@ final class ScanCommandsTest {
     }
 
     @Test
-    void whatIsThereAllTheTimeIsMetWhateverComesAndGoes() {
+    void returnsStableKeysDespiteConcurrentWrites() {
         set("{tag}stays", 300);
         Set<String> found = new HashSet<>();
         String cursor = "0";
         int round = 0;
         do {
-            Answer answer = scan(cursor, "COUNT", "10");
+            ScanReply answer = scan(cursor, "COUNT", "10");
             found.addAll(answer.keys());
             cursor = answer.cursor();
-            commands.say("SET {tag}goes" + round + " v");
-            commands.say("DEL {tag}goes" + (round - 2));
+            commands.execute("SET {tag}goes" + round + " v");
+            commands.execute("DEL {tag}goes" + (round - 2));
             round++;
         } while (!cursor.equals("0"));
 
@@ -165,20 +166,20 @@ final class ScanCommandsTest {
         assertThat(scanAll("TYPE", "string")).hasSize(200);
         assertThat(scanAll("TYPE", "list")).isEmpty();
         assertThat(scanAll("TYPE", "stream")).isEmpty();
-        assertThat(commands.say("SCAN 0 MATCH x* COUNT 100000")).isEqualTo("[\"0\", []]");
+        assertThat(commands.execute("SCAN 0 MATCH x* COUNT 100000")).isEqualTo("[\"0\", []]");
     }
 
-    /** The same keys, among many others, whatever part of them is asked for at a time. */
+    /** The TYPE filter finds the same keys regardless of COUNT. */
     @ParameterizedTest
     @ValueSource(strings = {"1", "100", "100000"})
     void collectionsAreFoundByTheirType(String count) {
         set("{tag}", 1100);
         set("key:", 100);
-        commands.say("HSET {tag}hash a 1");
-        commands.say("SADD {tag}set a");
-        commands.say("ZADD sorted 1 a");
-        commands.say("RPUSH list a");
-        commands.say("RPUSH another a");
+        commands.execute("HSET {tag}hash a 1");
+        commands.execute("SADD {tag}set a");
+        commands.execute("ZADD sorted 1 a");
+        commands.execute("RPUSH list a");
+        commands.execute("RPUSH another a");
 
         assertThat(scanAll("COUNT", count, "TYPE", "hash")).containsExactly("{tag}hash");
         assertThat(scanAll("COUNT", count, "TYPE", "SET")).containsExactly("{tag}set");
@@ -191,7 +192,7 @@ final class ScanCommandsTest {
 
     @Test
     void cursorsAreNumbersBelowTwoToTheFiftyThree() {
-        commands.say("SET {yR} first"); // in the last slots
+        commands.execute("SET {yR} first"); // in the last slots
         set("key:", 2000);
         String cursor = "0";
         do {
@@ -213,62 +214,62 @@ final class ScanCommandsTest {
                 "FLUSHALL NOW -> ERR syntax error",
                 "FLUSHALL SYNC ASYNC -> ERR syntax error"
             })
-    void whatMakesNoSenseIsRefused(String line) {
+    void rejectsInvalidArguments(String line) {
         String[] parts = line.split(" -> ");
 
-        assertThat(commands.say(parts[0])).isEqualTo("(error) " + parts[1]);
+        assertThat(commands.execute(parts[0])).isEqualTo("(error) " + parts[1]);
     }
 
     @Test
     void keysAreCountedListedAndDeleted() {
-        assertThat(commands.say("DBSIZE")).isEqualTo("0");
-        assertThat(commands.say("KEYS *")).isEqualTo("[]");
-        assertThat(commands.say("RANDOMKEY")).isEqualTo("nil");
+        assertThat(commands.execute("DBSIZE")).isEqualTo("0");
+        assertThat(commands.execute("KEYS *")).isEqualTo("[]");
+        assertThat(commands.execute("RANDOMKEY")).isEqualTo("nil");
         set("{tag}", 600);
         set("key:", 600);
-        commands.say("SET short v PX 10");
-        assertThat(commands.say("DBSIZE")).isEqualTo("1201");
-        commands.keyspace.pass(10);
-        assertThat(commands.say("DBSIZE")).isEqualTo("1200");
-        assertThat(((Reply.Items) commands.answer(CommandRequest.of("KEYS", "*"))).items())
+        commands.execute("SET short v PX 10");
+        assertThat(commands.execute("DBSIZE")).isEqualTo("1201");
+        commands.keyspace.advanceClock(10);
+        assertThat(commands.execute("DBSIZE")).isEqualTo("1200");
+        assertThat(((Reply.Array) commands.send(CommandRequest.of("KEYS", "*"))).items())
                 .hasSize(1200);
-        assertThat(commands.say("KEYS key:7")).isEqualTo("[\"key:7\"]");
-        assertThat(commands.say("FLUSHDB ASYNC")).isEqualTo("OK");
-        assertThat(commands.say("DBSIZE")).isEqualTo("0");
+        assertThat(commands.execute("KEYS key:7")).isEqualTo("[\"key:7\"]");
+        assertThat(commands.execute("FLUSHDB ASYNC")).isEqualTo("OK");
+        assertThat(commands.execute("DBSIZE")).isEqualTo("0");
         set("key:", 5);
-        assertThat(commands.say("FLUSHALL")).isEqualTo("OK");
-        assertThat(commands.say("RANDOMKEY")).isEqualTo("nil");
+        assertThat(commands.execute("FLUSHALL")).isEqualTo("OK");
+        assertThat(commands.execute("RANDOMKEY")).isEqualTo("nil");
     }
 
     @Test
-    void aRandomKeyIsAnyOne() {
-        commands.say("SET foo 1");
-        commands.say("SET bar 1");
-        Set<String> met = new HashSet<>();
+    void randomKeyCanReturnEveryKey() {
+        commands.execute("SET foo 1");
+        commands.execute("SET bar 1");
+        Set<String> returned = new HashSet<>();
         for (int i = 0; i < 100; i++) {
-            met.add(commands.say("RANDOMKEY"));
+            returned.add(commands.execute("RANDOMKEY"));
         }
 
-        assertThat(met).containsExactlyInAnyOrder("\"foo\"", "\"bar\"");
+        assertThat(returned).containsExactlyInAnyOrder("\"foo\"", "\"bar\"");
     }
 
     @Test
-    void keysThatAreTooManyAreRefusedByName() {
+    void rejectsOversizedKeysReply() {
         String filler = "x".repeat(60_000);
         set(filler, 280);
 
-        assertThat(commands.say("KEYS *"))
-                .startsWith("(error) ERR KEYS finds more than 16777216 bytes of keys; use SCAN");
-        assertThat(commands.say("KEYS *11")).doesNotStartWith("(error)");
+        assertThat(commands.execute("KEYS *"))
+                .startsWith("(error) ERR KEYS matched more than 16777216 bytes of keys; use SCAN");
+        assertThat(commands.execute("KEYS *11")).doesNotStartWith("(error)");
     }
 
     @Test
-    void theFirstPartThatFailsIsTheAnswer() {
+    void repliesWithFirstFailure() {
         set("key:", 100);
-        commands.keyspace.refuseLists("MURMUR unavailable");
+        commands.keyspace.failListsWith("MURMUR unavailable");
 
         for (String line : List.of("DBSIZE", "KEYS *", "SCAN 0", "RANDOMKEY", "FLUSHALL")) {
-            assertThat(commands.say(line)).isEqualTo("(error) MURMUR unavailable");
+            assertThat(commands.execute(line)).isEqualTo("(error) MURMUR unavailable");
         }
     }
 }

@@ -15,7 +15,7 @@ final class SortCommandsTest {
     }
 
     @Test
-    void elementsAreOrderedAsNumbersOrAsWords() {
+    void sortsNumericallyOrAlphabetically() {
         check("""
                 > RPUSH list 10 9 -1 2.5 9
                 5
@@ -45,7 +45,7 @@ final class SortCommandsTest {
     }
 
     @Test
-    void otherKeysAndFieldsSayTheOrderAndTheAnswer() {
+    void byAndGetReadExternalKeysAndFields() {
         check("""
                 > SADD ids 1 2 3
                 3
@@ -69,7 +69,7 @@ final class SortCommandsTest {
     }
 
     @Test
-    void withoutAnOrderListsAndSortedSetsStayAsTheyAre() {
+    void byNosortPreservesOrder() {
         check("""
                 > RPUSH list 3 1 2
                 3
@@ -87,7 +87,7 @@ final class SortCommandsTest {
     }
 
     @Test
-    void theResultTakesThePlaceOfWhateverAKeyHolds() {
+    void storeOverwritesDestination() {
         check("""
                 > RPUSH list 3 1 2
                 3
@@ -113,9 +113,9 @@ final class SortCommandsTest {
     }
 
     @Test
-    void whatIsAddedToAListWhileItTakesItsOwnPlaceIsNotLost() {
-        // Read, then written.
-        transcript.commands.keyspace.beforeChange("list", 3, () -> transcript.commands.say("RPUSH list 0"));
+    void inPlaceSortPreservesConcurrentPush() {
+        // Push an element after SORT reads the list and before it stores the result.
+        transcript.commands.keyspace.beforeChange("list", 3, () -> transcript.commands.execute("RPUSH list 0"));
 
         check("""
                 > RPUSH list 3 1 2
@@ -128,7 +128,7 @@ final class SortCommandsTest {
     }
 
     @Test
-    void aTransactionAndAScriptSortWhatTheyHaveWritten() {
+    void sortsInTransactionsAndScripts() {
         check("""
                 > MULTI
                 OK
@@ -148,15 +148,16 @@ final class SortCommandsTest {
     }
 
     @Test
-    void theSizeOfWhatPatternsNameIsBounded() {
-        transcript.commands.say("RPUSH list "
+    void limitsPatternLookups() {
+        transcript.commands.execute("RPUSH list "
                 + IntStream.range(0, 1000).mapToObj(Integer::toString).collect(Collectors.joining(" ")));
         String patterns =
                 IntStream.range(0, 400).mapToObj(i -> " GET a" + i + "*").collect(Collectors.joining());
 
-        assertThat(transcript.commands.say("SORT list" + patterns))
-                .isEqualTo("(error) ERR 1000 elements with 400 patterns of BY or GET are too many at a time; sort a"
-                        + " shorter list, or tell a part with LIMIT");
-        assertThat(transcript.commands.say("SORT list LIMIT 0 1" + patterns)).startsWith("[nil, nil");
+        assertThat(transcript.commands.execute("SORT list" + patterns))
+                .isEqualTo("(error) ERR 1000 elements with 400 BY or GET patterns need too many lookups; sort a"
+                        + " shorter list or use LIMIT");
+        assertThat(transcript.commands.execute("SORT list LIMIT 0 1" + patterns))
+                .startsWith("[nil, nil");
     }
 }

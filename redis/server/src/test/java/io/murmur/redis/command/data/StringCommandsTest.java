@@ -51,7 +51,7 @@ final class StringCommandsTest {
     }
 
     @Test
-    void setTakesConditionsAndTellsTheFormerValue() {
+    void setSupportsNxXxAndGet() {
         transcript.check("""
                 > SET a 1 XX
                 nil
@@ -136,10 +136,10 @@ final class StringCommandsTest {
                 "PSETEX a -5 v -> psetex",
                 "GETEX a EX 0 -> getex"
             })
-    void anExpiryThatCannotBeIsRefused(String line) {
+    void rejectsOutOfRangeExpiry(String line) {
         String[] parts = line.split(" -> ");
         assertEquals(
-                "(error) ERR invalid expire time in '" + parts[1] + "' command", transcript.commands.say(parts[0]));
+                "(error) ERR invalid expire time in '" + parts[1] + "' command", transcript.commands.execute(parts[0]));
     }
 
     @ParameterizedTest
@@ -156,12 +156,12 @@ final class StringCommandsTest {
                 "GETEX a NX",
                 "GETEX a EX"
             })
-    void optionsThatExcludeOneAnotherAreRefused(String line) {
-        assertEquals("(error) ERR syntax error", transcript.commands.say(line));
+    void rejectsConflictingOptions(String line) {
+        assertEquals("(error) ERR syntax error", transcript.commands.execute(line));
     }
 
     @Test
-    void anExpiryThatIsNoNumberIsRefused() {
+    void rejectsNonIntegerExpiry() {
         transcript.check("""
                 > SET a v EX ten
                 (error) ERR value is not an integer or out of range
@@ -175,7 +175,7 @@ final class StringCommandsTest {
     }
 
     @Test
-    void getexSetsTheExpiryOfWhatItReads() {
+    void getexUpdatesExpiry() {
         transcript.check("""
                 > GETEX a EX 10
                 nil
@@ -205,7 +205,7 @@ final class StringCommandsTest {
     }
 
     @Test
-    void manyAreSetAndRead() {
+    void setsAndGetsMultipleKeys() {
         transcript.check("""
                 > MSET a 1 b 2 a 3
                 OK
@@ -227,8 +227,8 @@ final class StringCommandsTest {
     }
 
     @Test
-    void msetnxTakesBackWhatItSetWhenAKeyAppearsMeanwhile() {
-        transcript.commands.keyspace.beforeChange("b", 2, () -> transcript.commands.say("SETNX b theirs"));
+    void msetnxRollsBackOnConcurrentWrite() {
+        transcript.commands.keyspace.beforeChange("b", 2, () -> transcript.commands.execute("SETNX b theirs"));
         transcript.check("""
                 > MSETNX a 1 b 2 c 3
                 0
@@ -298,7 +298,7 @@ final class StringCommandsTest {
     }
 
     @Test
-    void numbersAreCounted() {
+    void incrementsAndDecrementsIntegers() {
         transcript.check("""
                 > INCR a
                 1
@@ -342,7 +342,7 @@ final class StringCommandsTest {
     }
 
     @Test
-    void floatingPointNumbersAreCounted() {
+    void incrementsFloats() {
         transcript.check("""
                 > INCRBYFLOAT a 1
                 "1"
@@ -393,12 +393,12 @@ final class StringCommandsTest {
                 "SETBIT a 1 1",
                 "BITFIELD a SET u8 0 49"
             })
-    void whatChangesAValueInItsPlaceKeepsItsExpiry(String line) {
+    void inPlaceUpdatesKeepTtl(String line) {
         transcript.check("> SET a 1 EX 10\nOK\n");
 
-        transcript.commands.say(line);
+        transcript.commands.execute(line);
 
-        assertEquals("10000", transcript.commands.say("PTTL a"));
+        assertEquals("10000", transcript.commands.execute("PTTL a"));
     }
 
     @ParameterizedTest
@@ -416,21 +416,21 @@ final class StringCommandsTest {
                 "SET a 1 KEEPTTL",
                 "BITOP NOT a b"
             })
-    void whatIsMadeExpiresAsItsCacheSays(String line) {
+    void newKeysGetCacheDefaultTtl(String line) {
         CommandLine commands = new CommandLine(
                 new CacheSettings("short", 3, Level.QUORUM, Level.QUORUM, Durability.FSYNC, Duration.ofSeconds(7)));
-        commands.say("SET b 1 EX 100");
+        commands.execute("SET b 1 EX 100");
 
-        commands.say(line);
+        commands.execute(line);
 
-        assertEquals("7000", commands.say("PTTL a"));
+        assertEquals("7000", commands.execute("PTTL a"));
     }
 
     @Test
-    void anExpiredKeyIsNone() {
+    void treatsExpiredKeyAsAbsent() {
         transcript.check("> SET a 1 EX 10\nOK\n");
 
-        transcript.commands.keyspace.pass(10_000);
+        transcript.commands.keyspace.advanceClock(10_000);
 
         transcript.check("""
                 > GET a
@@ -443,7 +443,7 @@ final class StringCommandsTest {
     }
 
     @Test
-    void whatTwoValuesHaveInCommon() {
+    void findsLongestCommonSubsequence() {
         transcript.check("""
                 > MSET a ohmytext b mynewtext
                 OK

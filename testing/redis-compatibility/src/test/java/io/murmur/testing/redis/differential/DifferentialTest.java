@@ -174,7 +174,10 @@ class DifferentialTest {
         }
     }
 
-    /** Murmur validates arguments first. For some commands, Redis first replies that a key is absent or of the wrong type. */
+    /**
+     * Murmur validates arguments first. For some commands, Redis first replies that a key is absent or of the wrong
+     * type.
+     */
     private static boolean matches(Step step, Resp actual, Outcome reference, int index) {
         Resp expected = reference.replies().get(index);
         if (actual.equals(expected)) {

@@ -1,0 +1,483 @@
+package io.murmur.antientropy;
+
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncReply.KeyDigest;
+import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds and repairs the differences between this node and one other replica of a partition (Dynamo, section 4.7). A
+ * <i>catch-up</i> only pulls from the source; a <i>repair</i> pulls and pushes until both replicas are equal. Later
+ * writes need not be fetched, because this node receives them directly.
+ *
+ * <p>The diff descends the Merkle tree from slot digests ({@link MerkleDiffPlan}) to leaf digests to per-key
+ * digests. Slots that are almost empty locally are copied in full instead. Progress is not saved: an interrupted diff
+ * starts again, and the digests show the remaining work.
+ *
+ * <p><b>Purged tombstones.</b> A node that catches up may have cells from an earlier ownership, or from before a file
+ * was damaged. The replicas may since have deleted those keys and purged the tombstones (invariant 5). A local cell is
+ * therefore deleted if the source replicates its cache but lacks the key, and the cell is older than the source's purge
+ * boundary. Every slot with such old cells is checked. The source's boundary is then valid for this node too. If that
+ * boundary advances during the diff, the diff is repeated.
+ */
+final class MerkleDiff {
+
+    private final SyncContext context;
+    private final Scope scope;
+    private final Mode mode;
+    private final MerkleDiffRemote source;
+    private final MerkleDiffLocal replica;
+    private final CellTransfer transfer;
+    private final SyncCounters counters;
+    private final Consumer<Result> callback;
+    private final Deque<MerkleDiffPlan.Step> plan = new ArrayDeque<>();
+
+    private boolean ended;
+    private long purgeBoundaryMillis;
+    private boolean areClearsEqual;
+
+    /**
+     * The data that a diff covers.
+     *
+     * @param since the epoch of the partition's last ownership change
+     * @param minReplicas only caches with at least this replication factor are compared
+     */
+    record Scope(int partition, long since, int firstSlot, int lastSlot, int minReplicas) {}
+
+    enum Mode {
+        CATCH_UP,
+        REPAIR
+    }
+
+    sealed interface Result {
+        /**
+         * The source's data is stored durably on this node and, for a repair, vice versa.
+         *
+         * @param purgeBoundaryMillis the source's purge boundary, which is now valid for the local cells too
+         */
+        record Completed(long purgeBoundaryMillis) implements Result {}
+
+        record SourceFailed(String reason) implements Result {}
+
+        /** The local storage failed. */
+        record LocalFailed(String detail) implements Result {}
+    }
+
+    /**
+     * @param previousFailures number of previous failures of the source; each one doubles the request timeout
+     * @param callback called once, unless the diff is cancelled
+     */
+    MerkleDiff(
+            SyncContext context,
+            Scope scope,
+            Mode mode,
+            NodeId source,
+            int previousFailures,
+            SyncCounters counters,
+            Consumer<Result> callback) {
+        this.context = context;
+        this.scope = scope;
+        this.mode = mode;
+        this.counters = counters;
+        this.callback = callback;
+        this.source = new MerkleDiffRemote(
+                context, source, previousFailures, counters, reason -> end(new Result.SourceFailed(reason)));
+        this.replica = new MerkleDiffLocal(
+                context,
+                scope,
+                mode == Mode.CATCH_UP ? context.catchUpWriter() : context.writer(),
+                counters,
+                this::isActive,
+                reason -> end(new Result.LocalFailed(reason)));
+        this.transfer = new CellTransfer(context, scope, this.source, counters, replica);
+    }
+
+    void start() {
+        RepairStorage local = context.environment().replica();
+        boolean isDamaged = mode == Mode.CATCH_UP && local.isDamaged(scope.firstSlot(), scope.lastSlot());
+        SlotDigestProvider summaries = isDamaged ? context.scannedSummaries() : context.summaries();
+        summaries.of(scope.firstSlot(), scope.lastSlot(), scope.minReplicas(), this::isActive, summary -> {
+            if (isActive()) {
+                switch (summary) {
+                    case SlotDigestProvider.Result.Computed computed -> compareSlots(computed.digests());
+                    case SlotDigestProvider.Result.Cancelled ignored ->
+                        throw new IllegalStateException("unexpected cancellation");
+                    case SlotDigestProvider.Result.Refused refused ->
+                        replica.refused(refused.fault(), refused.detail(), this::start);
+                }
+            }
+        });
+    }
+
+    void cancel() {
+        ended = true;
+        source.cancel();
+    }
+
+    private boolean isActive() {
+        return !ended;
+    }
+
+    // ---- planning
+
+    private void compareSlots(List<SlotDigest> local) {
+        fetchSlotDigests(theirs -> {
+            if (theirs.digests().size() != local.size()) {
+                source.failInvalidReply(theirs.digests().size() + " slots instead of " + local.size());
+                return;
+            }
+            purgeBoundaryMillis = theirs.purgeBoundaryMillis();
+            // Clear marks are stored in the partition's first slot.
+            boolean mayDifferInClears = !areClearsEqual
+                    && !local.get(0).equals(theirs.digests().get(0))
+                    && !context.replicas().cachesWith(scope.minReplicas()).isEmpty();
+            inheritPromises(
+                    theirs.timestamp(), mayDifferInClears ? this::syncClearMarks : () -> compare(local, theirs));
+        });
+    }
+
+    /**
+     * Synchronizes the clear marks and then restarts the comparison, so that cleared cells are neither transferred nor
+     * counted in digests.
+     */
+    private void syncClearMarks() {
+        List<Key> marks = context.replicas().cachesWith(scope.minReplicas()).stream()
+                .map(cache -> ClearMark.key(cache, scope.firstSlot(), scope.lastSlot()))
+                .sorted()
+                .toList();
+        source.request(
+                (long) WireBytes.PER_SLOT_DIGEST * marks.size(),
+                (id, deadlineNanos) ->
+                        new SyncRequest.Cells(id, scope.since(), deadlineNanos, scope.partition(), marks),
+                SyncReply.Entries.class,
+                page -> syncClearMarks(page.entries().stream()
+                        .filter(entry -> marks.contains(entry.key()))
+                        .toList()));
+    }
+
+    private void syncClearMarks(List<Entry> theirs) {
+        TreeMap<Key, Digest> ours = new TreeMap<>();
+        replica.scan(
+                scope.firstSlot(),
+                scope.firstSlot(),
+                null,
+                entry -> {
+                    if (ClearMark.isKey(entry.key())) {
+                        ours.put(entry.key(), Digest.of(entry.cell()));
+                    }
+                    return true;
+                },
+                () -> {
+                    KeyDifference difference = KeyDifference.of(
+                            theirs.stream()
+                                    .map(entry -> new KeyDigest(entry.key(), Digest.of(entry.cell())))
+                                    .toList(),
+                            ours);
+                    List<Entry> newerMarks = theirs.stream()
+                            .filter(entry -> difference.toPull().contains(entry.key()))
+                            .toList();
+                    Runnable done = () -> {
+                        areClearsEqual = true;
+                        start();
+                    };
+                    replica.store(newerMarks, () -> {
+                        switch (mode) {
+                            case CATCH_UP -> deleteStaleCells(difference.localOnly(), ours, done);
+                            case REPAIR -> transfer.push(difference.toPush(), done);
+                        }
+                    });
+                },
+                () -> syncClearMarks(theirs));
+    }
+
+    private void compare(List<SlotDigest> local, SyncReply.SlotDigestsReply theirs) {
+        switch (mode) {
+            case CATCH_UP ->
+                findSlotsWithOldCells(local, suspect -> {
+                    plan.addAll(MerkleDiffPlan.forCatchUp(scope.firstSlot(), local, theirs.digests(), suspect));
+                    if (plan.isEmpty()) {
+                        end(new Result.Completed(purgeBoundaryMillis));
+                    } else {
+                        step();
+                    }
+                });
+            case REPAIR -> {
+                plan.addAll(MerkleDiffPlan.forRepair(scope.firstSlot(), local, theirs.digests()));
+                step();
+            }
+        }
+    }
+
+    /**
+     * Raises the local Paxos promise floor before the catch-up can complete. The source now rejects requests from rings
+     * in which this node was not an owner, and this node must honour the promises that the source made before. The
+     * floor also covers this node's own promises, which it may have lost together with the cells that implied them.
+     */
+    private void inheritPromises(long theirs, Runnable callback) {
+        long local = context.environment().replica().promises().timestamp();
+        long timestamp = Long.compareUnsigned(local, theirs) > 0 ? local : theirs;
+        if (mode == Mode.REPAIR || timestamp == 0) {
+            callback.run();
+            return;
+        }
+        context.environment()
+                .replica()
+                .promises()
+                .raiseFloor(scope.firstSlot(), scope.lastSlot(), timestamp, isDurable -> {
+                    if (isActive()) {
+                        if (isDurable) {
+                            callback.run();
+                        } else {
+                            replica.refused(
+                                    StorageFault.OVERLOADED,
+                                    "promise not stored",
+                                    () -> inheritPromises(theirs, callback));
+                        }
+                    }
+                });
+    }
+
+    private void fetchSlotDigests(Consumer<SyncReply.SlotDigestsReply> onResult) {
+        source.request(
+                (long) WireBytes.PER_SLOT_DIGEST * (scope.lastSlot() - scope.firstSlot() + 1),
+                (id, deadlineNanos) -> new SyncRequest.SlotDigests(
+                        id, scope.since(), deadlineNanos, scope.partition(), scope.minReplicas()),
+                SyncReply.SlotDigestsReply.class,
+                onResult);
+    }
+
+    /** Finds the slots that have local cells older than the source's purge boundary. */
+    private void findSlotsWithOldCells(List<SlotDigest> local, Consumer<BitSet> onResult) {
+        BitSet suspect = new BitSet();
+        if (purgeBoundaryMillis <= PurgeBoundaries.NONE || local.stream().allMatch(SlotDigest.EMPTY::equals)) {
+            onResult.accept(suspect);
+            return;
+        }
+        replica.scan(
+                scope.firstSlot(),
+                scope.lastSlot(),
+                null,
+                entry -> {
+                    if (PurgeBoundaries.isOlder(entry.cell(), purgeBoundaryMillis)) {
+                        suspect.set(entry.key().slot());
+                    }
+                    return true;
+                },
+                () -> onResult.accept(suspect),
+                () -> findSlotsWithOldCells(local, onResult));
+    }
+
+    private void step() {
+        switch (plan.pollFirst()) {
+            case null -> finish();
+            case MerkleDiffPlan.Step.Copy run -> copy(run, null);
+            case MerkleDiffPlan.Step.Compare comparison -> compareLeaves(comparison);
+        }
+    }
+
+    private void finish() {
+        if (mode == Mode.REPAIR) {
+            end(new Result.Completed(purgeBoundaryMillis));
+            return;
+        }
+        fetchSlotDigests(theirs -> {
+            if (theirs.purgeBoundaryMillis() > purgeBoundaryMillis) {
+                start();
+            } else {
+                end(new Result.Completed(purgeBoundaryMillis));
+            }
+        });
+    }
+
+    // ---- copying slots
+
+    private void copy(MerkleDiffPlan.Step.Copy run, @Nullable Key after) {
+        int pageBytes = context.settings().pageBytes();
+        source.request(
+                pageBytes,
+                (id, deadlineNanos) -> new SyncRequest.Page(
+                        id,
+                        scope.since(),
+                        deadlineNanos,
+                        scope.partition(),
+                        scope.minReplicas(),
+                        run.firstSlot(),
+                        run.lastSlot(),
+                        after,
+                        pageBytes),
+                SyncReply.Entries.class,
+                page -> {
+                    List<Entry> entries = page.entries();
+                    Stream<Key> keys = entries.stream().map(Entry::key);
+                    if (!source.validatePage(
+                            keys, run.firstSlot(), run.lastSlot(), after, page.more() && entries.isEmpty())) {
+                        return;
+                    }
+                    replica.store(entries, () -> {
+                        if (page.more()) {
+                            copy(run, entries.get(entries.size() - 1).key());
+                        } else {
+                            step();
+                        }
+                    });
+                });
+    }
+
+    // ---- comparing cells
+
+    /** The leaves of a slot whose keys must be compared. */
+    private record LeafSelection(int slot, int bits, BitSet wanted) {
+        boolean has(Key key) {
+            return bits == 0 || wanted.get(MerkleLeaves.of(key, bits));
+        }
+    }
+
+    private void compareLeaves(MerkleDiffPlan.Step.Compare comparison) {
+        if (comparison.leafBits() == 0) {
+            compare(new LeafSelection(comparison.slot(), 0, new BitSet()), null);
+            return;
+        }
+        int leaves = 1 << comparison.leafBits();
+        source.request(
+                (long) WireBytes.PER_SLOT_DIGEST * leaves,
+                (id, deadlineNanos) -> new SyncRequest.LeafDigests(
+                        id,
+                        scope.since(),
+                        deadlineNanos,
+                        scope.partition(),
+                        scope.minReplicas(),
+                        comparison.slot(),
+                        comparison.leafBits()),
+                SyncReply.LeafDigestsReply.class,
+                theirs -> {
+                    if (theirs.digests().size() == leaves) {
+                        compareLeaves(comparison, theirs.digests());
+                    } else {
+                        source.failInvalidReply(theirs.digests().size() + " leaves instead of " + leaves);
+                    }
+                });
+    }
+
+    private void compareLeaves(MerkleDiffPlan.Step.Compare comparison, List<SlotDigest> theirs) {
+        LeafSums ours = new LeafSums(comparison.leafBits());
+        replica.scan(
+                comparison.slot(),
+                comparison.slot(),
+                null,
+                entry -> {
+                    ours.add(entry);
+                    return true;
+                },
+                () -> {
+                    BitSet different = ours.differentFrom(theirs);
+                    if (different.isEmpty()) {
+                        step();
+                    } else {
+                        compare(new LeafSelection(comparison.slot(), comparison.leafBits(), different), null);
+                    }
+                },
+                () -> compareLeaves(comparison, theirs));
+    }
+
+    private void compare(LeafSelection leaf, @Nullable Key after) {
+        source.request(
+                context.settings().pageBytes(),
+                (id, deadlineNanos) -> new SyncRequest.SlotVersions(
+                        id,
+                        scope.since(),
+                        deadlineNanos,
+                        scope.partition(),
+                        scope.minReplicas(),
+                        leaf.slot(),
+                        leaf.bits(),
+                        leaf.wanted().stream().boxed().toList(),
+                        after),
+                SyncReply.SlotVersionsReply.class,
+                page -> {
+                    List<KeyDigest> theirs = page.keys();
+                    Stream<Key> keys = theirs.stream().map(KeyDigest::key);
+                    if (source.validatePage(keys, leaf.slot(), leaf.slot(), after, page.more() && theirs.isEmpty())) {
+                        Key upTo = page.more() ? theirs.get(theirs.size() - 1).key() : null;
+                        compare(leaf, after, upTo, theirs);
+                    }
+                });
+    }
+
+    /**
+     * Compares a page of remote digests with the local keys from {@code after} (exclusive) to {@code upTo} (inclusive).
+     * A null bound means the start or end of the slot.
+     */
+    private void compare(LeafSelection leaf, @Nullable Key after, @Nullable Key upTo, List<KeyDigest> theirs) {
+        TreeMap<Key, Digest> ours = new TreeMap<>();
+        replica.scan(
+                leaf.slot(),
+                leaf.slot(),
+                after,
+                entry -> {
+                    boolean isWithin = upTo == null || entry.key().compareTo(upTo) <= 0;
+                    if (isWithin && leaf.has(entry.key())) {
+                        ours.put(entry.key(), Digest.of(entry.cell()));
+                    }
+                    return isWithin;
+                },
+                () -> reconcile(leaf, upTo, theirs, ours),
+                () -> compare(leaf, after, upTo, theirs));
+    }
+
+    private void reconcile(LeafSelection leaf, @Nullable Key upTo, List<KeyDigest> theirs, TreeMap<Key, Digest> ours) {
+        KeyDifference difference = KeyDifference.of(theirs, ours);
+        Runnable next = () -> {
+            if (upTo == null) {
+                step();
+            } else {
+                compare(leaf, upTo);
+            }
+        };
+        transfer.pull(difference.toPull(), () -> {
+            switch (mode) {
+                case CATCH_UP -> deleteStaleCells(difference.localOnly(), ours, next);
+                case REPAIR -> transfer.push(difference.toPush(), next);
+            }
+        });
+    }
+
+    /**
+     * Writes tombstones for local-only cells older than the purge boundary. All replicas had every write up to that
+     * boundary, so these keys must have been deleted.
+     */
+    private void deleteStaleCells(List<Key> localOnly, TreeMap<Key, Digest> ours, Runnable done) {
+        List<Entry> tombstones = localOnly.stream()
+                .filter(key -> Objects.requireNonNull(ours.get(key)).version().wallMillis() < purgeBoundaryMillis)
+                .map(key -> new Entry(key, PurgeBoundaries.tombstone(purgeBoundaryMillis)))
+                .toList();
+        if (tombstones.isEmpty()) {
+            done.run();
+        } else {
+            counters.recordStaleKeysDeleted(tombstones.size());
+            replica.store(tombstones, done);
+        }
+    }
+
+    private void end(Result result) {
+        if (!ended) {
+            ended = true;
+            callback.accept(result);
+        }
+    }
+}

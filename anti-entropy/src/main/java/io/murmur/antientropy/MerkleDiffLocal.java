@@ -1,0 +1,95 @@
+package io.murmur.antientropy;
+
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.model.Key;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The local side of a {@link MerkleDiff}: scans local cells and stores received ones. */
+final class MerkleDiffLocal {
+
+    private final SyncContext context;
+    private final MerkleDiff.Scope scope;
+    private final RepairWriter writer;
+    private final SyncCounters counters;
+    private final BooleanSupplier isActive;
+    private final Consumer<String> onFailure;
+    private int overloadRetries;
+
+    /**
+     * @param isActive returns false once the diff has ended
+     * @param onFailure called with the reason if the local storage fails
+     */
+    MerkleDiffLocal(
+            SyncContext context,
+            MerkleDiff.Scope scope,
+            RepairWriter writer,
+            SyncCounters counters,
+            BooleanSupplier isActive,
+            Consumer<String> onFailure) {
+        this.context = context;
+        this.scope = scope;
+        this.writer = writer;
+        this.counters = counters;
+        this.isActive = isActive;
+        this.onFailure = onFailure;
+    }
+
+    boolean isActive() {
+        return isActive.getAsBoolean();
+    }
+
+    /** Scans the local entries of the caches that the diff covers. */
+    void scan(
+            int firstSlot, int lastSlot, @Nullable Key after, Predicate<Entry> visitor, Runnable done, Runnable retry) {
+        context.scan()
+                .run(
+                        firstSlot,
+                        lastSlot,
+                        after,
+                        isActive,
+                        entry ->
+                                context.replicas().of(entry.key().cache()) < scope.minReplicas() || visitor.test(entry),
+                        end -> {
+                            switch (end) {
+                                case SteppedScan.Result.Completed ignored -> runIfActive(done);
+                                case SteppedScan.Result.Stopped ignored -> runIfActive(done);
+                                case SteppedScan.Result.Cancelled ignored -> {}
+                                case SteppedScan.Result.Refused refused ->
+                                    refused(refused.fault(), refused.detail(), retry);
+                            }
+                        });
+    }
+
+    private void runIfActive(Runnable task) {
+        if (isActive.getAsBoolean()) {
+            task.run();
+        }
+    }
+
+    void store(List<Entry> entries, Runnable done) {
+        writer.writeAll(entries, counters, isActive, result -> {
+            switch (result) {
+                case RepairWriter.Result.Stored ignored -> done.run();
+                case RepairWriter.Result.Refused refused -> onFailure.accept(refused.detail());
+            }
+        });
+    }
+
+    /** Retries with backoff if the storage is overloaded, and fails the diff on any other fault. */
+    void refused(StorageFault fault, String detail, Runnable retry) {
+        switch (fault) {
+            case OVERLOADED ->
+                context.environment().timers().after(context.backoff().after(overloadRetries++), () -> {
+                    if (isActive.getAsBoolean()) {
+                        retry.run();
+                    }
+                });
+            case DISK_FULL, DAMAGED, STOPPED -> onFailure.accept(fault + ": " + detail);
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.murmur.antientropy;
+
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The remote side of a diff: sends one request at a time to the other replica and validates its replies. */
+final class MerkleDiffRemote {
+
+    private final SyncContext context;
+    private final NodeId source;
+    private final int previousFailures;
+    private final SyncCounters counters;
+    private final Consumer<String> onFailure;
+    private @Nullable SourceCall call;
+
+    /**
+     * @param previousFailures number of previous failures of the source
+     * @param onFailure called with the reason if the source fails
+     */
+    MerkleDiffRemote(
+            SyncContext context,
+            NodeId source,
+            int previousFailures,
+            SyncCounters counters,
+            Consumer<String> onFailure) {
+        this.context = context;
+        this.source = source;
+        this.previousFailures = previousFailures;
+        this.counters = counters;
+        this.onFailure = onFailure;
+    }
+
+    void cancel() {
+        if (call != null) {
+            call.cancel();
+        }
+    }
+
+    <R extends SyncReply> void request(
+            long bytes, SourceCall.RequestFactory requestFactory, Class<R> replyType, Consumer<R> onResult) {
+        request(0, bytes, requestFactory, replyType, onResult);
+    }
+
+    <R extends SyncReply> void request(
+            long sentBytes,
+            long bytes,
+            SourceCall.RequestFactory requestFactory,
+            Class<R> replyType,
+            Consumer<R> onResult) {
+        call = new SourceCall(context, source, previousFailures, sentBytes, bytes, requestFactory, counters, result -> {
+            switch (result) {
+                case SourceCall.Result.Failed gaveUp -> onFailure.accept(gaveUp.reason());
+                case SourceCall.Result.Replied replied -> {
+                    if (replyType.isInstance(replied.reply())) {
+                        onResult.accept(replyType.cast(replied.reply()));
+                    } else {
+                        failInvalidReply("unexpected message type");
+                    }
+                }
+            }
+        });
+        call.start();
+    }
+
+    /**
+     * Checks that a page is sorted, stays within the slot range and makes progress, and fails the diff if not. This
+     * keeps foreign slots out of the shard's storage and prevents endless paging.
+     */
+    boolean validatePage(Stream<Key> keys, int firstSlot, int lastSlot, @Nullable Key after, boolean isStuck) {
+        Key last = after;
+        for (Key key : (Iterable<Key>) keys::iterator) {
+            if (key.slot() < firstSlot || key.slot() > lastSlot || (last != null && key.compareTo(last) <= 0)) {
+                failInvalidReply("keys are out of order or outside the requested slots");
+                return false;
+            }
+            last = key;
+        }
+        if (isStuck) {
+            failInvalidReply("an empty page that is not the last one");
+        }
+        return !isStuck;
+    }
+
+    void failInvalidReply(String detail) {
+        onFailure.accept("invalid reply: " + detail);
+    }
+}

@@ -1,0 +1,83 @@
+package io.murmur.antientropy;
+
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restores data lost to a damaged file by running a catch-up of each affected partition (invariant 8). Partitions that
+ * this node no longer owns are skipped, because regaining ownership triggers a catch-up anyway.
+ */
+final class PartitionRebuilder {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionRebuilder.class);
+
+    private final SyncContext context;
+    private final BiConsumer<Integer, Consumer<BootstrapTask.Outcome>> catchUp;
+    private final Set<Integer> running = new HashSet<>();
+    private int failures;
+
+    /** @param catchUp starts the catch-up of a partition */
+    PartitionRebuilder(SyncContext context, BiConsumer<Integer, Consumer<BootstrapTask.Outcome>> catchUp) {
+        this.context = context;
+        this.catchUp = catchUp;
+    }
+
+    void start() {
+        context.environment().replica().rebuild().onRebuildNeeded(this::startIfDue);
+    }
+
+    void startIfDue() {
+        RepairStorage replica = context.environment().replica();
+        Ring ring = context.environment().ring().current();
+        int step = context.settings().shards();
+        for (int partition = context.settings().shard(); partition < ring.partitions(); partition += step) {
+            int first = ring.firstSlot(partition);
+            int last = first + ring.slotsPerPartition() - 1;
+            if (running.contains(partition) || !replica.isDamaged(first, last)) {
+                continue;
+            }
+            if (ring.isOwner(context.environment().self(), partition, ring.replicas())) {
+                rebuild(ring, partition);
+            } else {
+                replica.rebuild().markRebuilt(first, last, () -> {});
+            }
+        }
+    }
+
+    private void rebuild(Ring ring, int partition) {
+        running.add(partition);
+        List<NodeId> smallestReplicaSet =
+                ring.owners(partition, context.replicas().counts().get(0));
+        if (smallestReplicaSet.equals(List.of(context.environment().self()))) {
+            LOG.error(
+                    "partition {}: a damaged file held the only copy of keys in single-replica caches."
+                            + " Requests for its slots are rejected permanently. To accept the data loss,"
+                            + " replace this node or start it with an empty data directory",
+                    partition);
+        }
+        catchUp.accept(partition, outcome -> {
+            running.remove(partition);
+            switch (outcome) {
+                case BootstrapTask.CaughtUp ignored -> {
+                    failures = 0;
+                    LOG.info("partition {} has been rebuilt", partition);
+                }
+                case BootstrapTask.Failed failed -> {
+                    LOG.warn("rebuild of partition {} failed and will be retried: {}", partition, failed.reason());
+                    context.environment().timers().after(context.backoff().after(failures++), this::startIfDue);
+                }
+            }
+        });
+    }
+
+    int running() {
+        return running.size();
+    }
+}

@@ -1,0 +1,72 @@
+package io.murmur.antientropy;
+
+import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.PaxosPromises;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.Rebuild;
+import io.murmur.cluster.Storage;
+import io.murmur.model.Cell;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives anti-entropy access to a shard's local replica.
+ *
+ * @param promises the replica's Paxos promises; notified of each repair write, because these bypass the normal request
+ *     path
+ * @param observerRegistry registers an observer of cell changes; called once, before any other use
+ */
+public record RepairStorage(
+        Storage storage,
+        PurgeBoundaries purgeBoundaries,
+        Rebuild rebuild,
+        PaxosPromises promises,
+        Consumer<CellObserver> observerRegistry) {
+
+    /**
+     * Writes and fsyncs a cell regardless of the cache's durability, because other replicas may discard data that this
+     * node has acknowledged.
+     */
+    void write(Key key, Cell cell, Consumer<Storage.WriteOutcome> callback) {
+        promises.beforeWrite(key, cell.version());
+        storage.write(key, cell, Durability.FSYNC, callback);
+    }
+
+    /**
+     * Writes a cell during a catch-up, even if its slot is damaged or the cell is older than the purge boundary. The
+     * local boundary applies only to caches that this node already replicated.
+     */
+    void writeForCatchUp(Key key, Cell cell, Consumer<Storage.WriteOutcome> callback) {
+        promises.beforeWrite(key, cell.version());
+        rebuild.write(key, cell, callback);
+    }
+
+    /** Scans a slot range, including the cells that remain in damaged slots. */
+    void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<Storage.ScanOutcome> callback) {
+        if (isDamaged(firstSlot, lastSlot)) {
+            rebuild.scan(firstSlot, lastSlot, after, limit, callback);
+        } else {
+            storage.scan(firstSlot, lastSlot, after, limit, callback);
+        }
+    }
+
+    boolean isDamaged(int firstSlot, int lastSlot) {
+        for (int slot = firstSlot; slot <= lastSlot; slot++) {
+            if (rebuild.needsRebuild(slot)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the lowest purge boundary in the slot range, in epoch milliseconds. */
+    long purgeBoundary(int firstSlot, int lastSlot) {
+        long min = Long.MAX_VALUE;
+        for (int slot = firstSlot; slot <= lastSlot; slot++) {
+            min = Math.min(min, purgeBoundaries.of(slot));
+        }
+        return min;
+    }
+}

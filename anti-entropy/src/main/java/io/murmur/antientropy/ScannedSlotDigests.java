@@ -1,0 +1,46 @@
+package io.murmur.antientropy;
+
+import io.murmur.cluster.message.SyncReply.SlotDigest;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Computes slot digests with a full scan on every call. Used for damaged slots, whose digests are not cached. */
+final class ScannedSlotDigests implements SlotDigestProvider {
+
+    private final SteppedScan scan;
+    private final ReplicationFactors replicas;
+
+    ScannedSlotDigests(SteppedScan scan, ReplicationFactors replicas) {
+        this.scan = scan;
+        this.replicas = replicas;
+    }
+
+    @Override
+    public void of(int firstSlot, int lastSlot, int minReplicas, BooleanSupplier isActive, Consumer<Result> callback) {
+        SlotDigest[] digests = new SlotDigest[lastSlot - firstSlot + 1];
+        Arrays.fill(digests, SlotDigest.EMPTY);
+        scan.run(
+                firstSlot,
+                lastSlot,
+                null,
+                isActive,
+                entry -> {
+                    if (replicas.of(entry.key().cache()) >= minReplicas) {
+                        int index = entry.key().slot() - firstSlot;
+                        digests[index] = Digests.plus(digests[index], Digests.of(entry));
+                    }
+                    return true;
+                },
+                end -> callback.accept(
+                        switch (end) {
+                            case SteppedScan.Result.Completed ignored -> new Result.Computed(List.of(digests));
+                            case SteppedScan.Result.Stopped ignored ->
+                                throw new IllegalStateException("scan stopped early");
+                            case SteppedScan.Result.Cancelled ignored -> new Result.Cancelled();
+                            case SteppedScan.Result.Refused refused ->
+                                new Result.Refused(refused.fault(), refused.detail());
+                        }));
+    }
+}

@@ -1,0 +1,537 @@
+package io.murmur.antientropy;
+
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncReply.Head;
+import io.murmur.cluster.message.SyncReply.KeyDigest;
+import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Failure;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves anti-entropy requests from other nodes. Two rules make its replies safe to rely on
+ * ({@link io.murmur.model.ring.RingSteps}):
+ * <ul>
+ *   <li>It replies only if both nodes have the same epoch for the partition, so this node already rejects writes routed
+ *       by an older ring.
+ *   <li>It first waits until all accepted writes are applied ({@link io.murmur.cluster.Storage#afterPendingWrites}), so
+ *       the reply includes writes accepted under an older ring. Waiting before every reply is cheap and needs no
+ *       per-requester state.
+ * </ul>
+ *
+ * <p>New requests wait while purge boundaries are being raised, because the data in a reply must match the reported
+ * boundary.
+ *
+ * <p>A request from an older ring is rejected. A request from a newer ring waits until this node has that ring.
+ * Concurrency, queue length, reply size and work per event-loop iteration are all bounded. Expired requests are
+ * dropped.
+ */
+final class SyncRequestHandler {
+
+    /** Maximum number of {@link SyncRequest.Heads} requests served concurrently. */
+    private static final int MAX_LISTINGS = 64;
+
+    private final SyncEnvironment environment;
+    private final SyncSettings settings;
+    private final SlotDigestProvider summaries;
+    private final SteppedScan scan;
+    private final ReplicationFactors replicas;
+    private final RepairWriter writer;
+    private final RepairListener repairListener;
+    private final SyncCounters counters;
+    private List<Parked> parked = new ArrayList<>();
+    private List<Runnable> waitingForPurge = new ArrayList<>();
+    private int activePurges;
+    private int activeRequests;
+    private int activeListings;
+
+    /** A request that waits for a newer ring. */
+    private record Parked(NodeId from, SyncRequest request) {}
+
+    /**
+     * @param scan scans intact slots only
+     * @param repairListener notified of repairs that other nodes lead
+     */
+    SyncRequestHandler(SyncContext context, SteppedScan scan, RepairListener repairListener, SyncCounters counters) {
+        this.environment = context.environment();
+        this.settings = context.settings();
+        this.summaries = context.summaries();
+        this.replicas = context.replicas();
+        this.writer = context.writer();
+        this.scan = scan;
+        this.repairListener = repairListener;
+        this.counters = counters;
+    }
+
+    /** Returns the number of requests being served or waiting for a newer ring. */
+    int serving() {
+        parked.removeIf(waiting -> !isActive(waiting.request()));
+        return activeRequests + activeListings + parked.size();
+    }
+
+    void receive(NodeId from, SyncRequest request) {
+        Ring ring = environment.ring().current();
+        if (!isActive(request)) {
+            counters.expired();
+            return;
+        }
+        if (request.partition() >= ring.partitions()) {
+            refuse(from, request, new Failure.BadRequest("there is no partition " + request.partition()));
+            return;
+        }
+        long since = epochOf(ring, request);
+        if (request.epoch() > since) {
+            environment.ring().fetchNewerFrom(from);
+            park(from, request);
+        } else if (request.epoch() < since || !ring.isOwner(environment.self(), request.partition(), ring.replicas())) {
+            refuse(from, request, new Failure.StaleRing(ring.epoch(), Failure.Effect.NONE));
+        } else {
+            Failure failure = validate(ring, request, maxPurgeBoundary());
+            if (failure == null && isFull(request)) {
+                failure = new Failure.Overloaded("too many concurrent repair or key listing requests");
+            }
+            if (failure != null) {
+                refuse(from, request, failure);
+            } else {
+                new ActiveRequest(from, request).start();
+            }
+        }
+    }
+
+    /** Returns the epoch that the request must carry if its sender has the same view of the ring. */
+    private static long epochOf(Ring ring, SyncRequest request) {
+        return switch (request) {
+            case SyncRequest.Roots ignored -> ring.epoch();
+            case SyncRequest.Purge ignored -> ring.epoch();
+            case SyncRequest.Page m -> ring.ownershipEpoch(m.partition());
+            case SyncRequest.SlotDigests m -> ring.ownershipEpoch(m.partition());
+            case SyncRequest.LeafDigests m -> ring.ownershipEpoch(m.partition());
+            case SyncRequest.SlotVersions m -> ring.ownershipEpoch(m.partition());
+            case SyncRequest.Cells m -> ring.ownershipEpoch(m.partition());
+            case SyncRequest.Push m -> ring.ownershipEpoch(m.partition());
+            case SyncRequest.Heads m -> ring.ownershipEpoch(m.partition());
+        };
+    }
+
+    /**
+     * Validates a request, and returns the failure, or null if it is valid.
+     *
+     * @param maxPurgeBoundary the highest boundary that the local clock and settings allow, in epoch milliseconds
+     */
+    private static @Nullable Failure validate(Ring ring, SyncRequest request, long maxPurgeBoundary) {
+        int first = ring.firstSlot(request.partition());
+        int last = first + ring.slotsPerPartition() - 1;
+        boolean fits = switch (request) {
+            case SyncRequest.Page m -> first <= m.firstSlot() && m.firstSlot() <= m.lastSlot() && m.lastSlot() <= last;
+            case SyncRequest.Heads m -> first <= m.firstSlot() && m.firstSlot() <= m.lastSlot() && m.lastSlot() <= last;
+            case SyncRequest.Roots m -> m.roots().stream().allMatch(root -> root.partition() < ring.partitions());
+            case SyncRequest.SlotDigests ignored -> true;
+            case SyncRequest.LeafDigests m -> first <= m.slot() && m.slot() <= last;
+            case SyncRequest.SlotVersions m -> first <= m.slot() && m.slot() <= last;
+            case SyncRequest.Cells m -> m.keys().stream().allMatch(key -> first <= key.slot() && key.slot() <= last);
+            case SyncRequest.Push m -> {
+                List<Key> keys = m.entries().stream().map(Entry::key).toList();
+                yield keys.stream().allMatch(key -> first <= key.slot() && key.slot() <= last);
+            }
+            case SyncRequest.Purge m -> m.partitions().stream().allMatch(one -> one < ring.partitions());
+        };
+        if (!fits) {
+            return new Failure.BadRequest("the requested slots are outside partition " + request.partition());
+        }
+        if (request instanceof SyncRequest.Purge purge && purge.purgeBoundaryMillis() > maxPurgeBoundary) {
+            return new Failure.BadRequest("purge boundary " + purge.purgeBoundaryMillis()
+                    + " is too recent for this node; check that clocks and hint-window match on all nodes");
+        }
+        return null;
+    }
+
+    /**
+     * Returns whether the concurrency limit is reached. Key listings for clients have a separate limit, so that
+     * listings and catch-ups cannot block each other.
+     */
+    private boolean isFull(SyncRequest request) {
+        return request instanceof SyncRequest.Heads
+                ? activeListings == MAX_LISTINGS
+                : activeRequests == settings.maxServed();
+    }
+
+    private void count(SyncRequest request, int delta) {
+        if (request instanceof SyncRequest.Heads) {
+            activeListings += delta;
+        } else {
+            activeRequests += delta;
+        }
+    }
+
+    /** Retries the requests that were waiting for a newer ring. */
+    void ringChanged() {
+        List<Parked> waiting = parked;
+        parked = new ArrayList<>();
+        waiting.forEach(one -> receive(one.from(), one.request()));
+    }
+
+    private void park(NodeId from, SyncRequest request) {
+        parked.removeIf(waiting -> !isActive(waiting.request()));
+        if (parked.size() >= settings.maxParked()) {
+            refuse(
+                    from,
+                    request,
+                    new Failure.Overloaded(parked.size() + " requests are already waiting for a newer ring"));
+        } else {
+            parked.add(new Parked(from, request));
+        }
+    }
+
+    /**
+     * Returns the highest acceptable purge boundary. Half of the purge delay is tolerance for clock skew and differing
+     * settings.
+     */
+    private long maxPurgeBoundary() {
+        return environment.clock().wallMillis() - settings.purgeAfter().toMillis() / 2;
+    }
+
+    private boolean isActive(SyncRequest request) {
+        return request.deadlineNanos() - environment.clock().monotonicNanos() > 0;
+    }
+
+    private void refuse(NodeId from, SyncRequest request, Failure failure) {
+        send(from, new SyncReply.Refused(request.id(), epoch(), failure));
+    }
+
+    private void send(NodeId to, SyncReply reply) {
+        counters.sent(reply);
+        environment.network().send(to, reply);
+    }
+
+    private long epoch() {
+        return environment.ring().current().epoch();
+    }
+
+    private void resumeAfterPurge() {
+        if (activePurges == 0) {
+            List<Runnable> waiting = waitingForPurge;
+            waitingForPurge = new ArrayList<>();
+            waiting.forEach(Runnable::run);
+        }
+    }
+
+    /** A request that is being served. */
+    private final class ActiveRequest {
+        private final NodeId from;
+        private final SyncRequest request;
+        private boolean dropped;
+
+        ActiveRequest(NodeId from, SyncRequest request) {
+            this.from = from;
+            this.request = request;
+        }
+
+        void start() {
+            count(request, 1);
+            if (activePurges > 0) {
+                waitingForPurge.add(this::awaitPendingWrites);
+            } else {
+                awaitPendingWrites();
+            }
+        }
+
+        private void awaitPendingWrites() {
+            environment.storage().afterPendingWrites(this::read);
+        }
+
+        private void read() {
+            switch (request) {
+                case SyncRequest.Page m -> page(m);
+                case SyncRequest.Roots m -> roots(m);
+                case SyncRequest.SlotDigests m -> slotDigests(m);
+                case SyncRequest.LeafDigests m -> leafDigests(m);
+                case SyncRequest.SlotVersions m -> slotVersions(m);
+                case SyncRequest.Cells m -> cells(m);
+                case SyncRequest.Push m -> push(m);
+                case SyncRequest.Heads m -> heads(m);
+                case SyncRequest.Purge m -> purge(m);
+            }
+        }
+
+        /**
+         * Returns the given partitions that this shard owns. The requester sends the rest again, for the other shards.
+         */
+        private List<Integer> local(List<Integer> partitions) {
+            Ring ring = environment.ring().current();
+            return partitions.stream()
+                    .filter(one -> one % settings.shards() == settings.shard())
+                    .filter(one -> ring.isOwner(environment.self(), one, ring.replicas()))
+                    .toList();
+        }
+
+        private void roots(SyncRequest.Roots m) {
+            Set<Integer> local = Set.copyOf(
+                    local(m.roots().stream().map(SyncRequest.Root::partition).toList()));
+            List<SyncRequest.Root> theirs = m.roots().stream()
+                    .filter(root -> local.contains(root.partition()))
+                    .toList();
+            local.forEach(repairListener::onStarted);
+            compareRoots(m.minReplicas(), theirs, 0, new ArrayList<>(), new ArrayList<>());
+        }
+
+        private void compareRoots(
+                int minReplicas,
+                List<SyncRequest.Root> theirs,
+                int next,
+                List<Integer> equal,
+                List<Integer> different) {
+            if (next == theirs.size()) {
+                end(new SyncReply.RootsReply(request.id(), epoch(), List.copyOf(equal), List.copyOf(different)));
+                return;
+            }
+            SyncRequest.Root their = theirs.get(next);
+            summariesOf(their.partition(), minReplicas, local -> {
+                SlotDigest root = local.root();
+                boolean isEqual = root.sum() == their.sum() && root.entries() == their.entries();
+                (isEqual ? equal : different).add(their.partition());
+                Runnable rest = () -> compareRoots(minReplicas, theirs, next + 1, equal, different);
+                if ((next + 1) % RepairSession.ROOTS_PER_ITERATION == 0) {
+                    environment.timers().after(Duration.ZERO, rest);
+                } else {
+                    rest.run();
+                }
+            });
+        }
+
+        private void summariesOf(
+                int partition, int minReplicas, Consumer<SlotDigestProvider.Result.Computed> onResult) {
+            Ring ring = environment.ring().current();
+            int first = ring.firstSlot(partition);
+            int last = first + ring.slotsPerPartition() - 1;
+            summaries.of(first, last, minReplicas, this::isActive, summary -> {
+                switch (summary) {
+                    case SlotDigestProvider.Result.Computed computed -> onResult.accept(computed);
+                    case SlotDigestProvider.Result.Cancelled ignored -> drop();
+                    case SlotDigestProvider.Result.Refused refused -> end(refused(refused.fault(), refused.detail()));
+                }
+            });
+        }
+
+        private boolean isInScope(Entry entry, int minReplicas) {
+            return replicas.of(entry.key().cache()) >= minReplicas;
+        }
+
+        private void leafDigests(SyncRequest.LeafDigests m) {
+            LeafSums leaves = new LeafSums(m.leafBits());
+            scan.run(
+                    m.slot(),
+                    m.slot(),
+                    null,
+                    this::isActive,
+                    entry -> {
+                        if (isInScope(entry, m.minReplicas())) {
+                            leaves.add(entry);
+                        }
+                        return true;
+                    },
+                    end -> sendPage(end, more -> new SyncReply.LeafDigestsReply(request.id(), epoch(), leaves.sums())));
+        }
+
+        private void push(SyncRequest.Push m) {
+            writer.writeAll(m.entries(), counters, this::checkDeadline, taken -> {
+                switch (taken) {
+                    case RepairWriter.Result.Stored ignored -> {
+                        counters.recordPushReceived(m.entries().size());
+                        end(new SyncReply.PushAck(request.id(), epoch()));
+                    }
+                    case RepairWriter.Result.Refused refused ->
+                        end(new SyncReply.Refused(
+                                request.id(),
+                                epoch(),
+                                new Failure.StorageFailed(refused.detail(), Failure.Effect.UNKNOWN)));
+                }
+            });
+        }
+
+        private boolean checkDeadline() {
+            if (!dropped && !isActive()) {
+                dropped = true;
+                drop();
+            }
+            return !dropped;
+        }
+
+        private void purge(SyncRequest.Purge m) {
+            Ring ring = environment.ring().current();
+            List<Integer> stablePartitions = local(m.partitions()).stream()
+                    .filter(one -> !ring.isMoving(one))
+                    .toList();
+            activePurges++;
+            Countdown countdown = new Countdown(stablePartitions.size(), () -> {
+                activePurges--;
+                end(new SyncReply.Purged(request.id(), epoch(), stablePartitions));
+                stablePartitions.forEach(repairListener::onCompleted);
+                resumeAfterPurge();
+            });
+            for (int partition : stablePartitions) {
+                int first = ring.firstSlot(partition);
+                environment
+                        .replica()
+                        .purgeBoundaries()
+                        .raise(
+                                first,
+                                first + ring.slotsPerPartition() - 1,
+                                m.purgeBoundaryMillis(),
+                                countdown::countDown);
+            }
+            countdown.countDown();
+        }
+
+        private void page(SyncRequest.Page m) {
+            BoundedPage<Entry> page = new BoundedPage<>(Math.min(m.maxBytes(), settings.pageBytes()));
+            scan.run(
+                    m.firstSlot(),
+                    m.lastSlot(),
+                    m.after(),
+                    this::isActive,
+                    entry -> !isInScope(entry, m.minReplicas()) || page.offer(entry, WireBytes.of(entry)),
+                    end -> sendPage(end, more -> new SyncReply.Entries(request.id(), epoch(), page.items(), more)));
+        }
+
+        /**
+         * Lists keys. Reads the clear mark first, so that the listing never includes a key hidden by the returned mark.
+         */
+        private void heads(SyncRequest.Heads m) {
+            Ring ring = environment.ring().current();
+            int first = ring.firstSlot(m.partition());
+            Key mark = ClearMark.key(m.cache(), first, first + ring.slotsPerPartition() - 1);
+            environment.storage().read(mark, outcome -> {
+                switch (outcome) {
+                    case ReadOutcome.Found found ->
+                        heads(m, found.cell() instanceof Cell.Live clear ? clear.version() : null);
+                    case ReadOutcome.Refused refused -> end(refused(refused.fault(), refused.detail()));
+                }
+            });
+        }
+
+        private void heads(SyncRequest.Heads m, @Nullable Version cleared) {
+            BoundedPage<Head> page = new BoundedPage<>(settings.pageBytes());
+            scan.run(
+                    m.firstSlot(),
+                    m.lastSlot(),
+                    m.after(),
+                    this::isActive,
+                    entry -> {
+                        if (!entry.key().cache().equals(m.cache())) {
+                            return true;
+                        }
+                        Head head = Head.of(entry);
+                        if (!head.isChangedSince(
+                                m.changedSinceMillis(), environment.clock().wallMillis())) {
+                            return true;
+                        }
+                        return page.size() < m.limit() && page.offer(head, WireBytes.of(head));
+                    },
+                    end -> sendPage(
+                            end, more -> new SyncReply.HeadsReply(request.id(), epoch(), cleared, page.items(), more)));
+        }
+
+        private void slotDigests(SyncRequest.SlotDigests m) {
+            Ring ring = environment.ring().current();
+            int first = ring.firstSlot(m.partition());
+            long purgeBoundary = environment.replica().purgeBoundary(first, first + ring.slotsPerPartition() - 1);
+            summariesOf(
+                    m.partition(),
+                    m.minReplicas(),
+                    local -> end(new SyncReply.SlotDigestsReply(
+                            request.id(),
+                            epoch(),
+                            purgeBoundary,
+                            environment.replica().promises().timestamp(),
+                            local.digests())));
+        }
+
+        private void slotVersions(SyncRequest.SlotVersions m) {
+            BitSet leaves = new BitSet();
+            m.leaves().forEach(leaves::set);
+            BoundedPage<KeyDigest> page = new BoundedPage<>(settings.pageBytes());
+            scan.run(
+                    m.slot(),
+                    m.slot(),
+                    m.after(),
+                    this::isActive,
+                    entry -> {
+                        if (!isInScope(entry, m.minReplicas())
+                                || (m.leafBits() > 0 && !leaves.get(MerkleLeaves.of(entry.key(), m.leafBits())))) {
+                            return true;
+                        }
+                        KeyDigest key = new KeyDigest(entry.key(), Digest.of(entry.cell()));
+                        return page.offer(key, WireBytes.of(key));
+                    },
+                    end -> sendPage(
+                            end, more -> new SyncReply.SlotVersionsReply(request.id(), epoch(), page.items(), more)));
+        }
+
+        private void cells(SyncRequest.Cells m) {
+            BoundedPage<Entry> page = new BoundedPage<>(settings.pageBytes());
+            List<Key> inOrder = m.keys().stream().sorted().toList();
+            new BatchedCellReader(
+                            environment.storage(),
+                            environment.timers(),
+                            scan,
+                            inOrder,
+                            this::isActive,
+                            entry -> page.offer(entry, WireBytes.of(entry)),
+                            end -> sendPage(
+                                    end, more -> new SyncReply.Entries(request.id(), epoch(), page.items(), more)))
+                    .run();
+        }
+
+        private boolean isActive() {
+            return SyncRequestHandler.this.isActive(request);
+        }
+
+        private void sendPage(SteppedScan.Result result, PageReplyFactory reply) {
+            switch (result) {
+                case SteppedScan.Result.Completed ignored -> end(reply.with(false));
+                case SteppedScan.Result.Stopped ignored -> end(reply.with(true));
+                case SteppedScan.Result.Cancelled ignored -> drop();
+                case SteppedScan.Result.Refused refused -> end(refused(refused.fault(), refused.detail()));
+            }
+        }
+
+        private SyncReply refused(StorageFault fault, String detail) {
+            Failure failure = switch (fault) {
+                case OVERLOADED -> new Failure.Overloaded("replica storage: " + detail);
+                case DISK_FULL, DAMAGED, STOPPED -> new Failure.StorageFailed(detail, Failure.Effect.NONE);
+            };
+            return new SyncReply.Refused(request.id(), epoch(), failure);
+        }
+
+        private void end(SyncReply reply) {
+            count(request, -1);
+            send(from, reply);
+        }
+
+        private void drop() {
+            count(request, -1);
+            counters.expired();
+        }
+    }
+
+    /** Creates a reply once it is known whether more pages follow. */
+    private interface PageReplyFactory {
+        SyncReply with(boolean more);
+    }
+}

@@ -1,0 +1,42 @@
+package io.murmur.antientropy;
+
+import io.murmur.cluster.PaxosPromises;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Fake Paxos promises that return a configurable timestamp and record all calls. */
+final class FakePromises implements PaxosPromises {
+
+    /** A recorded request to raise the promise floor. */
+    record Floor(int firstSlot, int lastSlot, long timestamp) {}
+
+    final List<Floor> floors = new ArrayList<>();
+    final List<Key> writing = new ArrayList<>();
+    long timestamp;
+    /** Number of upcoming attempts to raise the floor that will fail. */
+    int failures;
+
+    @Override
+    public long timestamp() {
+        return timestamp;
+    }
+
+    @Override
+    public void raiseFloor(int firstSlot, int lastSlot, long to, Consumer<Boolean> callback) {
+        if (failures > 0) {
+            failures--;
+            callback.accept(false);
+        } else {
+            floors.add(new Floor(firstSlot, lastSlot, to));
+            callback.accept(true);
+        }
+    }
+
+    @Override
+    public void beforeWrite(Key key, Version version) {
+        writing.add(key);
+    }
+}

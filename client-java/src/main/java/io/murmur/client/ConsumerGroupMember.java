@@ -1,0 +1,106 @@
+package io.murmur.client;
+
+import io.murmur.model.Clock;
+import io.murmur.protocol.ChangePosition;
+import io.murmur.protocol.feed.ConsumerGroupState;
+import io.murmur.protocol.feed.ConsumerStateEntry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * One member of a change-feed consumer group. The {@link ConsumerGroupState} is stored as a cache entry and changed
+ * only by atomic operations. Not thread-safe.
+ */
+final class ConsumerGroupMember {
+
+    /** The commit interval. Changes processed since the last commit are delivered again if the process dies. */
+    private static final long SAVE_NANOS = Duration.ofSeconds(1).toNanos();
+    /** The group registers itself periodically, because clearing the cache deletes the list of groups. */
+    private static final int SAVES_PER_REGISTRATION = 10;
+
+    private final String name = UUID.randomUUID().toString();
+    private final String group;
+    private final ConsumerStateEntry<ConsumerGroupState> entry;
+    private final ConsumerStateEntry<List<String>> groups;
+    private final FeedCalls calls;
+    private final Clock clock;
+
+    private boolean hasJoined;
+    private long saves;
+    private long savedNanos;
+    private long balancedNanos;
+
+    ConsumerGroupMember(Cache<?, ?> cache, String group) {
+        this.group = group;
+        this.entry = ConsumerStateEntry.group(cache.name(), group);
+        this.groups = ConsumerStateEntry.groups(cache.name());
+        this.calls = new FeedCalls(cache);
+        this.clock = cache.clock();
+        this.savedNanos = clock.monotonicNanos() - SAVE_NANOS;
+        this.balancedNanos = savedNanos;
+    }
+
+    /** Returns whether the next {@link #save}, with or without rebalancing, is due. */
+    boolean isDue(boolean mayRebalance) {
+        return clock.monotonicNanos() - (mayRebalance ? balancedNanos : savedNanos) >= SAVE_NANOS;
+    }
+
+    /**
+     * Commits this member's positions, and returns the shares that are now assigned to it.
+     *
+     * @param mayRebalance whether to rebalance the shares; allowed only when all delivered changes have been processed
+     */
+    Map<Integer, ChangePosition> save(Map<Integer, ChangePosition> positions, boolean mayRebalance) {
+        long startNanos = clock.monotonicNanos();
+        if (saves++ % SAVES_PER_REGISTRATION == 0) {
+            calls.update(
+                    groups,
+                    names -> Stream.concat(names.stream(), Stream.of(group))
+                            .distinct()
+                            .sorted()
+                            .toList());
+        }
+        ConsumerGroupState now = calls.update(entry, found -> {
+            ConsumerGroupState saved = saved(found, positions);
+            return mayRebalance ? saved.balanced(name) : saved;
+        });
+        hasJoined = true;
+        savedNanos = startNanos;
+        balancedNanos = mayRebalance ? startNanos : balancedNanos;
+        return now.sharesOf(name);
+    }
+
+    /**
+     * Returns the group with this member's positions. A group that this member has joined is new again only after a
+     * clear, which removes its entry.
+     */
+    private ConsumerGroupState saved(ConsumerGroupState found, Map<Integer, ChangePosition> positions) {
+        boolean isCleared = hasJoined && found.equals(ConsumerGroupState.NEW);
+        ConsumerGroupState group = isCleared ? ConsumerGroupState.at(ChangePosition.AFTER_CLEAR) : found;
+        return group.withCommit(name, positions, clock.wallMillis());
+    }
+
+    /** Commits this member's positions and releases its shares to the other members. */
+    void leave(Map<Integer, ChangePosition> positions) {
+        if (saves > 0) {
+            saves = 0;
+            calls.update(entry, found -> saved(found, positions).without(name));
+        }
+    }
+
+    /** Deletes the group. Throws an {@link IllegalStateException} if it has live members. */
+    void forgetGroup() {
+        calls.update(entry, found -> {
+            if (!found.liveMembers(clock.wallMillis()).isEmpty()) {
+                throw new IllegalStateException("group '" + group + "' has members; close them first");
+            }
+            return ConsumerGroupState.NEW;
+        });
+        calls.update(
+                groups,
+                names -> names.stream().filter(other -> !other.equals(group)).toList());
+    }
+}

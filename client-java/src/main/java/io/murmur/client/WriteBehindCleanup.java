@@ -1,0 +1,83 @@
+package io.murmur.client;
+
+import io.murmur.model.Key;
+import io.murmur.model.Marker;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Updates the cache after write-behind has written rows: removes deletion markers, and sets the TTL of values. Not
+ * thread-safe.
+ */
+final class WriteBehindCleanup {
+
+    private static final int MAX_IN_FLIGHT = 128;
+    /** Limits the remembered TTL updates. Forgetting one only causes a redundant database write. */
+    private static final int MAX_ECHOES = 100_000;
+
+    private final Cache<Key, byte[]> cache;
+    private final @Nullable Duration timeToLive;
+    private final Map<Key, Echo> echoes = new ConcurrentHashMap<>();
+
+    /**
+     * Identifies a change that only set a value's TTL. The version is not enough, because operations in one Paxos batch
+     * share it.
+     */
+    private record Echo(Optional<EntryVersion> version, UUID digest) {
+
+        Echo(Optional<EntryVersion> version, byte[] value) {
+            this(version, UUID.nameUUIDFromBytes(value));
+        }
+    }
+
+    WriteBehindCleanup(Cache<Key, byte[]> cache, @Nullable Duration timeToLive) {
+        this.cache = cache;
+        this.timeToLive = timeToLive;
+    }
+
+    /**
+     * Removes the deletion marker or sets the TTL of each row that has not changed since. Throws a
+     * {@link MurmurException} on failure.
+     */
+    void release(List<UnwrittenRow> rows) {
+        if (echoes.size() > MAX_ECHOES) {
+            echoes.clear();
+        }
+        for (int from = 0; from < rows.size(); from += MAX_IN_FLIGHT) {
+            FeedCalls.await(CompletableFuture.allOf(
+                    rows.subList(from, Math.min(rows.size(), from + MAX_IN_FLIGHT)).stream()
+                            .map(this::release)
+                            .toArray(CompletableFuture<?>[]::new)));
+        }
+    }
+
+    private CompletableFuture<?> release(UnwrittenRow row) {
+        byte[] stored = row.stored();
+        if (stored != null && Marker.isDeletion(stored)) {
+            return cache.remove(row.key(), stored);
+        }
+        if (stored == null || timeToLive == null || row.expires() || 2 * stored.length > Cache.PAIR_BYTES) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return cache.compareAndSet(row.key(), stored, stored, CallOptions.DEFAULT.withTimeToLive(timeToLive))
+                .thenAccept(change -> {
+                    if (change.applied()) {
+                        echoes.put(row.key(), new Echo(change.version(), stored));
+                    }
+                });
+    }
+
+    /** Returns whether a change is just the TTL update made by {@link #release}. */
+    boolean isEcho(EntryChange.Put<Key, byte[]> put) {
+        Echo echo = echoes.remove(put.key());
+        return echo != null
+                && put.expiresAt().isPresent()
+                && echo.equals(new Echo(Optional.of(put.version()), put.value()));
+    }
+}

@@ -1,0 +1,292 @@
+package io.murmur.cache.eviction;
+
+import io.murmur.cache.eviction.ShardSample.Value;
+import io.murmur.cluster.AccessCounters;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
+import io.murmur.model.ring.Ring;
+import io.murmur.quorum.QuorumShard;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.plan.ReplicaPlan;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.ListIterator;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Evicts values from all their replicas, by age or individually.
+ *
+ * <p>Replicas cannot evict independently. A replica that missed an overwrite still stores the previous value, and would
+ * serve it once the others had evicted the newer one.
+ *
+ * <p><b>By age.</b> The eviction writes a {@link ClearMark} with a past version, which acts as a tombstone for all
+ * values of the partition that are not newer. It behaves like an unacknowledged deletion: a read finds the newest value
+ * or none, never an older one, and replicas that miss the mark get it from the others. Used values are first renewed by
+ * an atomic operation that changes only their version, so they are newer than the mark (CLOCK: Corbató 1968).
+ *
+ * <p><b>Individually.</b> An atomic operation replaces the value with a {@linkplain Cell#ghostExpiry ghost entry},
+ * unless the key has been overwritten.
+ *
+ * <p>Confined to the shard's thread.
+ */
+final class Evictor {
+
+    /** Maximum concurrent atomic operations per eviction. */
+    private static final int MAX_IN_FLIGHT = 32;
+
+    /** Maximum used values considered for renewal per eviction. Any further ones are evicted. */
+    private static final int MAX_RENEWAL_CANDIDATES = 150_000;
+
+    /**
+     * Leaves room to count the next read, so that {@link AccessReporter} reports it to the replicas whose count the
+     * renewal has reset.
+     */
+    private static final int MAX_USES_AFTER_RENEWAL = AccessCounters.MAX_USES - 2;
+
+    private static final byte[] EMPTY_VALUE = {};
+
+    private final QuorumEnvironment environment;
+    private final QuorumSettings settings;
+    private final QuorumShard quorum;
+
+    Evictor(QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum) {
+        this.environment = environment;
+        this.settings = settings;
+        this.quorum = quorum;
+    }
+
+    /**
+     * Returns the slots in which this shard evicts. Moving partitions are skipped.
+     *
+     * @param inAllPartitions whether to include all partitions that this node owns, not only those of which it is the
+     *     first live replica
+     */
+    BitSet slots(CacheSettings cache, boolean inAllPartitions) {
+        Ring ring = environment.ring().current();
+        BitSet slots = new BitSet();
+        for (int partition = 0; partition < ring.partitions(); partition++) {
+            if (settings.handlesPartition(partition) && !ring.isMoving(partition)) {
+                int firstSlot = ring.firstSlot(partition);
+                ReplicaPlan plan = quorum.plans().plan(firstSlot, cache.replicas());
+                if (plan.self() >= 0
+                        && (inAllPartitions
+                                || Integer.numberOfTrailingZeros(quorum.plans().alive(plan)) == plan.self())) {
+                    slots.set(firstSlot, firstSlot + ring.slotsPerPartition());
+                }
+            }
+        }
+        return slots;
+    }
+
+    /**
+     * Evicts all values up to a timestamp from the partitions that contain any of the slots. Does not wait for replies.
+     */
+    void evictByAge(CacheSettings cache, long upToTimestamp, BitSet slots) {
+        Ring ring = environment.ring().current();
+        slots.stream()
+                .map(ring::partitionOf)
+                .distinct()
+                .filter(partition -> !ring.isMoving(partition))
+                .forEach(partition -> {
+                    int firstSlot = ring.firstSlot(partition);
+                    quorum.writeUnacknowledged(
+                            ClearMark.key(cache.name(), firstSlot, firstSlot + ring.slotsPerPartition() - 1),
+                            ClearMark.evicting(upToTimestamp),
+                            quorum.plans().plan(firstSlot, cache.replicas()));
+                });
+    }
+
+    /**
+     * Evicts individual values.
+     *
+     * @param isStillChosen checked just before each eviction, which may be long after the value was chosen
+     * @param callback receives the number of evicted values
+     */
+    void evictEach(List<Value> values, Predicate<Value> isStillChosen, IntConsumer callback) {
+        new ThrottledBatch<>(
+                        values,
+                        () -> Integer.MAX_VALUE,
+                        (value, done) -> {
+                            if (isStillChosen.test(value)) {
+                                evict(value, done);
+                            } else {
+                                done.accept(Outcome.UNCHANGED);
+                            }
+                        },
+                        callback)
+                .start();
+    }
+
+    private void evict(Value value, Consumer<Outcome> callback) {
+        change(
+                value.key(),
+                (current, wallMillis) -> current != null
+                                && current.version().timestamp() == value.timestamp()
+                                && mayEvict(value.key(), current)
+                        ? new ChangeFunction.Step.Put<>(
+                                EMPTY_VALUE, Cell.ghostExpiry(current.version()), Outcome.CHANGED)
+                        : new ChangeFunction.Step.Keep<>(Outcome.UNCHANGED),
+                callback);
+    }
+
+    /** Rechecks the cache's settings, which may have changed since the value was selected. */
+    private boolean mayEvict(Key key, Cell.Live value) {
+        CacheSettings cache = settings.caches().get(key.cache());
+        return cache != null
+                && settings.caches().isBounded(cache)
+                && cache.sizeLimit().eviction().mayEvict(value.expiresAtMillis());
+    }
+
+    /**
+     * Result of {@link #renewUsed}.
+     *
+     * @param renewed the number of values that got a new version
+     * @param failedSlots all slots of the partitions in which a renewal failed; an eviction by age there would remove a
+     *     used value
+     */
+    record Renewals(int renewed, BitSet failedSlots) {}
+
+    /**
+     * Gives a new version to the used values in {@code slots} that are not newer than a timestamp, the most used first.
+     *
+     * @param isMainQueue whether they have outlived the values that came with them and were never used
+     * @param limit the maximum number of renewals; may change while they run
+     */
+    void renewUsed(
+            CacheSettings cache,
+            long upToTimestamp,
+            BitSet slots,
+            boolean isMainQueue,
+            IntSupplier limit,
+            Consumer<Renewals> callback) {
+        environment.storage().uses().find(cache.name(), upToTimestamp, MAX_RENEWAL_CANDIDATES, found -> {
+            List<AccessCounters.AccessCount> candidates = found.stream()
+                    .filter(used -> slots.get(used.key().slot()) && rounds(used, isMainQueue) > 0)
+                    .sorted(Comparator.comparingInt(AccessCounters.AccessCount::uses)
+                            .reversed())
+                    .toList();
+            BitSet failedSlots = new BitSet();
+            BiConsumer<AccessCounters.AccessCount, Consumer<Outcome>> work =
+                    (used, done) -> renew(used.key(), upToTimestamp, rounds(used, isMainQueue), outcome -> {
+                        if (outcome == Outcome.FAILED) {
+                            addPartition(used.key(), failedSlots);
+                        }
+                        done.accept(outcome);
+                    });
+            new ThrottledBatch<>(
+                            candidates, limit, work, renewed -> callback.accept(new Renewals(renewed, failedSlots)))
+                    .start();
+        });
+    }
+
+    private void addPartition(Key key, BitSet slots) {
+        Ring ring = environment.ring().current();
+        int firstSlot = ring.firstSlot(ring.partitionOf(key.slot()));
+        slots.set(firstSlot, firstSlot + ring.slotsPerPartition());
+    }
+
+    /**
+     * Returns how many evictions a value may survive: one per use, except the use that promoted it from the small
+     * queue.
+     */
+    private static int rounds(AccessCounters.AccessCount used, boolean isMainQueue) {
+        return used.uses() - (isMainQueue && !used.isPromoted() ? 1 : 0);
+    }
+
+    private void renew(Key key, long upToTimestamp, int rounds, Consumer<Outcome> callback) {
+        change(
+                key,
+                new Renewal(upToTimestamp),
+                // Other replicas may have replied first. The read waits for the local write, which resets the use
+                // count.
+                outcome -> environment.storage().read(key, ignored -> {
+                    int remaining = outcome == Outcome.FAILED ? rounds : Math.min(rounds - 1, MAX_USES_AFTER_RENEWAL);
+                    environment.storage().uses().set(new AccessCounters.AccessCount(key, remaining, true));
+                    callback.accept(outcome);
+                }));
+    }
+
+    /** Gives a value a new version, unless it is already newer than a timestamp. */
+    private record Renewal(long upToTimestamp) implements ChangeFunction<Outcome> {
+
+        @Override
+        public Step<Outcome> apply(Cell.@Nullable Live current, long wallMillis) {
+            return current != null && Long.compareUnsigned(current.version().timestamp(), upToTimestamp) <= 0
+                    ? new Step.Put<>(current.value(), current.expiresAtMillis(), Outcome.CHANGED)
+                    : new Step.Keep<>(Outcome.UNCHANGED);
+        }
+
+        @Override
+        public boolean isRewrite() {
+            return true;
+        }
+    }
+
+    private enum Outcome {
+        CHANGED,
+        UNCHANGED,
+        FAILED
+    }
+
+    /** Changes a key atomically, unless its value is known to be gone. */
+    private void change(Key key, ChangeFunction<Outcome> change, Consumer<Outcome> callback) {
+        Storage.ReadOutcome.Found local = environment.storage().readFromMemory(key);
+        if (local != null && Cell.visible(local.cell(), environment.clock().wallMillis()) == null) {
+            callback.accept(Outcome.UNCHANGED);
+            return;
+        }
+        quorum.changeInBackground(
+                key,
+                change,
+                outcome -> callback.accept(
+                        outcome instanceof CasOutcome.Done<Outcome> done ? done.result() : Outcome.FAILED));
+    }
+
+    /** Runs an operation on each item with bounded concurrency, yielding to the event loop between items. */
+    private final class ThrottledBatch<T> {
+
+        private final ListIterator<T> remaining;
+        private final IntSupplier limit;
+        private final BiConsumer<T, Consumer<Outcome>> work;
+        private final IntConsumer callback;
+        private int workers = MAX_IN_FLIGHT;
+        private int changed;
+
+        ThrottledBatch(List<T> all, IntSupplier limit, BiConsumer<T, Consumer<Outcome>> work, IntConsumer callback) {
+            this.remaining = all.listIterator();
+            this.limit = limit;
+            this.work = work;
+            this.callback = callback;
+        }
+
+        void start() {
+            for (int worker = 0; worker < MAX_IN_FLIGHT; worker++) {
+                next();
+            }
+        }
+
+        private void next() {
+            if (remaining.hasNext() && remaining.nextIndex() < limit.getAsInt()) {
+                work.accept(remaining.next(), outcome -> {
+                    changed += outcome == Outcome.CHANGED ? 1 : 0;
+                    environment.timers().after(Duration.ZERO, this::next);
+                });
+            } else if (--workers == 0) {
+                callback.accept(changed);
+            }
+        }
+    }
+}

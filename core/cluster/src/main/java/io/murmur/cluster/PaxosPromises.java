@@ -1,0 +1,27 @@
+package io.murmur.cluster;
+
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import java.util.function.Consumer;
+
+/**
+ * Exposes a shard's Paxos promises to code that copies cells between replicas, such as repair and bootstrap.
+ *
+ * <p>Methods and callbacks run on the shard's thread.
+ */
+public interface PaxosPromises {
+
+    /** Returns an upper bound on the timestamps of all promised ballots. It never decreases. */
+    long timestamp();
+
+    /**
+     * Treats all ballots up to {@code timestamp} as promised in the slots {@code firstSlot..lastSlot}, to honour
+     * promises of the replicas that this node takes over from. Takes effect immediately and is persisted.
+     *
+     * @param callback receives whether the floor is durable
+     */
+    void raiseFloor(int firstSlot, int lastSlot, long timestamp, Consumer<Boolean> callback);
+
+    /** Records a write that does not come from a coordinator. Call it before writing the cell. */
+    void beforeWrite(Key key, Version version);
+}

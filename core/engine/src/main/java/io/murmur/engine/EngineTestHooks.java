@@ -1,0 +1,53 @@
+package io.murmur.engine;
+
+import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.Hints;
+import io.murmur.cluster.RingSource;
+import io.murmur.cluster.Storage;
+import io.murmur.membership.PartitionSyncs;
+import io.murmur.model.Clock;
+
+/**
+ * Test hooks that wrap the components of an {@link Engine}, to observe them or to inject mutants. The default methods
+ * change nothing.
+ */
+public interface EngineTestHooks {
+
+    /** The no-op hooks used in production. */
+    EngineTestHooks NONE = new EngineTestHooks() {};
+
+    /** Returns the clock that the node uses instead of {@code clock}. */
+    default Clock clock(Clock clock) {
+        return clock;
+    }
+
+    /** Wraps a shard's storage. */
+    default Storage storage(Storage storage) {
+        return storage;
+    }
+
+    /** Wraps the ring source of coordinators and replicas. */
+    default RingSource rings(RingSource rings) {
+        return rings;
+    }
+
+    /** Wraps the hint store. */
+    default Hints hints(Hints hints) {
+        return hints;
+    }
+
+    /** Wraps the observer that is notified of each cell change. */
+    default CellObserver observer(CellObserver observer) {
+        return observer;
+    }
+
+    /** Returns whether anti-entropy rounds run automatically. */
+    default boolean isAntiEntropyEnabled() {
+        return true;
+    }
+
+    /** Wraps the component that bootstraps partitions. */
+    default PartitionSyncs syncs(PartitionSyncs syncs) {
+        return syncs;
+    }
+}

@@ -1,0 +1,118 @@
+package io.murmur.engine;
+
+import io.murmur.cluster.message.EndpointState;
+import io.murmur.cluster.message.GossipMessage;
+import io.murmur.gossip.Gossiper;
+import io.murmur.membership.IdentityVerifier;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.IdentityClaim;
+import java.time.Duration;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies the node identities that processes claim in handshakes, to detect copied data directories. Use it only on
+ * the control thread.
+ */
+public final class NodeIdentities {
+
+    private final NodeId self;
+    private final IdentityVerifier judge;
+    private final Clock clock;
+    private final Predicate<NodeId> connected;
+    private final Supplier<@Nullable Ring> ring;
+    private final Supplier<@Nullable Gossiper> gossiper;
+    private final Supplier<Duration> gossipUptime;
+    private boolean isAcceptedByPeer;
+    private long acceptedNanos;
+
+    /**
+     * @param connected tests whether there is a connection to a node
+     * @param gossipUptime returns how long this node has been gossiping
+     */
+    NodeIdentities(
+            NodeId self,
+            IdentityVerifier judge,
+            Clock clock,
+            Predicate<NodeId> connected,
+            Supplier<@Nullable Ring> ring,
+            Supplier<@Nullable Gossiper> gossiper,
+            Supplier<Duration> gossipUptime) {
+        this.self = self;
+        this.judge = judge;
+        this.clock = clock;
+        this.connected = connected;
+        this.ring = ring;
+        this.gossiper = gossiper;
+        this.gossipUptime = gossipUptime;
+    }
+
+    /** Records that another node has accepted this node's identity. */
+    void onAcceptedByPeer() {
+        if (!isAcceptedByPeer) {
+            isAcceptedByPeer = true;
+            acceptedNanos = clock.monotonicNanos();
+        }
+    }
+
+    void receive(NodeId from, GossipMessage.Pong pong) {
+        judge.receive(from, pong);
+    }
+
+    /**
+     * Decides whether a process really is the node that it claims to be; see {@link IdentityVerifier}. This node does
+     * not dispute a claim to its own id until a peer has accepted it, because it may itself be the copy.
+     */
+    public IdentityVerifier.Verdict judge(NodeId node, IdentityClaim claim) {
+        Gossiper currentGossiper = gossiper.get();
+        if (currentGossiper == null) {
+            return IdentityVerifier.Verdict.DOUBTED;
+        }
+        Ring currentRing = ring.get();
+        Member member = currentRing == null ? null : currentRing.member(node);
+        boolean isSelf = node.equals(self);
+        if (isSelf && !isIdentityConfirmed()) {
+            return IdentityVerifier.Verdict.HOLDER;
+        }
+        return judge.verify(
+                node,
+                claim,
+                new IdentityVerifier.KnownState(
+                        member == null ? null : member.address(),
+                        currentGossiper.endpoint(node),
+                        isSelf || connected.test(node),
+                        timeReceivingGossip()));
+    }
+
+    /** Returns whether a peer has accepted this node since it started, or the cluster has no other nodes. */
+    public boolean isIdentityConfirmed() {
+        Ring currentRing = ring.get();
+        return isAcceptedByPeer
+                || (currentRing != null && currentRing.participants().size() == 1);
+    }
+
+    /** Returns the name, id and address of a node, for messages. */
+    public String describe(NodeId node) {
+        Gossiper currentGossiper = gossiper.get();
+        EndpointState state = currentGossiper == null ? null : currentGossiper.endpoint(node);
+        Ring currentRing = ring.get();
+        Member member =
+                state != null ? state.attributes().member() : currentRing == null ? null : currentRing.member(node);
+        return member == null ? node.toString() : "'" + member.name() + "' (" + node + ") at " + member.address();
+    }
+
+    /**
+     * Returns how long this node has been receiving gossip, which peers send only after accepting its handshake. If no
+     * peer has accepted it, counting starts after one identity timeout: after two such timeouts, all nodes are assumed
+     * to have restarted at new addresses.
+     */
+    Duration timeReceivingGossip() {
+        return isAcceptedByPeer
+                ? Duration.ofNanos(clock.monotonicNanos() - acceptedNanos)
+                : gossipUptime.get().minus(IdentityVerifier.RELOCATION_DELAY);
+    }
+}

@@ -1,0 +1,111 @@
+package io.murmur.storage;
+
+import com.google.common.collect.Iterators;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
+import io.murmur.storage.compaction.ClearMarkIndex;
+import io.murmur.storage.sstable.MergingIterator;
+import io.murmur.storage.sstable.SsTable;
+import io.murmur.storage.sstable.SsTableKey;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the backed-up SSTables of several nodes as one store. Returns each key's newest cell from any replica, and
+ * omits cells that any node knew to be cleared. Performs blocking I/O. Not thread-safe.
+ */
+public final class BackupSsTables implements AutoCloseable {
+
+    private static final String SUFFIX = ".mapdb";
+
+    private final List<SsTable> tables;
+    private final Ownership ownership;
+    private final ClearMarkIndex clears = new ClearMarkIndex();
+
+    /** Decides which SSTables come from a replica of a key. */
+    public interface Ownership {
+        /** Returns whether the SSTable with this number may be used for the key. */
+        boolean owns(long number, Key key);
+    }
+
+    private BackupSsTables(List<SsTable> tables, Ownership ownership) {
+        this.tables = tables;
+        this.ownership = ownership;
+        tables.forEach(table -> table.stats().caches().marks().forEach(mark -> clears.add(mark.key(), mark.cell())));
+    }
+
+    /** Returns the name of an SSTable's data file or metadata file. SSTable numbers start at 1. */
+    public static String name(long number, boolean isData) {
+        return isData ? SsTable.fileOf(number) : SsTable.metadataFileOf(number);
+    }
+
+    /**
+     * Opens all SSTables on a disk.
+     *
+     * @throws IOException if one of them is damaged
+     */
+    public static BackupSsTables open(Disk disk, Ownership ownership) throws IOException {
+        List<SsTable> tables = new ArrayList<>();
+        try {
+            for (String name : disk.list(SsTable.FOLDER)) {
+                if (name.endsWith(SUFFIX)) {
+                    String number = name.substring(SsTable.FOLDER.length() + 1, name.length() - SUFFIX.length());
+                    tables.add(SsTable.open(disk, Long.parseLong(number), 0));
+                }
+            }
+        } catch (IOException e) {
+            tables.forEach(SsTable::release);
+            throw e;
+        }
+        return new BackupSsTables(tables, ownership);
+    }
+
+    /** Receives the entries of a backup. */
+    public interface EntryVisitor {
+        void visit(Entry entry) throws IOException, InterruptedException;
+    }
+
+    /** Visits all entries in key order, including tombstones and expired values. */
+    public void forEach(EntryVisitor forEach) throws IOException, InterruptedException {
+        try {
+            MergingIterator merged = new MergingIterator(tables.stream()
+                    .<Iterator<SsTable.LazyEntry>>map(table -> Iterators.filter(
+                            table.iterateFrom(SsTableKey.startOf(0), true),
+                            entry -> ownership.owns(table.number(), entry.key())))
+                    .toList());
+            while (merged.hasNext()) {
+                Entry entry = merged.next();
+                if (!ClearMark.isKey(entry.key()) && !clears.hides(entry)) {
+                    forEach.visit(entry);
+                }
+            }
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getCause());
+        }
+    }
+
+    /** Returns the newest cell of a key, or null if there is none. */
+    public @Nullable Cell get(Key key) throws IOException {
+        Cell found = null;
+        long hash = KeyHash.of(key);
+        for (SsTable table : tables) {
+            if (ownership.owns(table.number(), key) && table.mightContain(key, hash)) {
+                found = Cell.merge(found, table.get(key));
+            }
+        }
+        return found == null || clears.hides(key, found) ? null : found;
+    }
+
+    @Override
+    public void close() {
+        tables.forEach(SsTable::release);
+    }
+}

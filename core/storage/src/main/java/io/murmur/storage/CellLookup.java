@@ -1,0 +1,181 @@
+package io.murmur.storage;
+
+import com.google.common.collect.Lists;
+import io.murmur.cluster.AccessCounters;
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.storage.cell.PackedCells;
+import io.murmur.storage.log.LogBatch;
+import io.murmur.storage.memtable.Memtables;
+import io.murmur.storage.rowcache.RowCache;
+import io.murmur.storage.runtime.StoreCounters;
+import io.murmur.storage.slot.SlotMetadata;
+import io.murmur.storage.sstable.SsTable;
+import io.murmur.storage.sstable.SsTableReads;
+import io.murmur.storage.sstable.SsTableSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the newest cell of a key by merging the row cache, the memtables and the SSTables. Confined to the shard's
+ * thread, and reads SSTables in the background.
+ *
+ * <p>Most lookups need no disk access. Versions grow with time, so a cell in memory is usually newer than everything in
+ * the SSTables, and Bloom filters rule out SSTables without the key. A cell in the row cache is always the key's
+ * newest. Damaged slots bypass the row cache.
+ */
+final class CellLookup {
+
+    /** The prefetched data of this many writes fits into the CPU's L1 cache. */
+    private static final int PREFETCH_BATCH_SIZE = 32;
+
+    private final Memtables memtables;
+    private final SsTableSet tables;
+    private final SsTableReads reads;
+    private final long rowCacheBytes;
+    private final PackedCells records;
+    private final SlotMetadata slotMetadata;
+    private final StoreCounters counters;
+    private RowCache cached;
+
+    /** Accumulates prefetch results, so that the JIT compiler cannot eliminate the loads. */
+    long prefetchSink;
+
+    CellLookup(
+            long rowCacheBytes,
+            PackedCells records,
+            Memtables memtables,
+            SsTableSet tables,
+            SsTableReads reads,
+            SlotMetadata slotMetadata,
+            StoreCounters counters) {
+        this.rowCacheBytes = rowCacheBytes;
+        this.records = records;
+        this.memtables = memtables;
+        this.tables = tables;
+        this.reads = reads;
+        this.slotMetadata = slotMetadata;
+        this.counters = counters;
+        this.cached = new RowCache(rowCacheBytes, records);
+    }
+
+    void prefetch(List<Key> keys) {
+        cached.prefetch(keys, key -> {});
+    }
+
+    /**
+     * Applies writes in order, after prefetching their keys' records into the CPU cache. See {@link RowCache#prefetch}.
+     */
+    void forEachPrefetched(List<LogBatch.QueuedWrite> writes, Consumer<LogBatch.QueuedWrite> apply) {
+        for (List<LogBatch.QueuedWrite> batch : Lists.partition(writes, PREFETCH_BATCH_SIZE)) {
+            if (batch.size() > 1) {
+                List<Key> keys = new ArrayList<>(batch.size());
+                batch.forEach(write -> keys.add(write.key()));
+                List<Key> uncached = new ArrayList<>();
+                cached.prefetch(keys, uncached::add);
+                memtables.prefetch(keys);
+                prefetchSink += uncached.isEmpty() ? 0 : tables.prefetchFilters(uncached);
+            }
+            batch.forEach(apply);
+        }
+    }
+
+    /**
+     * Discards the whole row cache. Removing only some slots would stall the event loop, and most SSTables cover all
+     * slots.
+     */
+    void clearRowCache() {
+        cached = new RowCache(rowCacheBytes, records);
+    }
+
+    /** Returns the cell in the row cache, or null. Ignores damaged slots, whose cells may come from a lost file. */
+    @Nullable
+    Cell cached(Key key) {
+        return slotMetadata.isDamaged(key.slot()) ? null : cached.get(key);
+    }
+
+    void cache(Key key, Cell newest) {
+        if (!slotMetadata.isDamaged(key.slot())) {
+            cached.put(key, newest);
+        }
+    }
+
+    /** Caches a cell after a row cache miss, and marks it as promoted. */
+    private void cacheAsPromoted(Key key, Cell newest) {
+        cache(key, newest);
+        cached.setUses(new AccessCounters.AccessCount(key, 0, true));
+    }
+
+    RowCache rowCache() {
+        return cached;
+    }
+
+    /** Finds the newest cell of a key, even if it is a tombstone, expired or hidden. */
+    void find(Key key, Consumer<ReadOutcome> callback) {
+        Cell cell = cached(key);
+        if (cell != null) {
+            callback.accept(new ReadOutcome.Found(cell));
+            return;
+        }
+        Cell inMemory = memtables.get(key);
+        if (tables.candidates(key, minTimestamp(inMemory)).isEmpty()) {
+            if (inMemory == null) {
+                callback.accept(ReadOutcome.Found.NOTHING);
+            } else {
+                counters.recordMemtableHit();
+                cacheAsPromoted(key, inMemory);
+                callback.accept(new ReadOutcome.Found(inMemory));
+            }
+        } else if (reads.isFull(0)) {
+            callback.accept(new ReadOutcome.Refused(StorageFault.OVERLOADED, reads.backlog()));
+        } else {
+            readSsTables(key, inMemory, callback);
+        }
+    }
+
+    static long minTimestamp(@Nullable Cell known) {
+        return known == null ? 0 : known.version().timestamp();
+    }
+
+    /**
+     * Merges the key's cell in the SSTables with the one in memory, and caches the result. Calls back on the shard's
+     * thread.
+     */
+    void readSsTables(Key key, @Nullable Cell inMemory, Consumer<ReadOutcome> callback) {
+        long flushesBefore = memtables.flushCount();
+        long lostBefore = reads.lostTables();
+        counters.recordSsTableRead();
+        reads.submit(
+                live -> new ReadOutcome.Found(live.get(key, minTimestamp(inMemory))),
+                inTables -> {
+                    // A write made during the read is in memory, unless it has already been flushed.
+                    Cell merged = Cell.merge(
+                            Cell.merge(inTables.cell(), inMemory), Cell.merge(memtables.get(key), cached(key)));
+                    if (reads.lostTables() != lostBefore) {
+                        readSsTables(key, memtables.get(key), callback);
+                    } else if (memtables.flushCount() != flushesBefore) {
+                        readSsTables(key, merged, callback);
+                    } else if (merged == null) {
+                        callback.accept(ReadOutcome.Found.NOTHING);
+                    } else {
+                        cacheAsPromoted(key, merged);
+                        callback.accept(new ReadOutcome.Found(merged));
+                    }
+                },
+                (fault, detail) -> callback.accept(new ReadOutcome.Refused(fault, detail)));
+    }
+
+    /** Returns whether all cells in the SSTables are older than the timestamp. */
+    static boolean areAllOlderThan(List<SsTable> tables, long timestamp) {
+        for (SsTable table : tables) {
+            if (table.hasTimestampAtLeast(timestamp)) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

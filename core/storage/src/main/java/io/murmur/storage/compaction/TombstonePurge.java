@@ -1,0 +1,140 @@
+package io.murmur.storage.compaction;
+
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.Slots;
+import io.murmur.storage.sstable.SsTable;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/**
+ * Decides which tombstones and expired cells compaction may drop, and which SSTables have enough of them to be
+ * rewritten (invariant 5). Cleared cells can be dropped at any time ({@link ClearMarkIndex}).
+ *
+ * <p>A tombstone before the purge boundary is hidden, but still shadows older cells of its key. It can be dropped only
+ * if no older cell remains in an SSTable outside the compaction, in a memtable, or in a log segment that recovery would
+ * replay. {@code PurgeCycle} ensures the last two: it passes a boundary to this class only after all segments that
+ * predate it have been flushed and deleted.
+ *
+ * <p>Thread-safe.
+ */
+public final class TombstonePurge {
+
+    /** An SSTable is rewritten if at least this fraction of its cells can be dropped. */
+    private static final double MIN_DROPPABLE_SHARE = 0.1;
+
+    private static final int MAX_INPUTS = 16;
+
+    private final ClearMarkIndex clears;
+    private final AtomicLongArray purgeBoundaries = new AtomicLongArray(Slots.COUNT);
+    /** SSTables not yet rewritten in the current round. Each is rewritten at most once per round. */
+    private final Set<Long> candidates = new HashSet<>();
+    /**
+     * Per SSTable, the estimate of cleared cells at the time it was written. These were already dropped, so later
+     * estimates subtract them.
+     */
+    private final Map<Long, Long> alreadyDropped = new HashMap<>();
+
+    /** SSTables to compact together, because tombstones in one may shadow cells in the others. */
+    private Set<Long> overlapping = Set.of();
+
+    public TombstonePurge(ClearMarkIndex clears) {
+        this.clears = clears;
+    }
+
+    /** Allows compaction to drop a slot's tombstones and expired cells before this boundary. */
+    public void allow(int slot, long purgeBoundary) {
+        purgeBoundaries.set(slot, purgeBoundary);
+    }
+
+    /** Starts a round in which all the given SSTables are candidates again. */
+    public synchronized void startRound(List<SsTable> tables) {
+        candidates.clear();
+        tables.forEach(table -> candidates.add(table.number()));
+    }
+
+    /** Returns whether the cell can be dropped, provided that no SSTable outside the compaction contains its key. */
+    boolean isPurgeable(Entry entry) {
+        return PurgeBoundaries.isPurgeable(
+                entry.cell(), purgeBoundaries.get(entry.key().slot()));
+    }
+
+    /** Returns whether the cell is cleared, and so can be dropped unconditionally. */
+    boolean isCleared(Entry entry) {
+        return clears.hides(entry);
+    }
+
+    /** Returns the SSTables that contain only cleared cells, and can be deleted without compaction. */
+    List<SsTable> fullyCleared(List<SsTable> tables) {
+        return tables.stream().filter(table -> clears.hidesAll(table.stats())).toList();
+    }
+
+    /**
+     * Returns the SSTables to compact for purging, or an empty list. They remain candidates until passed to
+     * {@link #onRemoved}.
+     */
+    synchronized List<SsTable> choose(List<SsTable> tables) {
+        List<SsTable> chosen = tables.stream()
+                .filter(table -> overlapping.contains(table.number()))
+                .limit(MAX_INPUTS)
+                .toList();
+        if (chosen.size() > 1) {
+            return chosen;
+        }
+        overlapping = Set.of();
+        return tables.stream()
+                .filter(table -> candidates.contains(table.number()) && isWorthRewriting(table))
+                .limit(1)
+                .toList();
+    }
+
+    private boolean isWorthRewriting(SsTable table) {
+        long droppable = table.stats().tombstoneTimes().estimatePurgeable(purgeBoundaries::get)
+                + Math.max(0, clears.estimateCleared(table.stats()) - alreadyDropped.getOrDefault(table.number(), 0L));
+        return droppable > 0 && droppable >= MIN_DROPPABLE_SHARE * table.stats().entries();
+    }
+
+    /** Returns whether {@link #choose} may find SSTables to compact. */
+    synchronized boolean isDue(List<SsTable> tables) {
+        return !overlapping.isEmpty()
+                || tables.stream().anyMatch(table -> candidates.contains(table.number()) && isWorthRewriting(table));
+    }
+
+    /** Discards the state of SSTables that were compacted or deleted. */
+    synchronized void onRemoved(List<SsTable> tables) {
+        for (SsTable table : tables) {
+            candidates.remove(table.number());
+            alreadyDropped.remove(table.number());
+            if (overlapping.contains(table.number())) {
+                overlapping = Set.of();
+            }
+        }
+    }
+
+    /** Records the output of a compaction, from which cleared cells were omitted. */
+    synchronized void onWritten(SsTable output) {
+        alreadyDropped.put(output.number(), clears.estimateCleared(output.stats()));
+    }
+
+    /**
+     * Schedules a joint compaction if many purgeable cells were retained because other SSTables may contain their keys.
+     *
+     * @param retained number of retained cells
+     */
+    synchronized void recordOverlap(SsTable output, Set<SsTable> others, long retained) {
+        long entries = output.stats().entries();
+        List<Long> numbers = new ArrayList<>(List.of(output.number()));
+        for (SsTable other : others) {
+            entries += other.stats().entries();
+            numbers.add(other.number());
+        }
+        if (retained > 0 && retained >= MIN_DROPPABLE_SHARE * entries) {
+            overlapping = Set.copyOf(numbers);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.murmur.storage.sstable;
+
+import io.murmur.model.Cell;
+import io.murmur.model.Limits;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.MalformedException;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
+import java.io.IOException;
+import org.mapdb.DataInput2;
+import org.mapdb.DataOutput2;
+import org.mapdb.Serializer;
+import org.mapdb.Store;
+
+/**
+ * Splits large SSTable values into separate MapDB records. The row holds the rest of the cell and the record ids. MapDB
+ * would allocate seven times the size of one large record to read it, because it repeatedly doubles and copies its
+ * buffer.
+ */
+final class LargeCells {
+
+    /** Largest record that MapDB stores without chaining. Sixteen of them fill one MapDB page. */
+    private static final int PART_BYTES = 65_520;
+
+    /** First byte of a row whose value is split. No encoded cell starts with it. */
+    private static final byte SPLIT_MARKER = 0x7F;
+
+    private static final byte[] EMPTY_VALUE = {};
+
+    private LargeCells() {}
+
+    /** Returns whether an SSTable with this maximum cell size can contain split values. */
+    static boolean mayBeSplit(int largestCellBytes) {
+        return largestCellBytes > PART_BYTES;
+    }
+
+    /** Encodes a cell into a row, and stores a large value as separate records. */
+    static void write(WireWriter row, Cell cell, Store store) {
+        if (!(cell instanceof Cell.Live live) || live.value().length <= PART_BYTES) {
+            CellCodec.writeCell(row, cell);
+            return;
+        }
+        byte[] value = live.value();
+        row.writeByte(SPLIT_MARKER);
+        CellCodec.writeCell(row, new Cell.Live(live.version(), live.expiresAtMillis(), EMPTY_VALUE, live.lastChange()));
+        row.writeCount(value.length, Limits.VALUE_CEILING_BYTES);
+        for (int from = 0; from < value.length; from += PART_BYTES) {
+            Part part = new Part(value, from);
+            row.writeVarint(store.put(part, part));
+        }
+    }
+
+    /** Reads the cell of a row. */
+    static Cell read(byte[] row, Store store) {
+        WireReader in = new WireReader(row);
+        if (row.length == 0 || row[0] != SPLIT_MARKER) {
+            return CellCodec.readCell(in);
+        }
+        in.readByte();
+        Cell cell = CellCodec.readCell(in);
+        byte[] value = new byte[in.readCount(Limits.VALUE_CEILING_BYTES)];
+        for (int from = 0; from < value.length; from += PART_BYTES) {
+            store.get(in.readVarint(), new Part(value, from));
+        }
+        return new Cell.Live(cell.version(), ((Cell.Live) cell).expiresAtMillis(), value, cell.lastChange());
+    }
+
+    /** A slice of a value, serialized directly from and into the value's array. */
+    private record Part(byte[] value, int from) implements Serializer<Part> {
+
+        private int length() {
+            return Math.min(PART_BYTES, value.length - from);
+        }
+
+        @Override
+        public void serialize(DataOutput2 out, Part part) throws IOException {
+            out.write(value, from, length());
+        }
+
+        @Override
+        public Part deserialize(DataInput2 in, int available) throws IOException {
+            if (available != length()) {
+                throw new MalformedException("value part has " + available + " bytes, expected " + length());
+            }
+            in.readFully(value, from, available);
+            return this;
+        }
+    }
+}

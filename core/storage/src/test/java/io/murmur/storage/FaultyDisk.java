@@ -1,0 +1,92 @@
+package io.murmur.storage;
+
+import io.murmur.cluster.Disk;
+import io.murmur.simulation.ForwardingDisk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Injects disk faults in chosen directories. It can fail as full while reporting free space, as happens with quotas and
+ * races.
+ */
+final class FaultyDisk extends ForwardingDisk {
+
+    private @Nullable String fullFolder;
+    private @Nullable String undeletableFolder;
+    private @Nullable String failing;
+    private @Nullable String dying;
+    private boolean isOutOfDescriptors;
+
+    FaultyDisk(Disk disk) {
+        super(disk);
+    }
+
+    /** Makes all appends in a directory fail, or none if it is null. */
+    void fill(@Nullable String folder) {
+        fullFolder = folder;
+    }
+
+    /** Makes all deletions in a directory fail, or none if it is null. */
+    void failDeletesIn(@Nullable String folder) {
+        undeletableFolder = folder;
+    }
+
+    /** Makes the next append in a directory fail after writing half its bytes. */
+    void failNextAppend(String folder) {
+        failing = folder;
+    }
+
+    /** Sets whether opening a folder to sync it fails. */
+    void setOutOfDescriptors(boolean isOut) {
+        isOutOfDescriptors = isOut;
+    }
+
+    /** Simulates process death during the next sync of a directory. */
+    void dieInSyncOf(String folder) {
+        dying = folder;
+    }
+
+    /** Simulates process death. It is an {@code Error} so that no code handles it as a disk fault. */
+    static final class ProcessDeath extends Error {
+        private static final long serialVersionUID = 1L;
+    }
+
+    @Override
+    public Appender create(String name) throws IOException {
+        return new ForwardingAppender(super.create(name)) {
+            @Override
+            public void append(ByteBuffer bytes) throws IOException {
+                boolean fails = failing != null && name.startsWith(failing);
+                if (fails || (fullFolder != null && name.startsWith(fullFolder))) {
+                    failing = fails ? null : failing;
+                    bytes.limit(bytes.position() + bytes.remaining() / 2);
+                    super.append(bytes);
+                    throw new IOException("No space left on device: " + name);
+                }
+                super.append(bytes);
+            }
+        };
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        if (undeletableFolder != null && list(undeletableFolder).contains(name)) {
+            throw new IOException("Input/output error: " + name);
+        }
+        super.delete(name);
+    }
+
+    @Override
+    public void syncFolder(String folder) throws IOException {
+        if (folder.equals(dying)) {
+            dying = null;
+            throw new ProcessDeath();
+        }
+        if (isOutOfDescriptors) {
+            throw new FileSystemException(folder, null, "Too many open files");
+        }
+        super.syncFolder(folder);
+    }
+}

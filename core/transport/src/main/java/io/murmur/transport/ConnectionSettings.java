@@ -1,0 +1,35 @@
+package io.murmur.transport;
+
+import io.murmur.model.Clock;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
+import io.netty.bootstrap.Bootstrap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings that all outbound connections of one event loop share.
+ *
+ * @param hello creates the first handshake message of each connection
+ * @param welcomeValidator returns the reason for rejecting a node of another cluster, or null to accept the node;
+ *     called on the event loop
+ * @param tls creates TLS handlers, or null for plain text
+ * @param codec creates the codec of one connection, which determines the supported messages
+ * @param scratch the encoding buffer shared by all connections of the event loop
+ */
+public record ConnectionSettings(
+        Supplier<Handshake.Hello> hello,
+        Function<Handshake.Welcome, @Nullable String> welcomeValidator,
+        Bootstrap bootstrap,
+        @Nullable ClientTlsFactory tls,
+        Clock clock,
+        Function<Clock, MessageCodec> codec,
+        WireWriter scratch) {
+
+    /** Returns a copy with a different validator for the handshake reply. */
+    public ConnectionSettings withWelcomeValidator(Function<Handshake.Welcome, @Nullable String> validator) {
+        return new ConnectionSettings(hello, validator, bootstrap, tls, clock, codec, scratch);
+    }
+}

@@ -1,0 +1,20 @@
+package io.murmur.handoff;
+
+import io.murmur.cluster.Disk;
+import io.murmur.simulation.ForwardingDisk;
+
+/** A disk that reports a fixed amount of free space, regardless of its real usage. */
+final class FixedFreeSpaceDisk extends ForwardingDisk {
+
+    private final long freeBytes;
+
+    FixedFreeSpaceDisk(Disk disk, long freeBytes) {
+        super(disk);
+        this.freeBytes = freeBytes;
+    }
+
+    @Override
+    public long freeBytes() {
+        return freeBytes;
+    }
+}

@@ -1,0 +1,79 @@
+package io.murmur.node;
+
+import io.murmur.engine.Receiver;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.node.control.CacheAdmin;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Message;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Dispatches cache management requests to {@link CacheAdmin}, and all other messages to the engine. */
+final class RequestDispatcher implements Receiver {
+
+    private final Receiver engine;
+    private final CacheAdmin caches;
+    private final BiConsumer<ClientRequest, ClientReply> onReply;
+
+    /** @param onReply called with each request that the engine has handled, before the reply is sent to the client */
+    RequestDispatcher(Receiver engine, CacheAdmin caches, BiConsumer<ClientRequest, ClientReply> onReply) {
+
+        this.engine = engine;
+        this.caches = caches;
+        this.onReply = onReply;
+    }
+
+    @Override
+    public void receive(NodeId from, Message message) {
+        engine.receive(from, message);
+    }
+
+    @Override
+    public void prefetch(List<Key> keys) {
+        engine.prefetch(keys);
+    }
+
+    @Override
+    public void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
+        if (!(request instanceof ClientRequest.ManageCache manage)) {
+            engine.call(request, sinceNanos, callerLoop, response -> {
+                onReply.accept(request, response);
+                reply.accept(response);
+            });
+            return;
+        }
+        CompletableFuture<ClientReply> done = switch (manage.action()) {
+            case CREATE -> replyTo(manage, caches.create(manage.cache(), manage.settings()));
+            case SET -> replyTo(manage, caches.set(manage.cache(), manage.settings()));
+            case DROP -> replyTo(manage, caches.drop(manage.cache()));
+            case LIST ->
+                caches.list()
+                        .handle((all, failure) -> failure == null
+                                ? new ClientReply.CachesReply(manage.id(), 0, all)
+                                : new ClientReply.One(manage.id(), 0, result(manage, failure)));
+        };
+        done.thenAcceptAsync(reply, callerLoop);
+    }
+
+    private static CompletableFuture<ClientReply> replyTo(
+            ClientRequest.ManageCache manage, CompletableFuture<?> change) {
+        return change.handle((ignored, failure) -> new ClientReply.One(manage.id(), 0, result(manage, failure)));
+    }
+
+    private static ClientReply.Result result(ClientRequest.ManageCache manage, @Nullable Throwable failure) {
+        if (failure == null) {
+            return new ClientReply.Changed(true, null, null);
+        }
+        CacheAdmin.Refused refused = CacheAdmin.Refused.of(failure);
+        return refused.isUnknownCache() && manage.action() == ClientRequest.ManageCache.Action.DROP
+                ? new ClientReply.Changed(false, null, null)
+                : new ClientReply.Failed(new Failure.BadRequest(String.valueOf(refused.getMessage())));
+    }
+}

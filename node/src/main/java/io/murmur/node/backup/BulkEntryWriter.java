@@ -1,0 +1,140 @@
+package io.murmur.node.backup;
+
+import io.murmur.client.Cache;
+import io.murmur.client.CallOptions;
+import io.murmur.client.Codec;
+import io.murmur.client.MurmurClient;
+import io.murmur.client.MurmurException;
+import io.murmur.client.Receipt;
+import io.murmur.model.Cell;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bulk-loads entries into a cluster, with a bounded number of writes in flight. Blocks when the limit is reached. Not
+ * thread-safe.
+ */
+public final class BulkEntryWriter {
+
+    private static final int MAX_IN_FLIGHT = 256;
+
+    /** Approximate limit on the total size of the values in flight. */
+    private static final int MAX_IN_FLIGHT_BYTES = 32 << 20;
+
+    private static final int BYTES_PER_PERMIT = MAX_IN_FLIGHT_BYTES / MAX_IN_FLIGHT;
+
+    /** Uses a long timeout to survive short node outages. The latency of a single write does not matter here. */
+    private static final CallOptions LONG_TIMEOUT = CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(30));
+
+    private final MurmurClient client;
+    private final Map<String, Cache<byte[], byte[]>> caches = new HashMap<>();
+    private final Semaphore availablePermits = new Semaphore(MAX_IN_FLIGHT);
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private final AtomicLong rejected = new AtomicLong();
+    private final AtomicReference<@Nullable String> firstRejected = new AtomicReference<>();
+    private final AtomicLong written = new AtomicLong();
+    private long sent;
+
+    public BulkEntryWriter(MurmurClient client) {
+        this.client = client;
+    }
+
+    /**
+     * Writes an entry asynchronously, unless it has already expired.
+     *
+     * @param value a string or collection in its stored encoding
+     * @param expiresAtMillis expiry time since the Unix epoch, or {@link Cell#NEVER}
+     * @throws IOException if an earlier write has failed
+     */
+    public void write(String cache, byte[] key, byte[] value, long expiresAtMillis)
+            throws IOException, InterruptedException {
+        long ttlMillis = expiresAtMillis - System.currentTimeMillis();
+        if (ttlMillis > 0) {
+            CallOptions options = expiresAtMillis == Cell.NEVER
+                    ? LONG_TIMEOUT.withoutExpiry()
+                    : LONG_TIMEOUT.withTimeToLive(Duration.ofMillis(ttlMillis));
+            send(cache, key, value.length, to -> to.put(key, value, options));
+        }
+    }
+
+    /** Like {@link #write}, but deletes the key if the value is null or has expired. */
+    void replace(String cache, byte[] key, byte @Nullable [] value, long expiresAtMillis)
+            throws IOException, InterruptedException {
+        long before = sent;
+        if (value != null) {
+            write(cache, key, value, expiresAtMillis);
+        }
+        if (sent == before) {
+            send(cache, key, 0, from -> from.delete(key, LONG_TIMEOUT));
+        }
+    }
+
+    private void send(
+            String cache, byte[] key, int bytes, Function<Cache<byte[], byte[]>, CompletableFuture<Receipt>> call)
+            throws IOException, InterruptedException {
+        int permits = Math.min(MAX_IN_FLIGHT, 1 + bytes / BYTES_PER_PERMIT);
+        availablePermits.acquire(permits);
+        throwIfFailed();
+        call.apply(caches.computeIfAbsent(cache, name -> client.cache(name, Codec.bytes(), Codec.bytes())))
+                .whenComplete((receipt, thrown) -> {
+                    if (cause(thrown) instanceof MurmurException.BadRequest reason) {
+                        recordRejected(key, String.valueOf(reason.getMessage()));
+                    } else if (thrown == null) {
+                        written.incrementAndGet();
+                    } else {
+                        failure.compareAndSet(null, thrown);
+                    }
+                    availablePermits.release(permits);
+                });
+        sent++;
+    }
+
+    /**
+     * Records an entry that was rejected, for example for exceeding a size limit. The other entries are still written.
+     */
+    public void recordRejected(byte[] key, String reason) {
+        firstRejected.compareAndSet(null, "'" + new String(key, StandardCharsets.UTF_8) + "': " + reason);
+        rejected.incrementAndGet();
+    }
+
+    /** Returns a summary of the rejected entries, or null if there were none. */
+    public @Nullable String rejectionSummary() {
+        return rejected.get() == 0 ? null : rejected + " entries were rejected; the first is " + firstRejected.get();
+    }
+
+    private static @Nullable Throwable cause(@Nullable Throwable thrown) {
+        return thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+    }
+
+    /**
+     * Waits for all writes in flight, and returns the total number of entries written.
+     *
+     * @throws IOException if a write has failed
+     */
+    public long finish() throws IOException, InterruptedException {
+        availablePermits.acquire(MAX_IN_FLIGHT);
+        availablePermits.release(MAX_IN_FLIGHT);
+        throwIfFailed();
+        return written.get();
+    }
+
+    private void throwIfFailed() throws IOException {
+        Throwable thrown = failure.get();
+        if (thrown != null) {
+            Throwable cause = cause(thrown);
+            throw new IOException(
+                    "failed to write an entry to the cluster: " + (cause == null ? thrown : cause).getMessage(),
+                    thrown);
+        }
+    }
+}

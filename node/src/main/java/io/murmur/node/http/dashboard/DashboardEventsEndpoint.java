@@ -1,0 +1,191 @@
+package io.murmur.node.http.dashboard;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.cache.eviction.CacheUsage;
+import io.murmur.cluster.message.EndpointLoad;
+import io.murmur.engine.ClusterView;
+import io.murmur.engine.EngineShard;
+import io.murmur.model.ring.Ring;
+import io.murmur.node.control.LoadMeter;
+import io.murmur.node.http.EndpointRequest;
+import io.murmur.node.http.HttpEndpointGroup;
+import io.murmur.node.http.HttpResponder;
+import io.murmur.node.http.ResponseStream;
+import io.murmur.node.http.Routes;
+import io.murmur.node.http.endpoints.ClusterJson;
+import io.murmur.node.http.endpoints.NodeView;
+import io.murmur.node.http.endpoints.RepairJson;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves {@code /events}, the dashboard's server-sent events: the ring, then a state update every second. Samples the
+ * node only while a client is connected. Confined to the HTTP event loop.
+ */
+public final class DashboardEventsEndpoint implements HttpEndpointGroup {
+
+    public static final Duration TICK = Duration.ofSeconds(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(DashboardEventsEndpoint.class);
+
+    /** Maximum number of distinct failures to log. */
+    private static final int MAX_LOGGED_FAILURES = 100;
+
+    /** Delay before a disconnected browser reconnects. */
+    private static final int RETRY_MILLIS = 1000;
+
+    private final NodeView node;
+    private final EventLoop loop;
+    private final Duration tick;
+    private final DashboardFeed feed;
+
+    /** Streams that have the previous state and need only deltas. New streams get the full state first. */
+    private final Set<ResponseStream> listeners = new LinkedHashSet<>();
+
+    private final Set<ResponseStream> newListeners = new LinkedHashSet<>();
+    /** Messages of the failures that were already logged. */
+    private final Set<String> loggedFailures = new HashSet<>();
+
+    private @Nullable LoadMeter meter;
+    private @Nullable ObjectNode previousState;
+    private long previousEpoch;
+
+    /**
+     * @param loop the HTTP event loop
+     * @param tick interval between updates
+     */
+    public DashboardEventsEndpoint(NodeView node, EventLoop loop, Duration tick) {
+        this.node = node;
+        this.loop = loop;
+        this.tick = tick;
+        this.feed = new DashboardFeed(
+                new ClusterJson(node.configuration(), node.self()),
+                new RepairJson(
+                        node.self(), node.configuration().name(), node.engine().clock()),
+                node.self(),
+                node.caches());
+    }
+
+    @Override
+    public void addTo(Routes routes) {
+        routes.get("/events", this::listen);
+    }
+
+    private void listen(EndpointRequest request, HttpResponder responder) {
+        ResponseStream stream = responder.stream("text/event-stream");
+        stream.send("retry: " + RETRY_MILLIS + "\n\n");
+        boolean isFirst = listeners.isEmpty() && newListeners.isEmpty();
+        newListeners.add(stream);
+        stream.onClose(() -> {
+            listeners.remove(stream);
+            newListeners.remove(stream);
+        });
+        if (isFirst && meter == null) {
+            tick();
+        }
+    }
+
+    /** Samples the node, broadcasts the state and schedules the next update. Stops when no client is connected. */
+    private void tick() {
+        if (listeners.isEmpty() && newListeners.isEmpty()) {
+            meter = null;
+            previousState = null;
+            return;
+        }
+        CompletableFuture.completedFuture(null)
+                .thenCompose(ignored -> sample())
+                .thenAcceptAsync(this::broadcast, loop)
+                .whenCompleteAsync(
+                        (ignored, failure) -> {
+                            if (failure != null) {
+                                failed(failure);
+                            }
+                            loop.schedule(this::tick, tick.toMillis(), TimeUnit.MILLISECONDS);
+                        },
+                        loop);
+    }
+
+    /** Logs each distinct failure once, because it may recur every second. */
+    private void failed(Throwable failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (loggedFailures.size() < MAX_LOGGED_FAILURES && loggedFailures.add(message)) {
+            LOG.error("failed to update the dashboard; retrying every second", failure);
+        }
+    }
+
+    private CompletableFuture<DashboardFeed.Snapshot> sample() {
+        CompletableFuture<ClusterView> view = node.engine().queryCluster(seen -> seen);
+        return EngineShard.queryAll(node.shards(), DashboardFeed.ShardSample::of)
+                .thenCombine(load(), Parts::new)
+                .thenCombine(EngineShard.cacheUsage(node.shards()), Parts::with)
+                .thenCombine(
+                        view,
+                        (parts, seen) -> new DashboardFeed.Snapshot(
+                                node.clock().wallMillis(),
+                                seen,
+                                node.readiness().notReadyReason(),
+                                parts.load(),
+                                parts.shards(),
+                                parts.uses()));
+    }
+
+    private record Parts(
+            List<DashboardFeed.ShardSample> shards,
+            @Nullable EndpointLoad load,
+            Map<String, CacheUsage> uses) {
+
+        Parts(List<DashboardFeed.ShardSample> shards, @Nullable EndpointLoad load) {
+            this(shards, load, Map.of());
+        }
+
+        Parts with(Map<String, CacheUsage> ofCaches) {
+            return new Parts(shards, load, ofCaches);
+        }
+    }
+
+    /** Measures the node's load. The first measurement only starts the interval and yields null. */
+    private CompletableFuture<@Nullable EndpointLoad> load() {
+        LoadMeter used = meter;
+        if (used != null) {
+            return used.measure().thenApply(load -> load);
+        }
+        LoadMeter first = node.loadMeter();
+        meter = first;
+        return first.measure().thenApply(ignored -> null);
+    }
+
+    private void broadcast(DashboardFeed.Snapshot snapshot) {
+        Ring ring = snapshot.view().ring();
+        ObjectNode state = feed.state(snapshot);
+        long epoch = ring == null ? 0 : ring.epoch();
+        boolean hasRingChanged = epoch != previousEpoch;
+        String ringEvent =
+                ring != null && (hasRingChanged || !newListeners.isEmpty()) ? event("ring", feed.ring(ring)) : "";
+        String delta = (hasRingChanged ? ringEvent : "")
+                + event("state", previousState == null ? state : feed.delta(previousState, state));
+        // Iterate over a copy, because a send may close the stream and remove it from the set.
+        List.copyOf(listeners).forEach(stream -> stream.send(delta));
+        String all = ringEvent + event("state", state.deepCopy().put("whole", true));
+        List<ResponseStream> added = List.copyOf(newListeners);
+        newListeners.clear();
+        listeners.addAll(added);
+        added.forEach(stream -> stream.send(all));
+        previousState = state;
+        previousEpoch = epoch;
+    }
+
+    private String event(String name, ObjectNode data) {
+        // Compact JSON escapes newlines, so it fits on one data line.
+        return "event: " + name + "\ndata: " + data + "\n\n";
+    }
+}

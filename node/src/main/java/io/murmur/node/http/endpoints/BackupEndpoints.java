@@ -1,0 +1,167 @@
+package io.murmur.node.http.endpoints;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.engine.EngineShard;
+import io.murmur.node.backup.Snapshots;
+import io.murmur.node.http.EndpointRequest;
+import io.murmur.node.http.HttpEndpointGroup;
+import io.murmur.node.http.HttpResponder;
+import io.murmur.node.http.HttpStatusException;
+import io.murmur.node.http.Response;
+import io.murmur.node.http.Routes;
+import io.murmur.storage.sstable.SavedFile;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Serves {@code /snapshots}, from which backups download this node's SSTables. The files expose all data, so every
+ * endpoint requires authentication.
+ */
+final class BackupEndpoints implements HttpEndpointGroup {
+
+    /** Transactions resume after this time, even if the backup process died during the pause. */
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
+
+    private final List<EngineShard> shards;
+    private final Snapshots snapshots;
+    private final Executor pageThread;
+
+    BackupEndpoints(NodeView node) {
+        this.snapshots = new Snapshots(node.store(), node.configuration().data(), node.clock()::monotonicNanos);
+        this.shards = node.shards();
+        this.pageThread = node.pageThread();
+        node.httpLoop()
+                .scheduleWithFixedDelay(() -> pageThread.execute(snapshots::releaseIfIdle), 1, 1, TimeUnit.MINUTES);
+    }
+
+    @Override
+    public void addTo(Routes routes) {
+        routes.post("/snapshots", this::create);
+        routes.post("/snapshots/{id}/pause", (request, responder) -> withSnapshot(request, responder, this::pause));
+        routes.post("/snapshots/{id}/renew", (request, responder) -> withSnapshot(request, responder, this::renew));
+        routes.post("/snapshots/{id}/resume", (request, responder) -> withSnapshot(request, responder, this::resume));
+        routes.post("/snapshots/{id}/end", this::end);
+        routes.post("/snapshots/{id}/files/{file}", this::read, "from");
+    }
+
+    /** Request handling that may block. */
+    private interface Work {
+        CompletableFuture<Response> start() throws IOException;
+    }
+
+    /** Request handling for an existing snapshot; may block. */
+    private interface SnapshotWork {
+        CompletableFuture<Response> start(String id) throws IOException;
+    }
+
+    private void runOnWorker(HttpResponder responder, Work work) {
+        responder.respondAsync(CompletableFuture.supplyAsync(
+                        () -> {
+                            try {
+                                return work.start();
+                            } catch (IOException e) {
+                                return CompletableFuture.completedFuture(
+                                        Response.error(HttpResponseStatus.CONFLICT, String.valueOf(e.getMessage())));
+                            }
+                        },
+                        pageThread)
+                .thenCompose(made -> made));
+    }
+
+    /** Runs the work only if the snapshot id is current, so that one backup cannot end another's pause. */
+    private void withSnapshot(EndpointRequest request, HttpResponder responder, SnapshotWork work) {
+        String id = request.variable("id");
+        runOnWorker(
+                responder,
+                () -> snapshots.has(id)
+                        ? work.start(id)
+                        : CompletableFuture.completedFuture(Response.error(
+                                HttpResponseStatus.NOT_FOUND,
+                                "there is no snapshot '" + id
+                                        + "'; it has ended or was replaced by a newer snapshot")));
+    }
+
+    private void create(EndpointRequest request, HttpResponder responder) {
+        runOnWorker(responder, () -> snapshots.create().thenApply(BackupEndpoints::made));
+    }
+
+    private CompletableFuture<Response> pause(String id) {
+        return CompletableFuture.allOf(
+                        shards.stream().map(BackupEndpoints::pause).toArray(CompletableFuture<?>[]::new))
+                .thenApply(ignored ->
+                        Response.json(JsonNodeFactory.instance.objectNode().put("paused", id)));
+    }
+
+    private static CompletableFuture<Void> pause(EngineShard shard) {
+        CompletableFuture<Void> paused = new CompletableFuture<>();
+        shard.loop().execute(() -> shard.quorum().decisionPause().start(MAX_PAUSE, () -> paused.complete(null)));
+        return paused;
+    }
+
+    private CompletableFuture<Response> renew(String id) throws IOException {
+        return snapshots.renew(id).thenApply(BackupEndpoints::made);
+    }
+
+    private CompletableFuture<Response> resume(String id) {
+        return EngineShard.queryAll(
+                        shards, shard -> shard.quorum().decisionPause().end())
+                .thenApply(unbroken -> unbroken.contains(false)
+                        ? Response.error(
+                                HttpResponseStatus.CONFLICT,
+                                "snapshot '" + id
+                                        + "' may contain a partial transaction: the nodes took more than "
+                                        + MAX_PAUSE.toSeconds()
+                                        + " s for their snapshots, or a repair ran in between; retry the backup")
+                        : Response.json(JsonNodeFactory.instance.objectNode().put("resumed", id)));
+    }
+
+    private static Response made(Snapshots.SnapshotInfo made) {
+        ObjectNode page = JsonNodeFactory.instance.objectNode().put("id", made.id());
+        ArrayNode files = page.putArray("files");
+        for (SavedFile file : made.files()) {
+            files.addObject()
+                    .put("name", file.name())
+                    .put("bytes", file.bytes())
+                    .put("crc32c", Integer.toUnsignedLong(file.checksum()));
+        }
+        return Response.json(page);
+    }
+
+    private void end(EndpointRequest request, HttpResponder responder) {
+        String id = request.variable("id");
+        responder.respondAsync(CompletableFuture.supplyAsync(
+                () -> {
+                    snapshots.release(id);
+                    return Response.json(JsonNodeFactory.instance.objectNode().put("ended", id));
+                },
+                pageThread));
+    }
+
+    private void read(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
+        String id = request.variable("id");
+        String file = request.variable("file");
+        long from = request.parameter("from", 0, 0, Long.MAX_VALUE);
+        responder.respondAsync(CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        byte[] part = snapshots.read(id, file, from);
+                        return part == null
+                                ? Response.error(
+                                        HttpResponseStatus.NOT_FOUND,
+                                        "there is no file '" + file + "' in snapshot '" + id
+                                                + "'; it has ended or was replaced by a newer snapshot")
+                                : Response.bytes("application/octet-stream", part);
+                    } catch (IOException e) {
+                        return Response.error(HttpResponseStatus.INTERNAL_SERVER_ERROR, file + ": " + e.getMessage());
+                    }
+                },
+                pageThread));
+    }
+}

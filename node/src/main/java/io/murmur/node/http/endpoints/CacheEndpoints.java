@@ -1,0 +1,135 @@
+package io.murmur.node.http.endpoints;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.cache.eviction.CacheUsage;
+import io.murmur.engine.EngineShard;
+import io.murmur.model.CacheSettings;
+import io.murmur.node.control.CacheAdmin;
+import io.murmur.node.control.PrefixRemovals;
+import io.murmur.node.http.EndpointRequest;
+import io.murmur.node.http.HttpEndpointGroup;
+import io.murmur.node.http.HttpResponder;
+import io.murmur.node.http.HttpStatusException;
+import io.murmur.node.http.Response;
+import io.murmur.node.http.Routes;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Serves {@code /caches}: lists, creates, updates, clears and drops caches. */
+final class CacheEndpoints implements HttpEndpointGroup {
+
+    private final NodeView node;
+    private final PrefixRemovals removals;
+
+    CacheEndpoints(NodeView node) {
+        this.node = node;
+        this.removals = new PrefixRemovals(node.engine(), node.clock(), node.httpLoop());
+    }
+
+    @Override
+    public void addTo(Routes routes) {
+        routes.get("/caches", (request, responder) -> responder.respondAsync(listCaches()));
+        routes.get("/caches/{cache}", this::describeCache);
+        routes.post("/caches/changes", this::change);
+        routes.get("/caches/removals/{id}", this::removal);
+    }
+
+    private CompletableFuture<Response> listCaches() {
+        return EngineShard.cacheUsage(node.shards()).thenApply(uses -> {
+            ObjectNode page = JsonNodeFactory.instance.objectNode();
+            page.put("node", node.configuration().name());
+            long maxBytes = node.caches().maxBytes();
+            page.put("maxBytes", maxBytes == Long.MAX_VALUE ? null : (Long) maxBytes);
+            page.set("caches", CacheJson.lines(node.caches(), uses));
+            return Response.json(page);
+        });
+    }
+
+    private void describeCache(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
+        CacheSettings cache = RepairRequest.cache(node.caches(), request.variable("cache"));
+        responder.respondAsync(line(cache)
+                .thenCombine(
+                        ConsumerGroupsJson.of(node, cache.name()),
+                        (line, consumers) -> Response.json(line.setAll(consumers))));
+    }
+
+    private CompletableFuture<Response> describeCache(CacheSettings cache) {
+        return line(cache).thenApply(Response::json);
+    }
+
+    private CompletableFuture<ObjectNode> line(CacheSettings cache) {
+        return EngineShard.cacheUsage(node.shards())
+                .thenApply(
+                        uses -> CacheJson.line(node.caches(), cache, uses.getOrDefault(cache.name(), CacheUsage.NONE)));
+    }
+
+    private void change(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
+        CacheRequest cacheRequest = CacheRequest.read(request.text());
+        CacheAdmin admin = node.cacheAdmin();
+        CompletableFuture<Response> done = switch (cacheRequest.change()) {
+            case CREATE ->
+                admin.create(cacheRequest.cache(), cacheRequest.settings()).thenCompose(this::describeCache);
+            case SET -> admin.set(cacheRequest.cache(), cacheRequest.settings()).thenCompose(this::describeCache);
+            case CLEAR -> clear(cacheRequest);
+            case DROP -> admin.drop(cacheRequest.cache()).thenApply(ignored -> done(cacheRequest));
+        };
+        responder.respondAsync(done.exceptionally(CacheEndpoints::errorResponse));
+    }
+
+    private static Response errorResponse(Throwable failure) {
+        CacheAdmin.Refused refused = CacheAdmin.Refused.of(failure);
+        return Response.error(
+                refused.isUnknownCache() ? HttpResponseStatus.NOT_FOUND : HttpResponseStatus.CONFLICT,
+                String.valueOf(refused.getMessage()));
+    }
+
+    private static Response done(CacheRequest cacheRequest) {
+        return Response.json(JsonNodeFactory.instance
+                .objectNode()
+                .put("change", cacheRequest.change().name().toLowerCase(Locale.ROOT))
+                .put("cache", cacheRequest.cache()));
+    }
+
+    private CompletableFuture<Response> clear(CacheRequest cacheRequest) throws HttpStatusException {
+        String prefix = cacheRequest.prefix();
+        if (prefix == null) {
+            return node.cacheAdmin().clear(cacheRequest.cache()).thenApply(ignored -> done(cacheRequest));
+        }
+        RepairRequest.requireListed(node.caches(), cacheRequest.cache());
+        PrefixRemovals.@Nullable Removal started =
+                removals.start(cacheRequest.cache(), prefix.getBytes(StandardCharsets.UTF_8), node.requireRing());
+        if (started == null) {
+            throw new HttpStatusException(
+                    HttpResponseStatus.TOO_MANY_REQUESTS,
+                    PrefixRemovals.MAX_CONCURRENT
+                            + " prefix removals are in progress on this node; wait for one to finish");
+        }
+        return CompletableFuture.completedFuture(Response.json(HttpResponseStatus.ACCEPTED, removal(started)));
+    }
+
+    private void removal(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
+        String id = request.variable("id");
+        PrefixRemovals.@Nullable Removal removal = removals.get(EndpointRequest.number(id));
+        if (removal == null) {
+            throw HttpStatusException.notFound(
+                    "no removal '" + id + "' is known; it may have finished long ago or before a restart");
+        }
+        responder.json(removal(removal));
+    }
+
+    private static ObjectNode removal(PrefixRemovals.Removal removal) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("id", removal.id())
+                .put("cache", removal.cache())
+                .put("removed", removal.removed())
+                .put("partitionsDone", removal.partitionsDone())
+                .put("partitions", removal.partitions())
+                .put("isOver", removal.isFinished())
+                .put("failure", removal.failure());
+    }
+}

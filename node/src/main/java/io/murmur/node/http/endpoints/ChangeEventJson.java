@@ -1,0 +1,61 @@
+package io.murmur.node.http.endpoints;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Utf8;
+import io.murmur.model.Marker;
+import io.murmur.model.TaggedValue;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Renders change-feed events as JSON lines. Keys and values that are not valid UTF-8 appear as {@code keyBase64} and
+ * {@code valueBase64}.
+ */
+public final class ChangeEventJson {
+
+    private ChangeEventJson() {}
+
+    /** Renders a write event. {@code stored} is the value in its storage encoding. */
+    public static String put(byte[] key, byte[] stored, Instant writtenAt, Optional<Instant> expiresAt) {
+        if (Marker.isMarker(stored)) {
+            return removed(key);
+        }
+        if (TaggedValue.isCollection(stored)) {
+            return unreadable(key, "this key holds a hash, a set or a list");
+        }
+        ObjectNode line =
+                putBytes(putBytes(line("put"), "key", key), "value", stored).put("writtenAt", writtenAt.toString());
+        expiresAt.ifPresent(expiry -> line.put("expiresAt", expiry.toString()));
+        return line.toString();
+    }
+
+    /** Renders the event for a key that no longer has a value. */
+    public static String removed(byte[] key) {
+        return putBytes(line("removed"), "key", key).toString();
+    }
+
+    /** Renders the event for a value that cannot be displayed. */
+    public static String unreadable(byte[] key, String reason) {
+        return putBytes(line("unreadable"), "key", key).put("why", reason).toString();
+    }
+
+    /** Renders the event that announces a new snapshot of all entries. */
+    public static String startedOver(Enum<?> reason) {
+        return line("started-over")
+                .put("reason", reason.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+                .toString();
+    }
+
+    private static ObjectNode line(String change) {
+        return JsonNodeFactory.instance.objectNode().put("change", change);
+    }
+
+    private static ObjectNode putBytes(ObjectNode line, String name, byte[] bytes) {
+        return Utf8.isWellFormed(bytes)
+                ? line.put(name, new String(bytes, StandardCharsets.UTF_8))
+                : line.put(name + "Base64", bytes);
+    }
+}

@@ -1,0 +1,93 @@
+package io.murmur.node.http.endpoints;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.engine.ClusterView;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Key;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.node.http.EndpointRequest;
+import io.murmur.node.http.HttpEndpointGroup;
+import io.murmur.node.http.HttpResponder;
+import io.murmur.node.http.HttpStatusException;
+import io.murmur.node.http.Response;
+import io.murmur.node.http.Routes;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Serves {@code /ring}, {@code /cluster} and {@code /gossip}, and accepts ring changes. */
+final class ClusterEndpoints implements HttpEndpointGroup {
+
+    private final NodeView node;
+    private final ClusterJson json;
+
+    ClusterEndpoints(NodeView node) {
+        this.node = node;
+        this.json = new ClusterJson(node.configuration(), node.self());
+    }
+
+    @Override
+    public void addTo(Routes routes) {
+        routes.get("/ring", (request, responder) -> responder.json(json.ring(node.requireRing())));
+        routes.get("/ring/{key}", this::locateKey, "cache");
+        routes.get("/cluster", (request, responder) -> render(responder, json::cluster));
+        routes.get("/gossip", (request, responder) -> render(responder, view -> json.gossip(view.endpoints())));
+        routes.post("/ring/changes", this::change);
+    }
+
+    private void locateKey(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
+        CacheSettings cache =
+                RepairRequest.cache(node.caches(), Objects.requireNonNullElse(request.parameter("cache"), "default"));
+        Key key = RepairEndpoints.key(cache, request);
+        Ring ring = node.requireRing();
+        render(responder, view -> json.keyLocation(ring, view.endpoints(), key, cache.replicas()));
+    }
+
+    /** Captures the cluster view on the control loop and renders it on the worker thread. */
+    private void render(HttpResponder responder, Function<ClusterView, ObjectNode> render) {
+        responder.respondAsync(node.engine()
+                .queryCluster(view -> view)
+                .thenApplyAsync(view -> Response.json(render.apply(view)), node.pageThread()));
+    }
+
+    private void change(EndpointRequest request, HttpResponder responder) {
+        responder.respondAsync(node.engine()
+                .queryCluster(view -> {
+                    try {
+                        return change(view, request.text());
+                    } catch (HttpStatusException e) {
+                        return CompletableFuture.completedFuture(e.response());
+                    }
+                })
+                .thenCompose(response -> response));
+    }
+
+    /** Validates and submits a ring change. Runs on the control loop. */
+    private CompletableFuture<Response> change(ClusterView view, String body) throws HttpStatusException {
+        Ring before = view.ring();
+        if (before == null) {
+            throw HttpStatusException.unavailable("this node has no ring yet; send the request to a cluster member");
+        }
+        RingChange change;
+        try {
+            change = RingChangeRequest.read(body, view, before);
+        } catch (RingChangeRequest.InvalidException e) {
+            throw HttpStatusException.badRequest(String.valueOf(e.getMessage()));
+        }
+        CompletableFuture<Response> response = new CompletableFuture<>();
+        node.engine().change(change, (ring, rejection) -> {
+            if (rejection != null) {
+                response.complete(Response.error(HttpResponseStatus.CONFLICT, rejection));
+            } else if (ring != null) {
+                // Resolve names with a ring that contains the node: the old ring if it has already been removed.
+                Ring ringWithSubject = ring.member(change.subject()) == null ? before : ring;
+                response.complete(Response.json(
+                        HttpResponseStatus.ACCEPTED,
+                        json.change(ringWithSubject, change).put("epoch", ring.epoch())));
+            }
+        });
+        return response;
+    }
+}

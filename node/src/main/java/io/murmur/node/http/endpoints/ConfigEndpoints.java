@@ -1,0 +1,71 @@
+package io.murmur.node.http.endpoints;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.node.config.NodeConfiguration;
+import io.murmur.node.config.SettingValue;
+import io.murmur.node.control.ControlLoop;
+import io.murmur.node.http.HttpEndpointGroup;
+import io.murmur.node.http.Routes;
+import io.murmur.protocol.wire.MessageCodec;
+
+/** Serves {@code /config}, the effective settings, and {@code /version}. */
+final class ConfigEndpoints implements HttpEndpointGroup {
+
+    private final NodeView node;
+
+    ConfigEndpoints(NodeView node) {
+        this.node = node;
+    }
+
+    @Override
+    public void addTo(Routes routes) {
+        routes.get("/config", (request, responder) -> responder.json(config()));
+        routes.get("/version", (request, responder) -> responder.json(version()));
+    }
+
+    private ObjectNode config() {
+        NodeConfiguration configuration = node.configuration();
+        ObjectNode page = JsonNodeFactory.instance.objectNode();
+        page.put("node", configuration.name());
+        page.put("data", configuration.data().toAbsolutePath().normalize().toString());
+        ObjectNode settings = page.putObject("settings");
+        for (SettingValue configured : configuration.rawValues()) {
+            ObjectNode line = settings.putObject(configured.setting().key());
+            String effectiveValue = effectiveValue(configured);
+            line.put("value", effectiveValue);
+            if (!effectiveValue.equals(configured.displayValue())) {
+                line.put("said", configured.displayValue());
+            }
+            line.put("from", configured.source());
+        }
+        return page;
+    }
+
+    /** Returns a setting's effective value, resolving automatic values such as port 0. */
+    private String effectiveValue(SettingValue configured) {
+        NodeConfiguration configuration = node.configuration();
+        return switch (configured.setting()) {
+            case DATA -> configuration.data().toAbsolutePath().normalize().toString();
+            case ADVERTISED_HOST -> configuration.advertisedHost();
+            case HTTP_PORT -> Integer.toString(node.httpPort());
+            case RESP_PORT -> node.respServer() == null ? configured.displayValue() : Integer.toString(node.respPort());
+            case INITIAL_NODES -> Integer.toString(configuration.initialNodes());
+            case SHARDS -> Integer.toString(configuration.shards());
+            default -> configured.displayValue();
+        };
+    }
+
+    private ObjectNode version() {
+        Runtime.Version java = Runtime.version();
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("release", ControlLoop.RELEASE)
+                .put("protocol", MessageCodec.PROTOCOL)
+                .put("java", java.toString())
+                .put("vm", System.getProperty("java.vm.name") + " by " + System.getProperty("java.vm.vendor"))
+                .put("os", System.getProperty("os.name") + " " + System.getProperty("os.version"))
+                .put("architecture", System.getProperty("os.arch"))
+                .put("processors", Runtime.getRuntime().availableProcessors());
+    }
+}

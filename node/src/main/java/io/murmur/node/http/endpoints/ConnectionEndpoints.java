@@ -1,0 +1,78 @@
+package io.murmur.node.http.endpoints;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.node.http.HttpEndpointGroup;
+import io.murmur.node.http.Response;
+import io.murmur.node.http.Routes;
+import io.murmur.node.net.ConnectionSnapshot;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+
+/** Serves {@code /connections}: the node's incoming and outgoing connections. */
+final class ConnectionEndpoints implements HttpEndpointGroup {
+
+    private final NodeView node;
+
+    ConnectionEndpoints(NodeView node) {
+        this.node = node;
+    }
+
+    /** The outgoing connections of one shard or of the control loop. */
+    private record LoopConnections(String loop, List<ConnectionSnapshot> links) {}
+
+    @Override
+    public void addTo(Routes routes) {
+        routes.get(
+                "/connections",
+                (request, responder) -> responder.respondAsync(connections().thenApply(Response::json)));
+    }
+
+    private CompletableFuture<ObjectNode> connections() {
+        CompletableFuture<List<ConnectionSnapshot>> accepted = node.server().snapshot();
+        CompletableFuture<List<List<ConnectionSnapshot>>> shards =
+                node.shardLinks().snapshot();
+        CompletableFuture<LoopConnections> control =
+                node.control().links().thenApply(links -> new LoopConnections("control", links));
+        return CompletableFuture.allOf(accepted, shards, control)
+                .thenApplyAsync(ignored -> page(accepted.join(), control.join(), shards.join()), node.pageThread());
+    }
+
+    private ObjectNode page(
+            List<ConnectionSnapshot> accepted, LoopConnections control, List<List<ConnectionSnapshot>> shards) {
+        ObjectNode page = JsonNodeFactory.instance.objectNode();
+        page.put("node", node.configuration().name());
+        ArrayNode lines = page.putArray("accepted");
+        for (ConnectionSnapshot connection : accepted) {
+            describe(lines.addObject(), connection).put("inFlight", connection.inFlight());
+        }
+        ArrayNode opened = page.putArray("opened");
+        links(opened, control);
+        for (int shard = 0; shard < shards.size(); shard++) {
+            links(opened, new LoopConnections("shard " + shard, shards.get(shard)));
+        }
+        page.putObject("http")
+                .put("connections", node.http().connections())
+                .put("streams", node.http().streams());
+        return page;
+    }
+
+    private static void links(ArrayNode lines, LoopConnections links) {
+        for (ConnectionSnapshot link : links.links()) {
+            describe(lines.addObject().put("of", links.loop()), link);
+        }
+    }
+
+    private static ObjectNode describe(ObjectNode line, ConnectionSnapshot connection) {
+        return line.put(
+                        "kind",
+                        connection.kind().name().toLowerCase(Locale.ROOT).replace('_', ' '))
+                .put("name", connection.name())
+                .put("address", connection.address())
+                .put("sinceSeconds", connection.ageMillis() / 1e3)
+                .put("waitingBytes", connection.waitingBytes())
+                .put("taking", connection.isWritable());
+    }
+}

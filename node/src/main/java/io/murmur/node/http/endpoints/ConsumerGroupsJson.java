@@ -1,0 +1,80 @@
+package io.murmur.node.http.endpoints;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Throwables;
+import io.murmur.model.Cell;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.feed.ConsumerGroupState;
+import io.murmur.protocol.feed.ConsumerStateEntry;
+import io.murmur.protocol.feed.WriteBehindRetry;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Renders a cache's consumer groups and the keys whose write-behind failed as JSON. */
+final class ConsumerGroupsJson {
+
+    private ConsumerGroupsJson() {}
+
+    /**
+     * Returns {@code groups} and {@code setAside}, or {@code followersUnknown} with the error if they cannot be read.
+     */
+    static CompletableFuture<ObjectNode> of(NodeView node, String cache) {
+        return read(node, ConsumerStateEntry.groups(cache))
+                .thenCompose(names -> groups(node, cache, names))
+                .thenCombine(read(node, ConsumerStateEntry.setAside(cache)), ConsumerGroupsJson::page)
+                .exceptionally(failure -> JsonNodeFactory.instance
+                        .objectNode()
+                        .put(
+                                "followersUnknown",
+                                Throwables.getRootCause(failure).getMessage()));
+    }
+
+    private static CompletableFuture<ArrayNode> groups(NodeView node, String cache, List<String> names) {
+        CompletableFuture<ArrayNode> lines = CompletableFuture.completedFuture(JsonNodeFactory.instance.arrayNode());
+        for (String name : names) {
+            lines = lines.thenCombine(
+                    read(node, ConsumerStateEntry.group(cache, name)),
+                    (all, group) -> all.add(line(name, group, node.clock().wallMillis())));
+        }
+        return lines;
+    }
+
+    private static ObjectNode line(String name, ConsumerGroupState group, long nowMillis) {
+        long consumedUntilMillis = group.caughtUpToMillis();
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("name", name)
+                .put("members", group.liveMembers(nowMillis).size())
+                .put(
+                        "behindSeconds",
+                        consumedUntilMillis == 0
+                                ? null
+                                : (Double) (Math.max(0, nowMillis - consumedUntilMillis) / 1e3));
+    }
+
+    /**
+     * Builds the JSON without error messages: database errors may quote values, and this endpoint requires no token.
+     */
+    private static ObjectNode page(ArrayNode groups, List<WriteBehindRetry> keys) {
+        ObjectNode page = JsonNodeFactory.instance.objectNode();
+        page.set("groups", groups);
+        ArrayNode lines = page.putArray("setAside");
+        keys.forEach(entry -> lines.addObject()
+                .put("key", new String(entry.key().bytes(), StandardCharsets.UTF_8))
+                .put("tries", entry.attempts()));
+        return page;
+    }
+
+    private static <T> CompletableFuture<T> read(NodeView node, ConsumerStateEntry<T> entry) {
+        return EndpointCalls.read(node, List.of(entry.key())).thenApply(results -> {
+            if (results.getFirst() instanceof ClientReply.Failed failed) {
+                throw new IllegalStateException(failed.failure().message());
+            }
+            Cell.Live cell = ((ClientReply.Value) results.getFirst()).cell();
+            return entry.decode(cell == null ? null : cell.value());
+        });
+    }
+}

@@ -1,0 +1,534 @@
+package io.murmur.node.http.endpoints;
+
+import com.google.common.collect.Maps;
+import io.murmur.antientropy.SyncStatistics;
+import io.murmur.cache.eviction.CacheUsage;
+import io.murmur.cluster.Rebuild;
+import io.murmur.engine.ClusterView;
+import io.murmur.engine.EngineShard;
+import io.murmur.engine.Latencies;
+import io.murmur.gossip.EndpointView;
+import io.murmur.handoff.DropReason;
+import io.murmur.handoff.HintShard;
+import io.murmur.handoff.HintStatistics;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.Ring;
+import io.murmur.node.control.ControlLoop;
+import io.murmur.node.http.HttpEndpointGroup;
+import io.murmur.node.http.Response;
+import io.murmur.node.http.Routes;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.quorum.common.QuorumStatistics;
+import io.murmur.redis.monitor.Statistics;
+import io.murmur.redis.server.RespServer;
+import io.murmur.storage.runtime.DurationHistogram;
+import io.murmur.storage.runtime.StoreCounters;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves {@code /metrics} for Prometheus. Each shard copies its counters on its own event loop; the HTTP worker thread
+ * sums them and renders the response.
+ */
+final class Metrics implements HttpEndpointGroup {
+
+    private final NodeView node;
+
+    Metrics(NodeView node) {
+        this.node = node;
+    }
+
+    /** One shard's counters. {@code hints} is null until the hints have been loaded from disk. */
+    private record Sample(
+            QuorumStatistics quorum,
+            Latencies latencies,
+            SyncStatistics sync,
+            @Nullable HintStatistics hints,
+            int damagedSlots,
+            Map<String, CacheUsage> caches) {}
+
+    private record NodeSample(List<Sample> samples, boolean isReady) {}
+
+    @Override
+    public void addTo(Routes routes) {
+        routes.get("/metrics", (request, responder) -> responder.respondAsync(scrape()));
+    }
+
+    private CompletableFuture<Response> scrape() {
+        return EngineShard.queryAll(node.shards(), this::sample)
+                .thenCombine(
+                        node.readiness().unavailableReason(),
+                        (samples, reason) -> new NodeSample(samples, reason.isEmpty()))
+                .thenCombineAsync(node.engine().queryCluster(ClusterView::endpoints), this::render, node.pageThread());
+    }
+
+    /** Copies a shard's counters. Must run on the shard's event loop. */
+    private Sample sample(EngineShard shard) {
+        HintShard hints = shard.hints().hintStore();
+        return new Sample(
+                shard.quorum().statistics(),
+                shard.latencies().snapshot(),
+                shard.sync().statistics(),
+                hints == null ? null : hints.statistics(),
+                damagedSlots(shard),
+                shard.cache().uses());
+    }
+
+    private int damagedSlots(EngineShard shard) {
+        Rebuild rebuild = node.store().rebuild(shard.index());
+        int damaged = 0;
+        for (int slot = 0; slot < Slots.COUNT; slot++) {
+            if (node.shardOfSlot(slot) == shard.index() && rebuild.needsRebuild(slot)) {
+                damaged++;
+            }
+        }
+        return damaged;
+    }
+
+    private Response render(NodeSample nodeSample, List<EndpointView> endpoints) {
+        List<Sample> samples = nodeSample.samples();
+        Scrape scrape = new Scrape();
+        requests(scrape, samples);
+        quorum(scrape, samples);
+        hints(scrape, samples);
+        sync(scrape, samples);
+        cluster(scrape, endpoints, nodeSample.isReady());
+        store(scrape, node.store().counters());
+        caches(scrape, samples);
+        scrape.gauge(
+                "murmur_store_damaged_slots",
+                "Slots (of 16384) that lost data to a damaged file and await a rebuild.",
+                samples.stream().mapToInt(Sample::damagedSlots).sum());
+        scrape.gauge(
+                "murmur_connections",
+                "Open incoming connections from clients and nodes.",
+                node.server().connections());
+        scrape.counter(
+                "murmur_malformed_frames_total",
+                "Malformed frames, each of which closed its connection.",
+                node.server().malformed());
+        scrape.gauge(
+                "murmur_client_buffer_bytes",
+                "Memory held for clients that have not read their replies or messages.",
+                node.server().buffers().usedBytes());
+        scrape.counter(
+                "murmur_evicted_clients_total",
+                "Slow clients that were disconnected because the buffers of all clients were full.",
+                node.server().buffers().evictions());
+        scrape.counter(
+                "murmur_dropped_messages_total",
+                "Messages dropped because the peer was disconnected or congested.",
+                node.droppedMessages());
+        scrape.gauge(
+                "murmur_http_connections",
+                "Connections to the HTTP port.",
+                node.http().connections());
+        scrape.gauge(
+                "murmur_http_streams",
+                "Open streaming HTTP responses.",
+                node.http().streams());
+        RespServer resp = node.respServer();
+        if (resp != null) {
+            redisClients(scrape, resp, resp.statistics());
+        }
+        ProcessMetrics.write(scrape);
+        return scrape.render();
+    }
+
+    private static void redisClients(Scrape scrape, RespServer server, Statistics statistics) {
+        scrape.gauge("murmur_resp_connections", "Open Redis client connections.", server.count());
+        scrape.counter(
+                "murmur_resp_refused_connections_total",
+                "Redis connections rejected at the connection limit.",
+                statistics.rejectedConnections());
+        scrape.counter("murmur_resp_received_bytes_total", "Bytes received from Redis clients.", statistics.bytesIn());
+        scrape.counter("murmur_resp_sent_bytes_total", "Bytes sent to Redis clients.", statistics.bytesOut());
+        scrape.counter(
+                "murmur_resp_protocol_errors_total",
+                "Connections closed because of a RESP protocol error.",
+                statistics.protocolErrors());
+        scrape.summary(
+                "murmur_resp_command_seconds",
+                "Execution time of Redis commands.",
+                "command",
+                statistics.commands(),
+                counts -> counts.nanos() / 1e9,
+                counts -> counts.calls());
+        scrape.counter(
+                "murmur_resp_errors_total",
+                "Error replies to Redis clients, by error code.",
+                "code",
+                statistics.errors(),
+                Long::doubleValue);
+    }
+
+    private void cluster(Scrape scrape, List<EndpointView> endpoints, boolean isReady) {
+        scrape.info(
+                "murmur_build_info",
+                "Release and protocol version; the value is always 1.",
+                Labels.of("release", ControlLoop.RELEASE, "protocol", Integer.toString(MessageCodec.PROTOCOL)));
+        scrape.gauge(
+                "murmur_ready",
+                "1 if the node can serve every cache at its default consistency level, else 0.",
+                isReady ? 1 : 0);
+        scrape.gauge(
+                "murmur_nodes",
+                "Known nodes, including this one, by liveness state.",
+                "state",
+                Maps.toMap(ClusterJson.STATES, state -> state),
+                state -> endpoints.stream()
+                        .filter(view -> ClusterJson.state(view).equals(state))
+                        .count());
+        scrape.counter(
+                "murmur_strangers_refused_total",
+                "Handshakes rejected because the peer belongs to another cluster.",
+                node.server().clusterMismatches());
+        Ring ring = node.ringIfFormed();
+        scrape.gauge(
+                "murmur_ring_epoch",
+                "Current ring epoch, or 0 if the node has no ring.",
+                ring == null ? 0 : ring.epoch());
+        scrape.gauge("murmur_ring_partitions", "Partitions in the ring.", ring == null ? 0 : ring.partitions());
+        scrape.gauge(
+                "murmur_ring_moving_partitions", "Partitions being moved to new owners.", count(ring, Ring::isMoving));
+        scrape.gauge(
+                "murmur_ring_owned_partitions",
+                "Partitions that this node owns.",
+                count(ring, (of, partition) -> of.owners(partition).contains(node.self())));
+    }
+
+    private static long count(@Nullable Ring ring, BiPredicate<Ring, Integer> filter) {
+        return ring == null
+                ? 0
+                : IntStream.range(0, ring.partitions())
+                        .filter(partition -> filter.test(ring, partition))
+                        .count();
+    }
+
+    private static void requests(Scrape scrape, List<Sample> samples) {
+        Latencies all = new Latencies();
+        samples.forEach(sample -> all.add(sample.latencies()));
+        List<HistogramDataPointSnapshot> durations = new ArrayList<>();
+        all.histograms()
+                .forEach((operation, histogram) -> durations.add(Scrape.durations(
+                        Labels.of("operation", operation.name().toLowerCase(Locale.ROOT)),
+                        Latencies.boundsMicros(),
+                        histogram.buckets(),
+                        histogram.sumNanos())));
+        scrape.histogram(
+                "murmur_request_duration_seconds",
+                "Request latency at the coordinator. Requests served immediately are sampled 1 in 16.",
+                durations);
+        scrape.counter(
+                "murmur_request_failures_total",
+                "Failed requests, by reason.",
+                "reason",
+                all.failures(),
+                Long::doubleValue);
+    }
+
+    private static void quorum(Scrape scrape, List<Sample> samples) {
+        Series<QuorumStatistics> series = new Series<>(
+                scrape, new Sums<>(samples.stream().map(Sample::quorum).toList()));
+        series.counter("murmur_reads_total", "Keys read.", QuorumStatistics::reads);
+        series.counter("murmur_writes_total", "Keys written.", QuorumStatistics::writes);
+        series.counter("murmur_reads_failed_total", "Keys whose read failed.", QuorumStatistics::readsFailed);
+        series.counter("murmur_writes_failed_total", "Keys whose write failed.", QuorumStatistics::writesFailed);
+        series.counter(
+                "murmur_digest_mismatches_total",
+                "Reads whose replicas disagreed.",
+                QuorumStatistics::digestMismatches);
+        series.counter(
+                "murmur_slow_requests_total",
+                "Keys read or written that took slow-request-threshold or longer.",
+                QuorumStatistics::slowCalls);
+        series.counter("murmur_read_repairs_total", "Read repairs sent to stale replicas.", QuorumStatistics::repairs);
+        series.counter(
+                "murmur_shared_repairs_total",
+                "Reads that waited for another read's repair.",
+                QuorumStatistics::repairsShared);
+        series.counter(
+                "murmur_hedged_reads_total", "Hedged reads sent to additional replicas.", QuorumStatistics::hedges);
+        series.counter(
+                "murmur_background_repairs_total",
+                "Background read repairs sent after a read at ONE.",
+                QuorumStatistics::backgroundRepairs);
+        series.counter(
+                "murmur_hints_stored_total", "Hints stored for unreachable replicas.", QuorumStatistics::hintsStored);
+        series.counter(
+                "murmur_hints_refused_total",
+                "Hints that could not be stored; anti-entropy repairs these writes.",
+                QuorumStatistics::hintsRejected);
+        series.counter(
+                "murmur_fallback_acknowledgements_total",
+                "Hints that counted towards a write's consistency level.",
+                QuorumStatistics::hintedAcks);
+        series.counter(
+                "murmur_restamped_writes_total",
+                "Writes retried with a new version because a replica had a higher one.",
+                QuorumStatistics::restamps);
+        series.counter("murmur_changes_total", "Completed atomic operations.", QuorumStatistics::changes);
+        series.counter("murmur_changes_failed_total", "Failed atomic operations.", QuorumStatistics::changesFailed);
+        series.counter(
+                "murmur_changes_unknown_total",
+                "Atomic operations with an unknown outcome.",
+                QuorumStatistics::changesUnknown);
+        series.counter(
+                "murmur_change_conflicts_total",
+                "Paxos proposals preempted by a competing proposal.",
+                QuorumStatistics::changeConflicts);
+        series.counter(
+                "murmur_changes_combined_total",
+                "Atomic operations batched with others on the same key.",
+                QuorumStatistics::changesCombined);
+        series.counter(
+                "murmur_changes_in_one_trip_total",
+                "Paxos proposals that needed only one round trip.",
+                QuorumStatistics::changesInOneTrip);
+        series.counter(
+                "murmur_rejected_ballots_total",
+                "Paxos ballots and proposals rejected by the local replica.",
+                QuorumStatistics::ballotsRejected);
+        series.counter(
+                "murmur_rerouted_calls_total", "Requests rerouted after a ring change.", QuorumStatistics::reroutes);
+        series.counter(
+                "murmur_parked_requests_total",
+                "Requests that waited for a newer ring, or for the snapshots of a backup.",
+                QuorumStatistics::parkedRequests);
+        series.counter(
+                "murmur_replica_refusals_total",
+                "Coordinator requests rejected by the local replica.",
+                QuorumStatistics::replicaRejections);
+        series.counter(
+                "murmur_expired_requests_total",
+                "Requests dropped because their deadline had passed.",
+                QuorumStatistics::expiredRequests);
+        series.counter(
+                "murmur_overloaded_total",
+                "Requests rejected because the node was overloaded.",
+                QuorumStatistics::overloaded);
+        series.gauge("murmur_pending_calls", "Requests in flight.", QuorumStatistics::pending);
+    }
+
+    private static void hints(Scrape scrape, List<Sample> samples) {
+        Sums<HintStatistics> sums = new Sums<>(
+                samples.stream().map(Sample::hints).filter(Objects::nonNull).toList());
+        Series<HintStatistics> series = new Series<>(scrape, sums);
+        series.gauge("murmur_hints_held", "Hints awaiting delivery.", HintStatistics::queued);
+        series.gauge("murmur_hints_held_bytes", "Size of the hints awaiting delivery.", HintStatistics::queuedBytes);
+        series.gauge("murmur_hints_disk_bytes", "Size of the hint files on disk.", HintStatistics::diskBytes);
+        series.gauge("murmur_hints_in_flight", "Hints sent but not yet acknowledged.", HintStatistics::inFlight);
+        series.gauge(
+                "murmur_hints_owed_partitions",
+                "Partitions that need anti-entropy repair because hints were dropped.",
+                HintStatistics::partitionsToRepair);
+        series.counter(
+                "murmur_hints_delivered_total", "Hints delivered to their target node.", HintStatistics::delivered);
+        series.counter(
+                "murmur_hints_redirected_total",
+                "Hints redirected to a key's new replicas.",
+                HintStatistics::redirected);
+        series.counter(
+                "murmur_hints_superseded_total",
+                "Hints replaced by a newer hint for the same key.",
+                HintStatistics::superseded);
+        series.counter(
+                "murmur_hints_delivery_refusals_total",
+                "Hint deliveries rejected by the target node.",
+                HintStatistics::rejections);
+        series.counter(
+                "murmur_hints_delivery_timeouts_total", "Hint deliveries that timed out.", HintStatistics::timeouts);
+        series.counter(
+                "murmur_hints_damaged_files_total", "Damaged hint files detected.", HintStatistics::damagedFiles);
+        scrape.counter(
+                "murmur_hints_dropped_total",
+                "Hints dropped before delivery, by reason; anti-entropy repairs these writes.",
+                "reason",
+                Maps.uniqueIndex(List.of(DropReason.values()), RepairJson::label),
+                why -> sums.of(one -> one.dropped(why)));
+    }
+
+    private static void sync(Scrape scrape, List<Sample> samples) {
+        Series<SyncStatistics> series = new Series<>(
+                scrape, new Sums<>(samples.stream().map(Sample::sync).toList()));
+        series.counter(
+                "murmur_sync_received_bytes_total",
+                "Bytes pulled from other nodes for repair or bootstrap.",
+                SyncStatistics::bytesReceived);
+        series.counter(
+                "murmur_sync_sent_bytes_total",
+                "Bytes served to other nodes for repair or bootstrap.",
+                SyncStatistics::bytesSent);
+        series.counter(
+                "murmur_sync_received_entries_total",
+                "Entries pulled from other nodes for repair or bootstrap.",
+                SyncStatistics::entriesReceived);
+        series.counter(
+                "murmur_sync_sent_entries_total",
+                "Entries served to other nodes for repair or bootstrap.",
+                SyncStatistics::entriesSent);
+        series.counter(
+                "murmur_sync_mended_keys_total",
+                "Received entries that were missing or stale locally.",
+                SyncStatistics::keysRepaired);
+        series.gauge(
+                "murmur_sync_partitions", "Partitions being bootstrapped from other nodes.", SyncStatistics::catchUps);
+        series.gauge("murmur_sync_rounds", "Anti-entropy rounds in progress.", SyncStatistics::rounds);
+        series.gauge("murmur_sync_rebuilds", "Damaged partitions being rebuilt.", SyncStatistics::rebuilds);
+        series.gauge("murmur_sync_known_slots", "Slots whose digest is kept in memory.", SyncStatistics::knownSlots);
+        series.counter(
+                "murmur_sync_completed_partitions_total",
+                "Partition repairs coordinated by this node that compared all replicas.",
+                SyncStatistics::partitionsCompleted);
+        series.counter(
+                "murmur_sync_incomplete_partitions_total",
+                "Partition repairs coordinated by this node that missed a replica.",
+                SyncStatistics::partitionsIncomplete);
+        series.counter(
+                "murmur_sync_differing_partitions_total",
+                "Partition repairs coordinated by this node that found differences.",
+                SyncStatistics::partitionsDiffering);
+        series.counter(
+                "murmur_sync_round_mended_keys_total",
+                "Entries repaired by anti-entropy rounds that this node coordinated.",
+                SyncStatistics::keysRepairedByRounds);
+        series.counter(
+                "murmur_sync_pushed_entries_total",
+                "Entries pushed to other replicas by repair.",
+                SyncStatistics::entriesPushed);
+        series.counter(
+                "murmur_sync_pushed_bytes_total",
+                "Bytes pushed to other replicas by repair.",
+                SyncStatistics::bytesPushed);
+        series.counter(
+                "murmur_sync_taken_entries_total",
+                "Entries pushed to this node by other replicas.",
+                SyncStatistics::pushedEntriesReceived);
+        series.counter(
+                "murmur_sync_buried_keys_total",
+                "Stale entries deleted because the other replicas had already purged them.",
+                SyncStatistics::staleKeysDeleted);
+        scrape.gauge(
+                "murmur_sync_oldest_unsynced_seconds",
+                "Longest time since any local partition was last fully repaired.",
+                samples.stream()
+                                .mapToLong(sample -> sample.sync().longestUnsyncedMillis())
+                                .max()
+                                .orElse(0)
+                        / 1e3);
+    }
+
+    private void caches(Scrape scrape, List<Sample> samples) {
+        Map<String, CacheUsage> all = new TreeMap<>();
+        samples.forEach(sample -> sample.caches().forEach((name, use) -> all.merge(name, use, CacheUsage::plus)));
+        scrape.counter("murmur_cache_hits_total", "Keys read and found, by cache.", "cache", all, CacheUsage::hits);
+        scrape.counter("murmur_cache_misses_total", "Keys read and not found.", "cache", all, CacheUsage::misses);
+        scrape.counter(
+                "murmur_cache_expired_total", "Misses caused by an expired value.", "cache", all, CacheUsage::expired);
+        Map<String, CacheUsage> bounded = new TreeMap<>(all);
+        bounded.keySet().removeIf(name -> !isBounded(name));
+        scrape.gauge(
+                "murmur_cache_entries",
+                "Entries stored on this node, for size-limited caches.",
+                "cache",
+                bounded,
+                CacheUsage::entries);
+        scrape.gauge(
+                "murmur_cache_bytes",
+                "Bytes counted against the cache's size limit on this node.",
+                "cache",
+                bounded,
+                CacheUsage::bytes);
+        scrape.counter(
+                "murmur_cache_evicted_total",
+                "Approximate number of evicted entries.",
+                "cache",
+                bounded,
+                CacheUsage::evicted);
+        scrape.gauge(
+                "murmur_cache_evicted_age_seconds",
+                "Age of the most recently evicted entries.",
+                "cache",
+                bounded,
+                use -> use.evictedAgeMillis() / 1e3);
+        scrape.counter(
+                "murmur_cache_forecast_reads_total",
+                "Reads sampled to estimate the hit ratio at other size limits.",
+                "cache",
+                bounded,
+                use -> use.forecast().reads());
+        scrape.counter(
+                "murmur_cache_forecast_half_hits_total",
+                "Sampled reads that would hit with half the size limit.",
+                "cache",
+                bounded,
+                use -> use.forecast().hitsOfHalf());
+        scrape.counter(
+                "murmur_cache_forecast_twice_hits_total",
+                "Sampled reads that would hit with twice the size limit.",
+                "cache",
+                bounded,
+                use -> use.forecast().hitsOfTwice());
+    }
+
+    private boolean isBounded(String cache) {
+        CacheSettings settings = node.caches().get(cache);
+        return settings != null && node.caches().isBounded(settings);
+    }
+
+    /** Adds metrics whose values are summed over all shards. */
+    private record Series<T>(Scrape scrape, Sums<T> sums) {
+
+        void counter(String name, String help, ToLongFunction<T> value) {
+            scrape.counter(name, help, sums.of(value));
+        }
+
+        void gauge(String name, String help, ToLongFunction<T> value) {
+            scrape.gauge(name, help, sums.of(value));
+        }
+    }
+
+    private static void store(Scrape scrape, StoreCounters store) {
+        scrape.counter("murmur_store_writes_total", "Writes to local storage.", store.writes());
+        scrape.counter(
+                "murmur_store_refused_writes_total", "Writes rejected by local storage.", store.rejectedWrites());
+        scrape.counter("murmur_log_groups_total", "Group commits written to the commit log.", store.logGroups());
+        scrape.counter("murmur_log_bytes_total", "Bytes written to the commit log.", store.logBytes());
+        scrape.histogram(
+                "murmur_log_sync_duration_seconds",
+                "Commit log fsync latency.",
+                List.of(Scrape.durations(
+                        Labels.EMPTY,
+                        DurationHistogram.boundsMicros(),
+                        store.logSyncs().buckets(),
+                        store.logSyncs().sumNanos())));
+        scrape.gauge("murmur_log_segments", "Commit log segments.", store.logSegments());
+        scrape.counter("murmur_row_cache_hits_total", "Reads served from the row cache.", store.rowCacheHits());
+        scrape.counter("murmur_memtable_hits_total", "Reads served from memtables.", store.memtableHits());
+        scrape.counter("murmur_sstable_reads_total", "Reads that accessed SSTables.", store.sstableReads());
+        scrape.counter("murmur_bloom_skips_total", "SSTable lookups avoided by a Bloom filter.", store.bloomSkips());
+        scrape.counter("murmur_flushes_total", "Memtables flushed to SSTables.", store.flushes());
+        scrape.counter("murmur_compactions_total", "SSTable compactions.", store.compactions());
+        scrape.counter(
+                "murmur_store_purged_cells_total",
+                "Tombstones and expired entries purged by compaction.",
+                store.purged());
+        scrape.counter(
+                "murmur_sstable_faults_total", "Damaged SSTables and failed SSTable reads.", store.sstableFaults());
+        scrape.gauge("murmur_memtable_bytes", "Bytes in memtables.", store.memtableBytes());
+        scrape.gauge("murmur_sstables", "Number of SSTables.", store.tables());
+        scrape.gauge("murmur_sstable_bytes", "Total size of all SSTables.", store.tableBytes());
+    }
+}

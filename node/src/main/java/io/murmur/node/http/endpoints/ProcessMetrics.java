@@ -1,0 +1,105 @@
+package io.murmur.node.http.endpoints;
+
+import com.google.common.collect.Maps;
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.io.IOException;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ClassLoadingMXBean;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
+import java.lang.management.MemoryUsage;
+import java.lang.management.ThreadMXBean;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Exports process and JVM metrics under the standard Prometheus names. Omits metrics that the platform does not
+ * provide.
+ */
+final class ProcessMetrics {
+
+    private static final Path STATUS = Path.of("/proc/self/status");
+
+    private ProcessMetrics() {}
+
+    static void write(Scrape scrape) {
+        process(scrape);
+        memory(scrape);
+        threads(scrape);
+    }
+
+    private static void process(Scrape scrape) {
+        if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
+            scrape.counter(
+                    "process_cpu_seconds_total", "CPU time used by the process.", system.getProcessCpuTime() / 1e9);
+            scrape.gauge("process_open_fds", "Open file descriptors.", system.getOpenFileDescriptorCount());
+            scrape.gauge(
+                    "process_max_fds", "Maximum number of open file descriptors.", system.getMaxFileDescriptorCount());
+        }
+        scrape.gauge(
+                "process_start_time_seconds",
+                "Process start time in seconds since the Unix epoch.",
+                ManagementFactory.getRuntimeMXBean().getStartTime() / 1e3);
+        readProcStatus("VmRSS")
+                .ifPresent(bytes -> scrape.gauge("process_resident_memory_bytes", "Resident memory size.", bytes));
+        readProcStatus("VmSize")
+                .ifPresent(bytes -> scrape.gauge("process_virtual_memory_bytes", "Virtual memory size.", bytes));
+    }
+
+    /** Reads a size in bytes from {@code /proc/self/status}. Returns empty if it is unavailable. */
+    private static OptionalLong readProcStatus(String name) {
+        try {
+            Matcher line =
+                    Pattern.compile("(?m)^" + name + ":\\s+(\\d{1,15}) kB$").matcher(Files.readString(STATUS));
+            return line.find() ? OptionalLong.of(Long.parseLong(line.group(1)) << 10) : OptionalLong.empty();
+        } catch (IOException e) {
+            return OptionalLong.empty();
+        }
+    }
+
+    private static void memory(Scrape scrape) {
+        MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+        Map<String, MemoryUsage> areas =
+                Map.of("heap", memory.getHeapMemoryUsage(), "nonheap", memory.getNonHeapMemoryUsage());
+        scrape.gauge("jvm_memory_used_bytes", "Memory in use.", "area", areas, MemoryUsage::getUsed);
+        scrape.gauge(
+                "jvm_memory_committed_bytes", "Memory committed by the JVM.", "area", areas, MemoryUsage::getCommitted);
+        scrape.gauge("jvm_memory_max_bytes", "Maximum memory, or -1 if unlimited.", "area", areas, MemoryUsage::getMax);
+        scrape.gauge(
+                "jvm_buffer_pool_used_bytes",
+                "Memory used by off-heap buffer pools.",
+                "pool",
+                Maps.uniqueIndex(
+                        ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class), BufferPoolMXBean::getName),
+                BufferPoolMXBean::getMemoryUsed);
+        scrape.summary(
+                "jvm_gc_collection_seconds",
+                "Time spent in garbage collection.",
+                "gc",
+                Maps.uniqueIndex(ManagementFactory.getGarbageCollectorMXBeans(), GarbageCollectorMXBean::getName),
+                collector -> Math.max(0, collector.getCollectionTime()) / 1e3,
+                collector -> Math.max(0, collector.getCollectionCount()));
+    }
+
+    private static void threads(Scrape scrape) {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        scrape.gauge("jvm_threads_current", "Live threads.", threads.getThreadCount());
+        scrape.gauge("jvm_threads_daemon", "Live daemon threads.", threads.getDaemonThreadCount());
+        scrape.gauge("jvm_threads_peak", "Peak number of live threads.", threads.getPeakThreadCount());
+        ClassLoadingMXBean classes = ManagementFactory.getClassLoadingMXBean();
+        scrape.gauge("jvm_classes_currently_loaded", "Currently loaded classes.", classes.getLoadedClassCount());
+        scrape.info(
+                "jvm_info",
+                "JVM version information; the value is always 1.",
+                Labels.of(
+                        "runtime", System.getProperty("java.runtime.name", ""),
+                        "vendor", System.getProperty("java.vm.vendor", ""),
+                        "version", System.getProperty("java.runtime.version", "")));
+    }
+}

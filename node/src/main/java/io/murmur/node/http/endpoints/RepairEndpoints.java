@@ -1,0 +1,220 @@
+package io.murmur.node.http.endpoints;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.engine.EngineShard;
+import io.murmur.engine.ReplicaInspector;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Key;
+import io.murmur.model.ring.Ring;
+import io.murmur.node.config.NodeConfiguration;
+import io.murmur.node.http.EndpointRequest;
+import io.murmur.node.http.HttpEndpointGroup;
+import io.murmur.node.http.HttpResponder;
+import io.murmur.node.http.HttpStatusException;
+import io.murmur.node.http.Response;
+import io.murmur.node.http.Routes;
+import io.murmur.node.http.endpoints.RepairJson.HintsOfShard;
+import io.murmur.node.http.endpoints.RepairJson.LocalPartition;
+import io.murmur.node.http.endpoints.RepairJson.PartitionDetails;
+import io.murmur.node.http.endpoints.RepairJson.PartitionFilter;
+import io.murmur.node.http.endpoints.RepairJson.SyncOfShard;
+import io.murmur.protocol.ClientReply;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Serves the endpoints that show hints, anti-entropy state and a key's replicas, and that start repairs. */
+final class RepairEndpoints implements HttpEndpointGroup {
+
+    private final NodeView node;
+    private final RepairJson json;
+    private final DigestsEndpoint digests;
+    private final RequestedRepairs repairs;
+
+    RepairEndpoints(NodeView node) {
+        this.node = node;
+        NodeConfiguration configuration = node.configuration();
+        this.json =
+                new RepairJson(node.self(), configuration.name(), node.engine().clock());
+        this.digests = new DigestsEndpoint(node);
+        this.repairs = new RequestedRepairs(node.self(), node.caches(), node.shards());
+    }
+
+    @Override
+    public void addTo(Routes routes) {
+        routes.get(
+                "/hints",
+                (request, responder) -> responder.respondAsync(EngineShard.queryAll(node.shards(), HintsOfShard::of)
+                        .thenApplyAsync(
+                                shards -> Response.json(json.hints(node.ringIfFormed(), shards)), node.pageThread())));
+        routes.get(
+                "/anti-entropy",
+                (request, responder) -> responder.respondAsync(EngineShard.queryAll(node.shards(), SyncOfShard::of)
+                        .thenApplyAsync(shards -> Response.json(json.antiEntropy(shards)), node.pageThread())));
+        routes.get(
+                "/anti-entropy/digests",
+                (request, responder) ->
+                        responder.respondAsync(digests.page(node.requireRing()).thenApply(Response::json)));
+        routes.get("/partitions", this::partitions, "only");
+        routes.get("/partitions/{p}", this::partition);
+        routes.get("/keys/{cache}/{key}", this::key, "trace", "level");
+        routes.get("/repairs/{id}", this::repair);
+        routes.post("/repairs", this::startRepair);
+    }
+
+    private void partitions(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
+        Ring ring = node.requireRing();
+        PartitionFilter only = only(request.parameter("only"));
+        responder.respondAsync(EngineShard.queryAll(node.shards(), shard -> partitionsOf(shard, ring))
+                .thenApplyAsync(
+                        shards -> {
+                            Map<Integer, LocalPartition> all = new HashMap<>();
+                            shards.forEach(all::putAll);
+                            return Response.json(json.partitions(ring, all, only));
+                        },
+                        node.pageThread()));
+    }
+
+    private static @Nullable PartitionFilter only(@Nullable String value) throws HttpStatusException {
+        if (value == null) {
+            return null;
+        }
+        for (PartitionFilter only : PartitionFilter.values()) {
+            if (only.label().equals(value)) {
+                return only;
+            }
+        }
+        throw HttpStatusException.badRequest("parameter 'only' is '" + value + "'; expected one of "
+                + Arrays.stream(PartitionFilter.values())
+                        .map(PartitionFilter::label)
+                        .collect(Collectors.joining(", ")));
+    }
+
+    /** Samples all partitions of a shard. Must run on the shard's event loop. */
+    private Map<Integer, LocalPartition> partitionsOf(EngineShard shard, Ring ring) {
+        Map<Integer, LocalPartition> local = new HashMap<>();
+        Set<Integer> needingRepair = LocalPartition.needingRepair(shard);
+        for (int partition = shard.index();
+                partition < ring.partitions();
+                partition += node.shards().size()) {
+            local.put(partition, LocalPartition.of(shard, node.store(), ring, partition, needingRepair));
+        }
+        return local;
+    }
+
+    private void partition(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
+        Ring ring = node.requireRing();
+        int partition = partition(request.variable("p"), ring);
+        EngineShard shard = node.shards().get(partition % node.shards().size());
+        responder.respondAsync(node.engine().queryCluster(view -> view).thenCompose(view -> {
+            Ring seen = view.ring() == null ? ring : view.ring();
+            return shard.query(local -> PartitionDetails.of(local, node.store(), seen, partition))
+                    .thenApplyAsync(
+                            local -> Response.json(
+                                    json.partition(seen, view.endpoints(), partition, shard.index(), local)),
+                            node.pageThread());
+        }));
+    }
+
+    private static int partition(String text, Ring ring) throws HttpStatusException {
+        long partition = EndpointRequest.number(text);
+        if (partition < 0 || partition >= ring.partitions()) {
+            throw HttpStatusException.notFound(RepairRequest.noPartition(text, ring));
+        }
+        return (int) partition;
+    }
+
+    private void key(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
+        CacheSettings cache = RepairRequest.cache(node.caches(), request.variable("cache"));
+        Ring ring = node.requireRing();
+        Key key = key(cache, request);
+        TracedRead read = TracedRead.fromRequest(request, key);
+        EngineShard shard = node.shards().get(node.shardOfSlot(key.slot()));
+        responder.respondAsync(shard.query(local -> inspect(local, key, cache.replicas(), read))
+                .thenCompose(inspection -> inspection)
+                .thenApplyAsync(
+                        inspection -> {
+                            ObjectNode page = json.key(key, inspection.copies(), inspection.purgeBoundaryMillis());
+                            if (inspection.reply() != null) {
+                                TracedRead.write(page, inspection.reply(), ring);
+                            }
+                            return Response.json(page);
+                        },
+                        node.pageThread()));
+    }
+
+    /**
+     * The result of inspecting a key.
+     *
+     * @param purgeBoundaryMillis the local purge boundary of the key's slot
+     * @param reply the reply to the traced read, or null if none was requested
+     */
+    private record KeyInspection(
+            ReplicaInspector.Result copies,
+            long purgeBoundaryMillis,
+            @Nullable ClientReply reply) {}
+
+    /**
+     * Fetches every replica's copy of a key, and runs the optional traced read. Runs and completes on the key's shard.
+     */
+    private CompletableFuture<KeyInspection> inspect(
+            EngineShard shard, Key key, int replicas, @Nullable TracedRead read) {
+        CompletableFuture<ReplicaInspector.Result> copies = new CompletableFuture<>();
+        shard.replicaInspector().inspect(key, replicas, copies::complete);
+        return copies.thenCompose(seen -> {
+            long purgeBoundaryMillis =
+                    node.store().purgeBoundaries(shard.index()).of(key.slot());
+            if (read == null) {
+                return CompletableFuture.completedFuture(new KeyInspection(seen, purgeBoundaryMillis, null));
+            }
+            // Read only after inspecting the copies, because read repair may change them.
+            long deadlineNanos = node.clock().monotonicNanos()
+                    + node.configuration().readTimeout().toNanos();
+            return read.execute(shard, deadlineNanos)
+                    .thenApply(reply -> new KeyInspection(seen, purgeBoundaryMillis, reply));
+        });
+    }
+
+    /** Returns the key in the request path. */
+    static Key key(CacheSettings cache, EndpointRequest request) throws HttpStatusException {
+        try {
+            return new Key(cache.name(), request.variableBytes("key"));
+        } catch (IllegalArgumentException e) {
+            throw HttpStatusException.badRequest(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void repair(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
+        String id = request.variable("id");
+        RequestedRepairs.Repair repair = repairs.repair(EndpointRequest.number(id));
+        if (repair == null) {
+            throw HttpStatusException.notFound(
+                    "no repair '" + id + "' is known; it may have finished long ago or before a restart");
+        }
+        responder.json(json.repair(repair));
+    }
+
+    private void startRepair(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
+        Ring ring = node.requireRing();
+        Collection<Integer> partitions;
+        try {
+            partitions = RepairRequest.read(
+                    request.text(), ring, node.self(), node.caches().names());
+        } catch (RepairRequest.InvalidException e) {
+            throw HttpStatusException.badRequest(String.valueOf(e.getMessage()));
+        }
+        RequestedRepairs.Repair repair = repairs.start(partitions, ring);
+        if (repair == null) {
+            throw new HttpStatusException(
+                    HttpResponseStatus.TOO_MANY_REQUESTS,
+                    RequestedRepairs.MAX_CONCURRENT + " repairs are in progress on this node; wait for one to finish");
+        }
+        responder.respond(Response.json(HttpResponseStatus.ACCEPTED, json.repair(repair)));
+    }
+}

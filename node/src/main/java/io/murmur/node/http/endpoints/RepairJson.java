@@ -1,0 +1,487 @@
+package io.murmur.node.http.endpoints;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.antientropy.SyncShard;
+import io.murmur.antientropy.SyncStatistics;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.Rebuild;
+import io.murmur.engine.EngineShard;
+import io.murmur.engine.ReplicaInspector;
+import io.murmur.gossip.EndpointView;
+import io.murmur.handoff.DropReason;
+import io.murmur.handoff.HintShard;
+import io.murmur.handoff.HintStatistics;
+import io.murmur.handoff.HintedNode;
+import io.murmur.model.Cell;
+import io.murmur.model.Clock;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import io.murmur.storage.ReplicaStore;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Renders the JSON of the hint and repair endpoints: {@code /hints}, {@code /anti-entropy}, {@code /partitions},
+ * {@code /keys} and {@code /repairs}. Shard state is copied into records on the shard's event loop, so rendering can
+ * run on any thread.
+ */
+public final class RepairJson {
+
+    private final NodeId self;
+    private final String name;
+    private final Clock clock;
+
+    public RepairJson(NodeId self, String name, Clock clock) {
+        this.self = self;
+        this.name = name;
+        this.clock = clock;
+    }
+
+    /** Formats an enum constant in lower-case kebab style, for JSON and metric labels. */
+    public static String label(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    private static String formatTime(long wallMillis) {
+        return Instant.ofEpochMilli(wallMillis).toString();
+    }
+
+    // ---- hints
+
+    /** A snapshot of one shard's hint statistics. */
+    public record HintsOfShard(HintStatistics counts, List<HintedNode> targets, Set<Integer> needingRepair) {
+
+        /** Samples a shard on its event loop. Returns empty until its hints have been loaded from disk. */
+        public static Optional<HintsOfShard> of(EngineShard shard) {
+            HintShard hints = shard.hints().hintStore();
+            return hints == null
+                    ? Optional.empty()
+                    : Optional.of(new HintsOfShard(
+                            hints.statistics(), hints.targets(), new TreeSet<>(hints.partitionsToRepair())));
+        }
+    }
+
+    /** Renders {@code /hints}. An empty element stands for a shard that is still loading its hints. */
+    public ObjectNode hints(@Nullable Ring ring, List<Optional<HintsOfShard>> shards) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        Map<NodeId, List<HintedNode>> byTarget = new TreeMap<>();
+        List<HintStatistics> counts = new ArrayList<>();
+        Set<Integer> needingRepair = new TreeSet<>();
+        int notRead = 0;
+        for (Optional<HintsOfShard> read : shards) {
+            if (read.isEmpty()) {
+                notRead++;
+                continue;
+            }
+            HintsOfShard shard = read.get();
+            counts.add(shard.counts());
+            needingRepair.addAll(shard.needingRepair());
+            shard.targets()
+                    .forEach(target -> byTarget.computeIfAbsent(target.node(), ignored -> new ArrayList<>())
+                            .add(target));
+        }
+        json.put("node", name);
+        json.put("shardsNotReadBack", notRead);
+        Sums<HintStatistics> sums = new Sums<>(counts);
+        json.put("hints", sums.of(HintStatistics::queued));
+        json.put("bytes", sums.of(HintStatistics::queuedBytes));
+        json.put("diskBytes", sums.of(HintStatistics::diskBytes));
+        json.put("inFlight", sums.of(HintStatistics::inFlight));
+        ArrayNode targets = json.putArray("targets");
+        byTarget.forEach((target, parts) -> target(targets.addObject(), ring, target, parts));
+        ObjectNode since = json.putObject("sinceStart");
+        since.put("kept", sums.of(HintStatistics::stored));
+        since.put("delivered", sums.of(HintStatistics::delivered));
+        since.put("redirected", sums.of(HintStatistics::redirected));
+        since.put("superseded", sums.of(HintStatistics::superseded));
+        since.put("refusals", sums.of(HintStatistics::rejections));
+        since.put("timeouts", sums.of(HintStatistics::timeouts));
+        ObjectNode dropped = since.putObject("dropped");
+        for (DropReason reason : DropReason.values()) {
+            dropped.put(label(reason), sums.of(one -> one.dropped(reason)));
+        }
+        needingRepair.forEach(json.putArray("owedPartitions")::add);
+        return json;
+    }
+
+    private void target(ObjectNode line, @Nullable Ring ring, NodeId target, List<HintedNode> parts) {
+        line.put("name", Ring.nameOf(ring, target));
+        line.put("id", target.toString());
+        Sums<HintedNode> sums = new Sums<>(parts);
+        line.put("alive", parts.stream().allMatch(HintedNode::isAlive));
+        line.put("hints", sums.of(HintedNode::hints));
+        line.put("bytes", sums.of(HintedNode::bytes));
+        line.put("inFlight", sums.of(HintedNode::inFlight));
+        OptionalLong oldest = OptionalLong.empty();
+        for (HintedNode part : parts) {
+            Long millis = part.oldestMillis();
+            if (millis != null) {
+                oldest = OptionalLong.of(Math.min(millis, oldest.orElse(millis)));
+            }
+        }
+        if (oldest.isPresent()) {
+            line.put("oldest", formatTime(oldest.getAsLong()));
+            line.put("oldestAgeSeconds", Math.max(0, clock.wallMillis() - oldest.getAsLong()) / 1e3);
+        }
+        line.put("delivering", parts.stream().anyMatch(HintedNode::isBeingDelivered));
+        line.put("bytesPerSecond", sums.of(HintedNode::bytesPerSecond));
+    }
+
+    // ---- anti-entropy
+
+    /**
+     * A snapshot of one shard's anti-entropy statistics.
+     *
+     * @param oldest the least recently repaired partition, or empty if none is owned
+     */
+    public record SyncOfShard(int shard, SyncStatistics counts, OptionalInt oldest) {
+
+        /** Samples a shard. Must run on the shard's event loop. */
+        public static SyncOfShard of(EngineShard shard) {
+            SyncShard sync = shard.sync();
+            return new SyncOfShard(shard.index(), sync.statistics(), sync.longestUnsynced());
+        }
+    }
+
+    public ObjectNode antiEntropy(List<SyncOfShard> shards) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("node", name);
+        describe(json, shards);
+        ArrayNode lines = json.putArray("shards");
+        for (SyncOfShard shard : shards) {
+            ObjectNode line = lines.addObject();
+            line.put("shard", shard.shard());
+            describe(line, List.of(shard));
+        }
+        return json;
+    }
+
+    private static void describe(ObjectNode line, List<SyncOfShard> shards) {
+        Sums<SyncStatistics> sums =
+                new Sums<>(shards.stream().map(SyncOfShard::counts).toList());
+        SyncOfShard oldest = null;
+        for (SyncOfShard shard : shards) {
+            if (shard.oldest().isPresent()
+                    && (oldest == null
+                            || shard.counts().longestUnsyncedMillis()
+                                    > oldest.counts().longestUnsyncedMillis())) {
+                oldest = shard;
+            }
+        }
+        if (oldest != null) {
+            ObjectNode unsynced = line.putObject("oldestUnsynced");
+            unsynced.put("partition", oldest.oldest().orElseThrow());
+            unsynced.put("ageSeconds", oldest.counts().longestUnsyncedMillis() / 1e3);
+        }
+        line.put("roundsUnderWay", sums.of(SyncStatistics::rounds));
+        line.put("rebuilds", sums.of(SyncStatistics::rebuilds));
+        line.put("catchUps", sums.of(SyncStatistics::catchUps));
+        line.put("serving", sums.of(SyncStatistics::serving));
+        line.put("knownSlots", sums.of(SyncStatistics::knownSlots));
+        ObjectNode since = line.putObject("sinceStart");
+        since.put("partitionsCompleted", sums.of(SyncStatistics::partitionsCompleted));
+        since.put("partitionsIncomplete", sums.of(SyncStatistics::partitionsIncomplete));
+        since.put("partitionsDiffering", sums.of(SyncStatistics::partitionsDiffering));
+        since.put("keysMendedByRounds", sums.of(SyncStatistics::keysRepairedByRounds));
+        since.put("keysMendedHere", sums.of(SyncStatistics::keysRepaired));
+        since.put("entriesReceived", sums.of(SyncStatistics::entriesReceived));
+        since.put("entriesSent", sums.of(SyncStatistics::entriesSent));
+        since.put("entriesPushed", sums.of(SyncStatistics::entriesPushed));
+        since.put("entriesTaken", sums.of(SyncStatistics::pushedEntriesReceived));
+        since.put("keysBuried", sums.of(SyncStatistics::staleKeysDeleted));
+        since.put("bytesReceived", sums.of(SyncStatistics::bytesReceived));
+        since.put("bytesSent", sums.of(SyncStatistics::bytesSent));
+        since.put("bytesPushed", sums.of(SyncStatistics::bytesPushed));
+    }
+
+    // ---- a partition
+
+    /**
+     * The local repair state of a partition.
+     *
+     * @param minPurgeBoundaryMillis the lowest purge boundary among the partition's slots
+     */
+    record LocalPartition(
+            OptionalLong millisSinceCompleted, long minPurgeBoundaryMillis, int damagedSlots, boolean needsRepair) {
+
+        /**
+         * Samples a partition. Must run on the shard's event loop.
+         *
+         * @param needingRepair the shard's partitions that need repair because hints were dropped
+         */
+        static LocalPartition of(
+                EngineShard shard, ReplicaStore store, Ring ring, int partition, Set<Integer> needingRepair) {
+            PurgeBoundaries purgeBoundaries = store.purgeBoundaries(shard.index());
+            Rebuild rebuild = store.rebuild(shard.index());
+            int first = ring.firstSlot(partition);
+            long min = Long.MAX_VALUE;
+            int damaged = 0;
+            for (int slot = first; slot < first + ring.slotsPerPartition(); slot++) {
+                min = Math.min(min, purgeBoundaries.of(slot));
+                damaged += rebuild.needsRebuild(slot) ? 1 : 0;
+            }
+            return new LocalPartition(
+                    shard.sync().millisSinceCompleted(partition), min, damaged, needingRepair.contains(partition));
+        }
+
+        /** Returns the partitions that need repair because hints were dropped. Must run on the shard's event loop. */
+        static Set<Integer> needingRepair(EngineShard shard) {
+            HintShard hints = shard.hints().hintStore();
+            return hints == null ? Set.of() : hints.partitionsToRepair();
+        }
+    }
+
+    /**
+     * The detailed state for {@code /partitions/{p}}.
+     *
+     * @param reachable the nodes that the partition's shard can reach
+     */
+    record PartitionDetails(LocalPartition local, Set<NodeId> reachable) {
+
+        /** Samples a partition. Must run on the shard's event loop. */
+        static PartitionDetails of(EngineShard shard, ReplicaStore store, Ring ring, int partition) {
+            Set<NodeId> reachable = new TreeSet<>();
+            ring.participants().forEach(member -> {
+                if (shard.isAlive(member.id())) {
+                    reachable.add(member.id());
+                }
+            });
+            return new PartitionDetails(
+                    LocalPartition.of(shard, store, ring, partition, LocalPartition.needingRepair(shard)), reachable);
+        }
+    }
+
+    ObjectNode partition(Ring ring, List<EndpointView> endpoints, int partition, int shard, PartitionDetails one) {
+        LocalPartition local = one.local();
+        Map<NodeId, EndpointView> gossiped = new HashMap<>();
+        endpoints.forEach(view -> gossiped.put(view.state().digest().node(), view));
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("partition", partition);
+        json.put("firstSlot", ring.firstSlot(partition));
+        json.put("lastSlot", ring.firstSlot(partition) + ring.slotsPerPartition() - 1);
+        json.put("epoch", ring.epoch());
+        json.put("sinceEpoch", ring.ownershipEpoch(partition));
+        json.put("moving", ring.isMoving(partition));
+        owners(json.putArray("owners"), ring, ring.owners(partition), gossiped, one);
+        if (ring.isMoving(partition)) {
+            owners(json.putArray("nextOwners"), ring, ring.nextOwners(partition), gossiped, one);
+        }
+        json.put("node", name);
+        json.put("shard", shard);
+        boolean isOwner = ring.isOwner(self, partition, ring.replicas());
+        json.put("ownedHere", isOwner);
+        if (isOwner) {
+            lastRound(json, local);
+            String purgeBoundary = local.minPurgeBoundaryMillis() == PurgeBoundaries.NONE
+                    ? null
+                    : formatTime(local.minPurgeBoundaryMillis());
+            json.put("purgeBoundary", purgeBoundary);
+            json.put("damagedSlots", local.damagedSlots());
+        }
+        json.put("owedForHints", local.needsRepair());
+        return json;
+    }
+
+    /** Values of the {@code only} filter of {@code /partitions}. */
+    enum PartitionFilter {
+        OWNED,
+        MOVING,
+        DAMAGED,
+        OWED;
+
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * Renders a summary of each partition.
+     *
+     * @param local local state by partition number
+     * @param filter the filter, or null for all partitions
+     */
+    ObjectNode partitions(Ring ring, Map<Integer, LocalPartition> local, @Nullable PartitionFilter filter) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("node", name);
+        json.put("epoch", ring.epoch());
+        json.put("partitions", ring.partitions());
+        json.put(
+                "owned",
+                IntStream.range(0, ring.partitions())
+                        .filter(partition -> ring.isOwner(self, partition, ring.replicas()))
+                        .count());
+        json.put(
+                "moving",
+                IntStream.range(0, ring.partitions()).filter(ring::isMoving).count());
+        ArrayNode lines = json.putArray("lines");
+        for (int partition = 0; partition < ring.partitions(); partition++) {
+            LocalPartition known = local.get(partition);
+            boolean isOwner = ring.isOwner(self, partition, ring.replicas());
+            boolean isIncluded = switch (filter) {
+                case null -> true;
+                case OWNED -> isOwner;
+                case MOVING -> ring.isMoving(partition);
+                case DAMAGED -> known != null && known.damagedSlots() > 0;
+                case OWED -> known != null && known.needsRepair();
+            };
+            if (isIncluded) {
+                summary(lines.addObject(), ring, partition, isOwner, known);
+            }
+        }
+        return json;
+    }
+
+    private static void summary(
+            ObjectNode line, Ring ring, int partition, boolean isOwner, @Nullable LocalPartition local) {
+        line.put("partition", partition);
+        ArrayNode owners = line.putArray("owners");
+        ring.owners(partition).forEach(owner -> owners.add(Ring.nameOf(ring, owner)));
+        if (ring.isMoving(partition)) {
+            ArrayNode next = line.putArray("nextOwners");
+            ring.nextOwners(partition).forEach(owner -> next.add(Ring.nameOf(ring, owner)));
+        }
+        line.put("ownedHere", isOwner);
+        if (local != null) {
+            if (isOwner) {
+                lastRound(line, local);
+            }
+            line.put("damagedSlots", local.damagedSlots());
+            line.put("owedForHints", local.needsRepair());
+        }
+    }
+
+    private static void lastRound(ObjectNode line, LocalPartition local) {
+        if (local.millisSinceCompleted().isPresent()) {
+            line.put("lastRoundAgeSeconds", local.millisSinceCompleted().getAsLong() / 1e3);
+        } else {
+            line.putNull("lastRoundAgeSeconds");
+        }
+    }
+
+    private static void owners(
+            ArrayNode lines, Ring ring, List<NodeId> owners, Map<NodeId, EndpointView> gossiped, PartitionDetails one) {
+        for (NodeId owner : owners) {
+            ObjectNode line = lines.addObject();
+            ClusterJson.describe(line, ring, owner, gossiped.get(owner));
+            line.put("reachable", one.reachable().contains(owner));
+        }
+    }
+
+    // ---- a key
+
+    /**
+     * Renders each replica's copy of a key. A missing copy agrees with a deleted or expired cell that is older than the
+     * purge boundary, since that cell may have been purged.
+     *
+     * @param purgeBoundaryMillis the local purge boundary of the key's slot
+     */
+    ObjectNode key(Key key, ReplicaInspector.Result seen, long purgeBoundaryMillis) {
+        Cell newest = seen.newest();
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("cache", key.cache());
+        json.put("key", new String(key.bytes(), StandardCharsets.UTF_8));
+        json.put("slot", key.slot());
+        json.put("partition", seen.partition());
+        json.put("epoch", seen.ring().epoch());
+        boolean allAgree = true;
+        ArrayNode lines = JsonNodeFactory.instance.arrayNode();
+        for (ReplicaInspector.Copy copy : seen.copies()) {
+            ObjectNode line = lines.addObject();
+            line.put("name", Ring.nameOf(seen.ring(), copy.owner()));
+            line.put("id", copy.owner().toString());
+            line.put("role", copy.isNext() ? "next owner" : "owner");
+            switch (copy.response()) {
+                case ReplicaInspector.Response.Failed nothing -> {
+                    line.put("answered", false);
+                    line.put("why", nothing.reason());
+                    allAgree = false;
+                }
+                case ReplicaInspector.Response.Stored holds -> {
+                    line.put("answered", true);
+                    describe(line, holds.cell());
+                    boolean agrees = agrees(holds.cell(), newest, purgeBoundaryMillis);
+                    line.put("agrees", agrees);
+                    allAgree &= agrees;
+                }
+            }
+        }
+        json.put("allAgree", allAgree);
+        json.set("copies", lines);
+        return json;
+    }
+
+    private static boolean agrees(@Nullable Cell cell, @Nullable Cell newest, long purgeBoundaryMillis) {
+        if (newest == null) {
+            return true;
+        }
+        if (cell == null) {
+            return PurgeBoundaries.isPurgeable(newest, purgeBoundaryMillis);
+        }
+        return Digest.of(cell).equals(Digest.of(newest));
+    }
+
+    private void describe(ObjectNode line, @Nullable Cell cell) {
+        switch (cell) {
+            case null -> {
+                line.put("kind", "none");
+                return;
+            }
+            case Cell.Tombstone ignored -> line.put("kind", "tombstone");
+            case Cell.Live ghost when Cell.isGhost(ghost) -> line.put("kind", "evicted");
+            case Cell.Live live -> {
+                line.put("kind", "value");
+                line.put("bytes", live.value().length);
+                if (live.expiresAtMillis() == Cell.NEVER) {
+                    line.putNull("expires");
+                } else {
+                    line.put("expires", formatTime(live.expiresAtMillis()));
+                    line.put("expired", live.expiresAtMillis() <= clock.wallMillis());
+                }
+            }
+        }
+        line.put("version", cell.version().toString());
+        line.put("written", formatTime(cell.version().wallMillis()));
+        line.put("coordinator", cell.version().node().toString());
+        line.put("digest", String.format(Locale.ROOT, "%08x", Digest.of(cell).checksum()));
+    }
+
+    // ---- repairs
+
+    ObjectNode repair(RequestedRepairs.Repair repair) {
+        RequestedRepairs.Totals sum = repair.totals();
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("node", name);
+        json.put("id", repair.id());
+        json.put("partitions", repair.partitions());
+        json.put("done", sum.done());
+        json.put("over", sum.done() >= repair.partitions());
+        json.put("completed", sum.completed());
+        json.put("differing", sum.differing());
+        json.put("keysPulled", sum.keysPulled());
+        json.put("keysPushed", sum.keysPushed());
+        ArrayNode incomplete = json.putArray("incomplete");
+        sum.incomplete().forEach((reason, partitions) -> {
+            ObjectNode line = incomplete.addObject();
+            line.put("why", reason);
+            partitions.stream().sorted().forEach(line.putArray("partitions")::add);
+        });
+        return json;
+    }
+}

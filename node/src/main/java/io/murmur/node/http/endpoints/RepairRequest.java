@@ -1,0 +1,103 @@
+package io.murmur.node.http.endpoints;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.Ring;
+import io.murmur.node.http.HttpStatusException;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Parses the body of {@code POST /repairs}: {@code {"partitions": [0, 17]}}, or {@code {}} for all locally owned
+ * partitions. The optional {@code "cache"} must exist but does not narrow the repair, because partitions hold keys of
+ * all caches. Unknown fields are rejected.
+ */
+final class RepairRequest {
+
+    private static final String EXAMPLE = "such as {\"partitions\": [0, 17]}, or {} for all partitions of this node";
+
+    private RepairRequest() {}
+
+    /** Thrown for an invalid request. The message explains how to correct it. */
+    static final class InvalidException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        InvalidException(String message) {
+            super(message);
+        }
+    }
+
+    /** Returns the partitions to repair. {@code caches} holds the names of the existing caches. */
+    static Collection<Integer> read(String json, Ring ring, NodeId self, Set<String> caches) throws InvalidException {
+        JsonNode body;
+        try {
+            body = StrictJson.read(json);
+        } catch (JsonProcessingException e) {
+            throw new InvalidException("invalid JSON; expected an object " + EXAMPLE);
+        }
+        if (!body.isObject()) {
+            throw new InvalidException("expected a JSON object " + EXAMPLE);
+        }
+        for (Iterator<String> names = body.fieldNames(); names.hasNext(); ) {
+            String name = names.next();
+            if (!name.equals("partitions") && !name.equals("cache")) {
+                throw new InvalidException("a repair takes no \"" + name + "\"; it takes partitions and cache");
+            }
+        }
+        if (body.has("cache") && !caches.contains(body.path("cache").asText())) {
+            throw new InvalidException(unknownCache(body.path("cache").asText(), caches));
+        }
+        Set<Integer> partitions = new TreeSet<>();
+        if (!body.has("partitions")) {
+            for (int partition = 0; partition < ring.partitions(); partition++) {
+                if (ring.owners(partition).contains(self)) {
+                    partitions.add(partition);
+                }
+            }
+            return partitions;
+        }
+        if (!body.path("partitions").isArray()) {
+            throw new InvalidException("\"partitions\" must be a list of numbers, " + EXAMPLE);
+        }
+        for (JsonNode partition : body.path("partitions")) {
+            if (!partition.isIntegralNumber()
+                    || !partition.canConvertToInt()
+                    || partition.intValue() < 0
+                    || partition.intValue() >= ring.partitions()) {
+                throw new InvalidException(noPartition(partition.asText(), ring));
+            }
+            partitions.add(partition.intValue());
+        }
+        return partitions;
+    }
+
+    static String noPartition(String text, Ring ring) {
+        return "there is no partition '" + text + "'; they are numbered 0 to " + (ring.partitions() - 1);
+    }
+
+    /** Returns the named cache, or throws a 404 error. */
+    static CacheSettings cache(Caches caches, String name) throws HttpStatusException {
+        CacheSettings cache = caches.get(name);
+        if (cache == null) {
+            throw HttpStatusException.notFound(unknownCache(name, caches.names()));
+        }
+        return cache;
+    }
+
+    /** Throws a 404 error for an unknown cache or an internal one such as {@link Caches#FUNCTIONS}. */
+    static void requireListed(Caches caches, String name) throws HttpStatusException {
+        Set<String> names = caches.names();
+        if (!names.contains(name)) {
+            throw HttpStatusException.notFound(unknownCache(name, names));
+        }
+    }
+
+    private static String unknownCache(String name, Set<String> caches) {
+        return "there is no cache '" + name + "'; existing caches: " + String.join(", ", new TreeSet<>(caches));
+    }
+}

@@ -1,0 +1,208 @@
+package io.murmur.node.http.endpoints;
+
+import io.murmur.antientropy.RepairOutcome;
+import io.murmur.engine.EngineShard;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs operator-requested repairs and tracks their progress. Call on the HTTP event loop; shards publish progress from
+ * their own event loops.
+ */
+final class RequestedRepairs {
+
+    /** Each shard repairs one batch at a time, so more concurrent repairs would not be faster. */
+    static final int MAX_CONCURRENT = 4;
+
+    private static final int MAX_REMEMBERED = 16;
+
+    /** Partitions that a shard repairs between progress updates. */
+    private static final int BATCH_SIZE = 16;
+
+    /**
+     * Repair results for a set of partitions.
+     *
+     * @param completed number of partitions whose replicas are now all in sync
+     * @param incomplete the other partitions, grouped by reason
+     * @param differing number of partitions whose replicas differed
+     * @param keysPulled cells copied to this node
+     * @param keysPushed cells copied to other replicas
+     */
+    record Totals(
+            int completed, Map<String, List<Integer>> incomplete, int differing, long keysPulled, long keysPushed) {
+
+        static final Totals EMPTY = new Totals(0, Map.of(), 0, 0, 0);
+
+        Totals plus(Totals other) {
+            Map<String, List<Integer>> merged = new TreeMap<>();
+            for (Map<String, List<Integer>> one : List.of(incomplete, other.incomplete)) {
+                one.forEach((reason, some) -> merged.computeIfAbsent(reason, ignored -> new ArrayList<>())
+                        .addAll(some));
+            }
+            return new Totals(
+                    completed + other.completed,
+                    merged,
+                    differing + other.differing,
+                    keysPulled + other.keysPulled,
+                    keysPushed + other.keysPushed);
+        }
+
+        int done() {
+            return completed + incomplete.values().stream().mapToInt(List::size).sum();
+        }
+    }
+
+    /** One requested repair and its progress. */
+    static final class Repair {
+        private final long id;
+        private final int partitions;
+
+        /** Results by shard. Each shard replaces its own element on its event loop. */
+        private final AtomicReferenceArray<Totals> sums;
+
+        private Repair(long id, int partitions, int shards) {
+            this.id = id;
+            this.partitions = partitions;
+            this.sums = new AtomicReferenceArray<>(shards);
+            for (int shard = 0; shard < shards; shard++) {
+                sums.set(shard, Totals.EMPTY);
+            }
+        }
+
+        long id() {
+            return id;
+        }
+
+        int partitions() {
+            return partitions;
+        }
+
+        Totals totals() {
+            Totals sum = Totals.EMPTY;
+            for (int shard = 0; shard < sums.length(); shard++) {
+                sum = sum.plus(sums.get(shard));
+            }
+            return sum;
+        }
+
+        boolean isFinished() {
+            return totals().done() >= partitions;
+        }
+    }
+
+    private final NodeId self;
+    private final Caches caches;
+    private final List<EngineShard> shards;
+    private final LinkedHashMap<Long, Repair> repairs = new LinkedHashMap<>();
+    /** Starts at a random value, so that an id from before a restart does not match a new repair. */
+    private long lastId = ThreadLocalRandom.current().nextLong(1L << 40);
+
+    /** @param caches the cache definitions; a partition's repair coordinator must be a replica for all caches */
+    RequestedRepairs(NodeId self, Caches caches, List<EngineShard> shards) {
+        this.self = self;
+        this.caches = caches;
+        this.shards = shards;
+    }
+
+    /** Starts a repair. Returns null if too many repairs are in progress. */
+    @Nullable
+    Repair start(Collection<Integer> partitions, Ring ring) {
+        if (repairs.values().stream().filter(one -> !one.isFinished()).count() >= MAX_CONCURRENT) {
+            return null;
+        }
+        pruneFinished();
+        Repair repair = new Repair(++lastId, partitions.size(), shards.size());
+        repairs.put(repair.id(), repair);
+        for (EngineShard shard : shards) {
+            List<Integer> shardPartitions = partitions.stream()
+                    .filter(partition -> partition % shards.size() == shard.index())
+                    .toList();
+            shard.loop().execute(() -> compare(shard, repair, shardPartitions, ring));
+        }
+        return repair;
+    }
+
+    private void pruneFinished() {
+        List<Long> finished = repairs.values().stream()
+                .filter(Repair::isFinished)
+                .map(Repair::id)
+                .toList();
+        finished.stream()
+                .limit(Math.max(0, finished.size() - MAX_REMEMBERED + 1))
+                .forEach(repairs::remove);
+    }
+
+    @Nullable
+    Repair repair(long id) {
+        return repairs.get(id);
+    }
+
+    /** Repairs the remaining partitions batch by batch. Runs on the shard's event loop. */
+    private void compare(EngineShard shard, Repair repair, List<Integer> remaining, Ring ring) {
+        if (remaining.isEmpty()) {
+            return;
+        }
+        int batchSize = Math.min(BATCH_SIZE, remaining.size());
+        shard.sync().repair(remaining.subList(0, batchSize), outcome -> {
+            repair.sums.set(shard.index(), repair.sums.get(shard.index()).plus(sum(outcome, shard, ring)));
+            compare(shard, repair, remaining.subList(batchSize, remaining.size()), ring);
+        });
+    }
+
+    private Totals sum(RepairOutcome outcome, EngineShard shard, Ring ring) {
+        Map<String, List<Integer>> incomplete = new TreeMap<>();
+        for (int partition : outcome.incomplete()) {
+            incomplete
+                    .computeIfAbsent(reason(partition, shard, ring), ignored -> new ArrayList<>())
+                    .add(partition);
+        }
+        return new Totals(
+                outcome.completed().size(),
+                incomplete,
+                outcome.differing(),
+                outcome.keysPulled(),
+                outcome.keysPushed());
+    }
+
+    /**
+     * Infers the likely reason for an incomplete repair from the current state, since the repair does not report one.
+     */
+    private String reason(int partition, EngineShard shard, Ring ring) {
+        List<NodeId> owners = ring.owners(partition);
+        if (!owners.contains(self)) {
+            return "the contacted node does not own the partition";
+        }
+        if (ring.isMoving(partition)) {
+            return "the partition is moving to other owners";
+        }
+        int minReplicas =
+                caches.all().stream().mapToInt(CacheSettings::replicas).min().orElse(1);
+        if (!ring.owners(partition, minReplicas).contains(self)) {
+            return "the contacted node is not a replica for every cache, so it cannot coordinate the repair";
+        }
+        List<String> unreachable = owners.stream()
+                .filter(owner -> !shard.isAlive(owner))
+                .map(owner -> "'" + name(ring, owner) + "'")
+                .toList();
+        return unreachable.isEmpty()
+                ? "a replica rejected the repair or timed out; see the coordinator's log"
+                : "unreachable: " + String.join(", ", unreachable);
+    }
+
+    private static String name(Ring ring, NodeId node) {
+        Member member = ring.member(node);
+        return member == null ? node.abbreviated() : member.name();
+    }
+}

@@ -1,0 +1,234 @@
+package io.murmur.node.http.endpoints;
+
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.murmur.engine.ClusterView;
+import io.murmur.gossip.EndpointView;
+import io.murmur.gossip.LivenessState;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.Transition;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses the body of {@code POST /ring/changes}, such as {@code {"change": "leave", "node": "b"}}. The other changes
+ * are remove (with {@code evenIfAlive}), replace (with {@code by}), move (with {@code zone}, {@code weight}) and abort.
+ * A node is identified by its name, id or id prefix. Parsing is strict, because a misinterpreted request would move
+ * data.
+ */
+final class RingChangeRequest {
+
+    private static final int MAX_LISTED_NAMES = 8;
+
+    private final JsonNode body;
+    private final String kind;
+    private final ClusterView view;
+    private final Ring ring;
+
+    private RingChangeRequest(JsonNode body, ClusterView view, Ring ring) {
+        this.body = body;
+        this.kind = body.path("change").asText();
+        this.view = view;
+        this.ring = ring;
+    }
+
+    /** Thrown for an invalid request. The message explains how to correct it. */
+    static final class InvalidException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        InvalidException(String message) {
+            super(message);
+        }
+    }
+
+    /** Parses and validates a request against {@code ring}, the view's current ring. */
+    static RingChange read(String json, ClusterView view, Ring ring) throws InvalidException {
+        JsonNode body;
+        try {
+            body = StrictJson.read(json);
+        } catch (JsonProcessingException e) {
+            JsonLocation at = e.getLocation();
+            throw new InvalidException("invalid JSON"
+                    + (at == null ? "" : ", at line " + at.getLineNr() + ", column " + at.getColumnNr())
+                    + "; expected an object such as {\"change\": \"leave\", \"node\": \"b\"}");
+        }
+        if (!body.isObject()) {
+            throw new InvalidException("expected a JSON object such as {\"change\": \"leave\", \"node\": \"b\"}");
+        }
+        return new RingChangeRequest(body, view, ring).change();
+    }
+
+    private RingChange change() throws InvalidException {
+        return switch (kind) {
+            case "leave" -> leave();
+            case "remove" -> remove();
+            case "replace" -> replace();
+            case "move" -> move();
+            case "abort" -> abort();
+            default ->
+                throw new InvalidException(
+                        (kind.isEmpty() ? "\"change\" is missing" : "'" + kind + "' is not a valid change")
+                                + "; expected leave, remove, replace, move or abort");
+        };
+    }
+
+    private RingChange leave() throws InvalidException {
+        allowFields("node");
+        Member member = member();
+        if (view.liveness(member.id()) == LivenessState.DEAD) {
+            throw new InvalidException(
+                    "'" + member.name() + "' is dead and cannot transfer its data: use 'remove' or 'replace'");
+        }
+        return new RingChange.Leave(member.id());
+    }
+
+    private RingChange remove() throws InvalidException {
+        allowFields("node", "evenIfAlive");
+        Member member = member();
+        JsonNode force = body.path("evenIfAlive");
+        if (!force.isMissingNode() && !force.isBoolean()) {
+            throw new InvalidException("\"evenIfAlive\" must be true or false");
+        }
+        String reason = reasonNotDead(member);
+        if (reason != null && !force.asBoolean()) {
+            throw new InvalidException(
+                    reason + ": use 'leave', which preserves its data, or force the removal with --even-if-alive"
+                            + " (\"evenIfAlive\": true)");
+        }
+        return new RingChange.Remove(member.id());
+    }
+
+    private RingChange replace() throws InvalidException {
+        allowFields("node", "by");
+        Member dead = member();
+        String reason = reasonNotDead(dead);
+        if (reason != null) {
+            throw new InvalidException(reason + ": only a dead member can be replaced");
+        }
+        return new RingChange.Replace(dead.id(), replacement());
+    }
+
+    private RingChange move() throws InvalidException {
+        allowFields("node", "zone", "weight");
+        Member member = member();
+        if (!body.has("zone") && !body.has("weight")) {
+            throw new InvalidException("'move' needs a zone, a weight, or both");
+        }
+        String zone = body.has("zone") ? text("zone", "the member's new zone") : member.zone();
+        JsonNode weight = body.path("weight");
+        if (body.has("weight")
+                && !(weight.canConvertToInt()
+                        && weight.isIntegralNumber()
+                        && weight.intValue() >= 1
+                        && weight.intValue() <= Member.MAX_WEIGHT)) {
+            throw new InvalidException("the weight must be an integer from 1 to " + Member.MAX_WEIGHT);
+        }
+        return new RingChange.Move(member.id(), zone, weight.asInt(member.weight()));
+    }
+
+    private RingChange abort() throws InvalidException {
+        allowFields();
+        Transition transition = ring.transition();
+        if (transition == null) {
+            throw new InvalidException("no ring change is in progress");
+        }
+        return new RingChange.Abort(transition.change().subject());
+    }
+
+    /** Rejects any other field, since it may be a typo. */
+    private void allowFields(String... fields) throws InvalidException {
+        Set<String> known = new TreeSet<>(List.of(fields));
+        for (Iterator<String> names = body.fieldNames(); names.hasNext(); ) {
+            String name = names.next();
+            if (!name.equals("change") && !known.contains(name)) {
+                throw new InvalidException("'" + kind + "' takes no \"" + name + "\""
+                        + (known.isEmpty() ? "" : "; it takes " + String.join(", ", known)));
+            }
+        }
+    }
+
+    private String text(String field, String meaning) throws InvalidException {
+        JsonNode value = body.path(field);
+        if (!value.isTextual() || value.asText().isBlank()) {
+            throw new InvalidException("'" + kind + "' needs \"" + field + "\", a string: " + meaning);
+        }
+        return value.asText();
+    }
+
+    /**
+     * Returns why the member cannot be considered dead, or null if it is dead. A member never seen in gossip counts as
+     * dead once this node has run long enough.
+     */
+    private @Nullable String reasonNotDead(Member member) {
+        String name = "'" + member.name() + "'";
+        return switch (view.liveness(member.id())) {
+            case ALIVE -> name + " is alive";
+            case SUSPECT -> name + " is suspected but not yet declared dead, which takes a few seconds";
+            case UNREACHABLE -> name + " is still gossiping, although this node cannot reach it";
+            case DEAD -> null;
+            case null ->
+                view.isDead(member.id())
+                        ? null
+                        : name + " has not been seen in gossip yet, but this node has run for only "
+                                + view.gossipUptime().toSeconds() + " s and cannot declare it dead before "
+                                + ClusterView.DISCOVERY_TIMEOUT.toSeconds() + " s";
+        };
+    }
+
+    private Member member() throws InvalidException {
+        String name = text("node", "the name of a member, or its id");
+        Transition transition = ring.transition();
+        if (transition != null && found(name, ring.members()).isEmpty()) {
+            for (Member joining : found(name, transition.members())) {
+                throw new InvalidException("'" + joining.name()
+                        + "' is still joining: wait for the join to finish, or cancel it with 'abort'");
+            }
+        }
+        return resolve(name, ring.members(), "member");
+    }
+
+    private Member replacement() throws InvalidException {
+        List<Member> nonMembers = new ArrayList<>();
+        for (EndpointView endpoint : view.endpoints()) {
+            Member member = endpoint.state().attributes().member();
+            if (ring.member(member.id()) == null && endpoint.liveness() != LivenessState.DEAD) {
+                nonMembers.add(member);
+            }
+        }
+        String name = text("by", "the name or id of a running node outside the ring");
+        return resolve(name, nonMembers, "running node outside the ring");
+    }
+
+    private static List<Member> found(String name, List<Member> candidates) {
+        return candidates.stream()
+                .filter(member -> member.name().equals(name)
+                        || (name.length() >= 4 && member.id().toString().startsWith(name)))
+                .toList();
+    }
+
+    private static Member resolve(String name, List<Member> candidates, String kind) throws InvalidException {
+        List<Member> found = found(name, candidates);
+        if (found.size() == 1) {
+            return found.get(0);
+        }
+        Set<String> names = new TreeSet<>();
+        if (found.isEmpty()) {
+            candidates.forEach(member -> names.add(member.name()));
+        } else {
+            found.forEach(member -> names.add(member.id().abbreviated()));
+        }
+        String listed = names.stream().limit(MAX_LISTED_NAMES).collect(Collectors.joining(", "));
+        throw new InvalidException("'" + name + "' matches " + (found.isEmpty() ? "no " : "more than one ") + kind
+                + (names.isEmpty()
+                        ? " (none exists)"
+                        : "; candidates: " + listed + (names.size() > MAX_LISTED_NAMES ? " and more" : "")));
+    }
+}

@@ -1,0 +1,140 @@
+package io.murmur.node.http.endpoints;
+
+import io.murmur.node.http.Response;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.InfoSnapshot;
+import io.prometheus.metrics.model.snapshots.InfoSnapshot.InfoDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.prometheus.metrics.model.snapshots.SummarySnapshot;
+import io.prometheus.metrics.model.snapshots.SummarySnapshot.SummaryDataPointSnapshot;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
+
+/**
+ * Collects the values of one scrape as snapshots of the Prometheus client library, which writes the text format. Names
+ * are given as they are exposed, including {@code _total} and {@code _info}. A metric without samples is omitted. Not
+ * thread-safe.
+ */
+final class Scrape {
+
+    private final MetricSnapshots.Builder metrics = MetricSnapshots.builder();
+
+    void counter(String name, String help, Number value) {
+        metrics.metricSnapshot(CounterSnapshot.builder()
+                .name(name)
+                .help(help)
+                .dataPoint(counterPoint(Labels.EMPTY, value.doubleValue()))
+                .build());
+    }
+
+    /** Adds a counter with one sample for each entry of {@code sources}, whose key is the value of {@code label}. */
+    <T> void counter(String name, String help, String label, Map<String, T> sources, ToDoubleFunction<T> value) {
+        CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help);
+        sources.forEach(
+                (key, source) -> counter.dataPoint(counterPoint(Labels.of(label, key), value.applyAsDouble(source))));
+        metrics.metricSnapshot(counter.build());
+    }
+
+    /** Reports a negative value as 0. The library rejects it, which would fail the whole scrape. */
+    private static CounterDataPointSnapshot counterPoint(Labels labels, double value) {
+        return CounterDataPointSnapshot.builder()
+                .labels(labels)
+                .value(Math.max(0, value))
+                .build();
+    }
+
+    void gauge(String name, String help, Number value) {
+        metrics.metricSnapshot(GaugeSnapshot.builder()
+                .name(name)
+                .help(help)
+                .dataPoint(gaugePoint(Labels.EMPTY, value.doubleValue()))
+                .build());
+    }
+
+    /** Adds a gauge with one sample for each entry of {@code sources}, whose key is the value of {@code label}. */
+    <T> void gauge(String name, String help, String label, Map<String, T> sources, ToDoubleFunction<T> value) {
+        GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
+        sources.forEach(
+                (key, source) -> gauge.dataPoint(gaugePoint(Labels.of(label, key), value.applyAsDouble(source))));
+        metrics.metricSnapshot(gauge.build());
+    }
+
+    private static GaugeDataPointSnapshot gaugePoint(Labels labels, double value) {
+        return GaugeDataPointSnapshot.builder().labels(labels).value(value).build();
+    }
+
+    /** Adds a metric that is always 1 and carries its information in labels. */
+    void info(String name, String help, Labels labels) {
+        metrics.metricSnapshot(InfoSnapshot.builder()
+                .name(name)
+                .help(help)
+                .dataPoint(new InfoDataPointSnapshot(labels))
+                .build());
+    }
+
+    /** Adds a summary with one sample for each entry of {@code sources}. It has a sum and a count, but no quantiles. */
+    <T> void summary(
+            String name,
+            String help,
+            String label,
+            Map<String, T> sources,
+            ToDoubleFunction<T> sum,
+            ToLongFunction<T> count) {
+        SummarySnapshot.Builder summary = SummarySnapshot.builder().name(name).help(help);
+        sources.forEach((key, source) -> summary.dataPoint(SummaryDataPointSnapshot.builder()
+                .labels(Labels.of(label, key))
+                .sum(sum.applyAsDouble(source))
+                .count(count.applyAsLong(source))
+                .build()));
+        metrics.metricSnapshot(summary.build());
+    }
+
+    /** Adds a histogram whose samples were created by {@link #durations}. */
+    void histogram(String name, String help, List<HistogramDataPointSnapshot> samples) {
+        HistogramSnapshot.Builder histogram =
+                HistogramSnapshot.builder().name(name).help(help);
+        samples.forEach(histogram::dataPoint);
+        metrics.metricSnapshot(histogram.build());
+    }
+
+    /**
+     * Converts a histogram of durations to seconds.
+     *
+     * @param boundsMicros the upper bounds of all buckets except the last, which is unbounded
+     * @param buckets the count of each bucket, not cumulative
+     */
+    static HistogramDataPointSnapshot durations(Labels labels, long[] boundsMicros, long[] buckets, long sumNanos) {
+        double[] bounds = new double[buckets.length];
+        Arrays.setAll(bounds, i -> i < boundsMicros.length ? boundsMicros[i] / 1e6 : Double.POSITIVE_INFINITY);
+        return HistogramDataPointSnapshot.builder()
+                .labels(labels)
+                .classicHistogramBuckets(ClassicHistogramBuckets.of(bounds, buckets))
+                .sum(sumNanos / 1e9)
+                .build();
+    }
+
+    /** Renders the metrics in the Prometheus text format 0.0.4. */
+    Response render() {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        try {
+            PrometheusTextFormatWriter.create().write(text, metrics.build());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return Response.bytes(PrometheusTextFormatWriter.CONTENT_TYPE, text.toByteArray());
+    }
+}

@@ -1,0 +1,97 @@
+package io.murmur.node.http.endpoints;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Trace;
+import io.murmur.protocol.Trace.Outcome;
+import io.murmur.protocol.Trace.Step;
+import io.murmur.protocol.Trace.StepResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Renders request traces as JSON. Traces contain keys but never values. */
+final class TraceJson {
+
+    /** Longer keys are truncated; {@code keyBytes} gives the full length. */
+    private static final int MAX_KEY_BYTES = 512;
+
+    private TraceJson() {}
+
+    /** Adds a trace to the JSON object. Nodes that are not in {@code ring} are shown by id. */
+    static void write(ObjectNode json, Trace trace, @Nullable Ring ring) {
+        json.put("kind", RepairJson.label(trace.kind()));
+        describe(json, trace.key());
+        json.put("partition", trace.partition());
+        json.put("coordinator", Ring.nameOf(ring, trace.coordinator()));
+        json.put("level", trace.level().toString());
+        json.put("started", Instant.ofEpochMilli(trace.startedAtMillis()).toString());
+        json.put("micros", trace.micros());
+        switch (trace.outcome()) {
+            case Outcome.InFlight ignored -> json.put("outcome", "underway");
+            case Outcome.Done done -> json.put("outcome", "done").put("owners", done.owners());
+            case Outcome.Failed failed ->
+                json.put("outcome", failed.failure().name())
+                        .put("why", failed.failure().message());
+        }
+        json.put("attempts", trace.attempts());
+        json.put("repairs", trace.repairs());
+        var steps = json.putArray("steps");
+        trace.steps().forEach(step -> write(steps.addObject(), step, trace, ring));
+        if (trace.omitted() > 0) {
+            json.put("stepsOmitted", trace.omitted());
+        }
+    }
+
+    private static void write(ObjectNode line, Step step, Trace trace, @Nullable Ring ring) {
+        line.put("node", Ring.nameOf(ring, step.node()));
+        line.put("id", step.node().toString());
+        line.put("asked", RepairJson.label(step.action()));
+        NodeId target = step.target();
+        if (target != null) {
+            line.put("for", Ring.nameOf(ring, target));
+        }
+        line.put("reason", RepairJson.label(step.reason()));
+        line.put("attempt", step.attempt());
+        line.put("askedMicros", step.sentMicros());
+        if (step.respondedMicros() == Step.NEVER) {
+            line.putNull("answeredMicros");
+        } else {
+            line.put("answeredMicros", step.respondedMicros());
+            line.put("late", trace.isLate(step));
+        }
+        line.put("answer", Trace.displayName(step.response()));
+        if (step.response() instanceof StepResponse.Refused refused) {
+            line.put("why", refused.failure().message());
+        }
+    }
+
+    private static void describe(ObjectNode json, Key key) {
+        byte[] bytes = key.bytes();
+        json.put("cache", key.cache());
+        json.put(
+                "key", new String(Arrays.copyOf(bytes, Math.min(bytes.length, MAX_KEY_BYTES)), StandardCharsets.UTF_8));
+        json.put("keyBytes", bytes.length);
+        if (bytes.length <= MAX_KEY_BYTES) {
+            json.put("page", "/keys/" + key.cache() + "/" + percentEncoded(bytes));
+        }
+        json.put("slot", key.slot());
+    }
+
+    /** Percent-encodes arbitrary bytes as a URL path segment. */
+    private static String percentEncoded(byte[] bytes) {
+        StringBuilder encoded = new StringBuilder();
+        for (byte b : bytes) {
+            boolean isPlain = (b >= 'a' && b <= 'z')
+                    || (b >= 'A' && b <= 'Z')
+                    || (b >= '0' && b <= '9')
+                    || "-._~".indexOf(b) >= 0;
+            encoded.append(isPlain ? String.valueOf((char) b) : String.format(Locale.ROOT, "%%%02X", b));
+        }
+        return encoded.toString();
+    }
+}

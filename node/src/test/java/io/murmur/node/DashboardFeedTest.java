@@ -1,0 +1,154 @@
+package io.murmur.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.cluster.message.EndpointLoad;
+import io.murmur.gossip.LivenessState;
+import io.murmur.handoff.HintedNode;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingSteps;
+import io.murmur.node.http.dashboard.DashboardFeed;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Test;
+
+/** Tests the full and incremental JSON updates that are sent to the dashboard. */
+class DashboardFeedTest {
+
+    private final FakeClusterState cluster = new FakeClusterState(16);
+    private final Member a = cluster.add("a", "east");
+    private final Member b = cluster.add("b", "west");
+    private final DashboardFeed feed = cluster.feed();
+
+    private static JsonNode nodeEntry(ObjectNode state, Member member) {
+        return StreamSupport.stream(state.path("nodes").spliterator(), false)
+                .filter(node -> node.path("id").asText().equals(member.id().toString()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void encodesOwnersAsMemberIndexes() {
+        Ring ring = cluster.ring();
+
+        ObjectNode json = feed.ring(ring);
+
+        for (int partition = 0; partition < 16; partition++) {
+            List<String> owners = StreamSupport.stream(
+                            json.path("owners").path(partition).spliterator(), false)
+                    .map(index ->
+                            json.path("members").path(index.asInt()).path("id").asText())
+                    .toList();
+            assertThat(owners)
+                    .isEqualTo(ring.owners(partition).stream()
+                            .map(NodeId::toString)
+                            .toList());
+        }
+        assertThat(json.path("slotsPerPartition").asInt()).isEqualTo(1024);
+        assertThat(json.path("nextOwners")).isEmpty();
+    }
+
+    @Test
+    void includesNextOwnersOfMovingPartitions() throws Exception {
+        Member c = new Member(new NodeId(0, 9), "c", "host", 7000, "region", "north", 1);
+        Ring joint = RingSteps.start(cluster.ring(), new RingChange.Join(c));
+
+        ObjectNode json = feed.ring(joint);
+
+        assertThat(json.path("nextOwners"))
+                .hasSize((int) IntStream.range(0, 16).filter(joint::isMoving).count());
+        assertThat(json.path("nextOwners").path("0").path(0).isInt()).isTrue();
+        assertThat(json.path("members").path(2).path("name").asText()).isEqualTo("c");
+    }
+
+    /** Every open dashboard receives this JSON after each ring change. */
+    @Test
+    void ringJsonStaysSmallWith1024Partitions() {
+        FakeClusterState large = new FakeClusterState(1024);
+        IntStream.range(0, 12).forEach(node -> large.add("node-" + node, "zone-" + node % 3));
+
+        assertThat(large.feed().ring(large.ring()).toString().length()).isLessThan(12_000);
+    }
+
+    @Test
+    void usesMeasuredLoadForLocalNodeAndGossipForPeers() {
+        cluster.setLoad(a, new EndpointLoad(1, 1, 1, 1, 0));
+        cluster.setLoad(b, new EndpointLoad(500, 20, 3_000, 4, 0));
+
+        ObjectNode state = feed.state(cluster.snapshot(new EndpointLoad(700, 10, 2_000, 0, 0)));
+
+        assertThat(nodeEntry(state, a).path("requestsPerSecond").asInt()).isEqualTo(10);
+        assertThat(nodeEntry(state, a).path("p99Seconds").asDouble()).isEqualTo(.002);
+        assertThat(nodeEntry(state, a).path("loadBytes").asInt()).isEqualTo(700);
+        assertThat(nodeEntry(state, b).path("requestsPerSecond").asInt()).isEqualTo(20);
+        assertThat(nodeEntry(state, b).path("p99Seconds").asDouble()).isEqualTo(.003);
+        assertThat(nodeEntry(state, b).path("hintsHeld").asInt()).isEqualTo(4);
+        assertThat(nodeEntry(feed.state(cluster.snapshot(null)), a)
+                        .path("requestsPerSecond")
+                        .asInt())
+                .as("not measured yet")
+                .isEqualTo(1);
+    }
+
+    /** Progress that a node reported at an older epoch belongs to a different ring change. */
+    @Test
+    void reportsStreamingProgressOnlyForCurrentEpoch() throws Exception {
+        Ring before = cluster.ring();
+        Member c = cluster.add("c", "north");
+        Ring joint = RingSteps.start(before, new RingChange.Join(c));
+        cluster.setLoad(c, new EndpointLoad(0, 0, 0, 0, 7));
+
+        JsonNode earlier =
+                nodeEntry(feed.state(cluster.snapshot(joint, null)), c).path("catchUp");
+        assertThat(earlier.path("inAll").asInt()).isEqualTo(16);
+        assertThat(earlier.has("done")).isFalse();
+
+        cluster.setEpoch(c, joint.epoch());
+        assertThat(nodeEntry(feed.state(cluster.snapshot(joint, null)), c)
+                        .path("catchUp")
+                        .path("done")
+                        .asInt())
+                .isEqualTo(7);
+    }
+
+    @Test
+    void reportsHintsPerTargetNode() {
+        ObjectNode state =
+                feed.state(cluster.snapshot(null, new HintedNode(b.id(), false, 12, 1200, 0, null, false, 0)));
+
+        assertThat(nodeEntry(state, b).path("hintsHere").asInt()).isEqualTo(12);
+        assertThat(nodeEntry(state, a).path("hintsHere").asInt()).isZero();
+    }
+
+    @Test
+    void deltaOmitsUnchangedNodes() {
+        ObjectNode before = feed.state(cluster.snapshot(null));
+        cluster.advanceTime();
+
+        ObjectNode delta = feed.delta(before, feed.state(cluster.snapshot(null)));
+
+        assertThat(delta.path("nodes")).isEmpty();
+        assertThat(delta.path("gone")).isEmpty();
+        assertThat(delta.path("epoch").asInt()).isEqualTo(1);
+    }
+
+    @Test
+    void deltaIncludesChangedAndRemovedNodes() {
+        Member c = cluster.add("c", "north");
+        ObjectNode before = feed.state(cluster.snapshot(null));
+        cluster.setLiveness(b, LivenessState.SUSPECT);
+        cluster.remove(c);
+
+        ObjectNode delta = feed.delta(before, feed.state(cluster.snapshot(null)));
+
+        assertThat(nodeEntry(delta, b).path("state").asText()).isEqualTo("suspect");
+        assertThat(delta.path("nodes").findValuesAsText("name")).contains("b").doesNotContain("c");
+        assertThat(delta.path("gone").path(0).asText()).isEqualTo(c.id().toString());
+    }
+}

@@ -1,0 +1,121 @@
+package io.murmur.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.gossip.LivenessState;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.node.http.HttpAccess;
+import io.murmur.node.http.HttpServer;
+import io.murmur.node.http.Routes;
+import io.murmur.node.http.dashboard.DashboardFeed;
+import io.murmur.node.http.dashboard.DashboardFiles;
+import io.murmur.node.net.Server;
+import io.murmur.transport.Transport;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.openqa.selenium.Keys;
+
+/** Tests dashboard rendering in a browser with fake clusters that are large or have malicious names. */
+@Tag("browser")
+class DashboardRenderingTest {
+
+    private final EventLoopGroup group = Transport.loops(1, "picture-test");
+
+    @SuppressWarnings("NullAway.Init")
+    private static Browser browser;
+
+    @BeforeAll
+    static void startBrowser() {
+        browser = Browser.start();
+    }
+
+    @AfterAll
+    static void stopBrowser() {
+        if (browser != null) {
+            browser.close();
+        }
+    }
+
+    @BeforeEach
+    void useDesktopScreen() {
+        browser.emulate(Browser.Screen.DESKTOP);
+    }
+
+    @AfterEach
+    void stopServer() {
+        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+    }
+
+    /** Serves the dashboard with a fixed state of the given cluster, and opens it. */
+    private void open(FakeClusterState cluster) throws IOException {
+        DashboardFeed feed = cluster.feed();
+        // Plan outside the request handler: a large ring takes seconds, and the dashboard reconnects after five.
+        Ring ring = cluster.ring();
+        String events = "event: ring\ndata: " + feed.ring(ring) + "\n\nevent: state\ndata: "
+                + feed.state(cluster.snapshot(ring, null)).put("whole", true) + "\n\n";
+        Routes routes = new Routes().add(new DashboardFiles());
+        routes.get(
+                "/events", (request, reply) -> reply.stream("text/event-stream").send(events));
+        HttpServer server = new HttpServer(routes, new HttpAccess("", "", null), HttpServer.Bounds.DEFAULT);
+        server.listen(group.next(), bootstrap -> Server.bind(bootstrap, "127.0.0.1", 0, "http.port"));
+        browser.open(server.port());
+    }
+
+    /** A peer can gossip any name, including one that configuration validation would reject. */
+    @Test
+    void escapesMarkupEverywhere() throws Exception {
+        String image = "<img src=x onerror=\"window.isBroken=1\">";
+        String script = "</text><script>window.isBroken=1</script>";
+        FakeClusterState cluster = new FakeClusterState(16);
+        cluster.add("a", script);
+        Member b = cluster.add(image, "'\"><svg onload=window.isBroken=1>");
+        cluster.setLiveness(b, LivenessState.DEAD);
+        open(cluster);
+
+        assertThat(browser.text("#nodes")).contains(image);
+        assertThat(browser.text("#zones")).contains(script);
+        assertThat(String.valueOf(browser.evaluate("document.getElementById('ring').textContent")))
+                .contains("<img src=x");
+        browser.click("#nodes li:nth-child(1) .who");
+        assertThat(browser.text("#details")).contains("<");
+        browser.evaluate("document.getElementById('ring').focus()");
+        browser.type(Keys.ARROW_RIGHT, Keys.ENTER);
+        assertThat(browser.text("#details tbody")).contains(image);
+        assertThat(browser.text("#readout")).contains(image);
+        browser.click("#table summary");
+        assertThat(browser.text("#table-body")).contains(image);
+        browser.click("#lookup-key");
+        browser.type(image, Keys.ENTER);
+        browser.awaitText("#details-title", "Key " + image);
+
+        assertThat(browser.isTrue("window.isBroken === undefined")).isTrue();
+        assertThat(browser.count("img, body script")).isZero();
+    }
+
+    @Test
+    @Tag("soak")
+    void rendersHundredNodesWithBoundedElementCount() throws Exception {
+        FakeClusterState cluster = new FakeClusterState(16_384);
+        for (int node = 0; node < 100; node++) {
+            cluster.add("node-" + node, "zone-" + node % 6);
+        }
+        open(cluster);
+
+        assertThat(browser.text("#figure-nodes")).isEqualTo("100 of 100");
+        assertThat(browser.count("#ring *")).isLessThan(1000);
+        assertThat(browser.count("#nodes .who")).isEqualTo(100);
+        assertThat(browser.count("#nodes .who[tabindex='0']")).isEqualTo(1);
+        assertThat(browser.accessibilityViolations()).isEmpty();
+        browser.emulate(Browser.Screen.PHONE.dark());
+        browser.await("the ring is redrawn", "document.getElementById('ring').viewBox.baseVal.width < 340");
+        assertThat(browser.number("document.scrollingElement.scrollWidth")).isEqualTo(360);
+    }
+}

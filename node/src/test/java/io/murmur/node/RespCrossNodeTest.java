@@ -1,0 +1,315 @@
+package io.murmur.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmur.client.BlockingCache;
+import io.murmur.client.MurmurClient;
+import io.murmur.fixtures.RespClient;
+import io.murmur.model.TaggedValue;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests pub/sub, blocking commands, transactions and scripts between clients of different nodes. */
+@Timeout(60)
+class RespCrossNodeTest {
+
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
+
+    private TestCluster cluster;
+    private RespClient clientA;
+    private RespClient clientB;
+
+    @SuppressWarnings("NullAway.Init")
+    RespCrossNodeTest() {}
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = CLUSTER.get();
+        clientA = client("a");
+        clientB = client("b");
+    }
+
+    private RespClient client(String node) throws IOException {
+        return new RespClient(cluster.node(node).respPort());
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        clientA.close();
+        clientB.close();
+    }
+
+    private void awaitBlocked(String node, int clients) throws Exception {
+        try (RespClient observer = client(node)) {
+            Await.until(
+                    clients + " clients wait",
+                    () -> execute(observer, "INFO clients").contains("blocked_clients:" + clients + "\r\n"));
+        }
+    }
+
+    private static String execute(RespClient client, String line) {
+        try {
+            return client.run(line);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    // ---- Pub/sub
+
+    @Test
+    void publishReachesSubscribersOnOtherNodes() throws Exception {
+        clientA.run("SUBSCRIBE news");
+        clientA.run("PSUBSCRIBE n*");
+        // PUBLISH counts only local subscribers, because nodes do not share subscriptions.
+        assertThat(clientB.run("PUBLISH news hello")).isEqualTo("0");
+        assertThat(List.of(clientA.receive(), clientA.receive()))
+                .containsExactlyInAnyOrder(
+                        "[\"message\", \"news\", \"hello\"]", "[\"pmessage\", \"n*\", \"news\", \"hello\"]");
+        clientB.run("PUBLISH else 1");
+        clientB.run("PUBLISH n 2");
+        assertThat(clientA.receive()).isEqualTo("[\"pmessage\", \"n*\", \"n\", \"2\"]");
+    }
+
+    @Test
+    void transactionPublishesAfterCommit() throws Exception {
+        clientA.run("SUBSCRIBE done");
+        clientB.run("MULTI");
+        clientB.run("SET {a}1 x");
+        clientB.run("PUBLISH done {a}1");
+        clientB.run("SET {a}2 y");
+        assertThat(clientB.run("EXEC")).isEqualTo("[OK, 0, OK]");
+        assertThat(clientA.receive()).isEqualTo("[\"message\", \"done\", \"{a}1\"]");
+        try (RespClient third = client("c")) {
+            assertThat(third.run("MGET {a}1 {a}2")).isEqualTo("[\"x\", \"y\"]");
+        }
+    }
+
+    // ---- Blocking commands
+
+    @Test
+    void writeOnAnotherNodeUnblocksClient() throws Exception {
+        clientA.send("BLPOP", "none", "list", "0");
+        awaitBlocked("a", 1);
+        clientB.run("RPUSH list 1 2");
+        assertThat(clientA.receive()).isEqualTo("[\"list\", \"1\"]");
+        assertThat(clientB.run("LRANGE list 0 -1")).isEqualTo("[\"2\"]");
+        awaitBlocked("a", 0);
+    }
+
+    @Test
+    void servesBlockedClientsInArrivalOrder() throws Exception {
+        try (RespClient second = client("a");
+                RespClient writer = client("a")) {
+            clientA.send("BZPOPMIN", "set", "0");
+            awaitBlocked("a", 1);
+            second.send("BZPOPMIN", "set", "0");
+            awaitBlocked("a", 2);
+            writer.run("ZADD set 1 x 2 y");
+            assertThat(clientA.receive()).isEqualTo("[\"set\", \"x\", \"1\"]");
+            assertThat(second.receive()).isEqualTo("[\"set\", \"y\", \"2\"]");
+        }
+    }
+
+    @Test
+    void doesNotPopForDisconnectedClient() throws Exception {
+        clientA.send("BLPOP", "list", "0");
+        awaitBlocked("a", 1);
+        clientA.close();
+        awaitBlocked("a", 0);
+        clientB.run("RPUSH list 1");
+        assertThat(clientB.run("LRANGE list 0 -1")).isEqualTo("[\"1\"]");
+    }
+
+    @Test
+    void blockingEndsOnTimeoutOrClientUnblock() throws Exception {
+        assertThat(clientA.run("BLPOP list 0.05")).isEqualTo("nil");
+        assertThat(clientA.run("BLPOP list -1")).isEqualTo("(error) ERR timeout is negative");
+        String id = clientA.run("CLIENT ID");
+        try (RespClient helper = client("a")) {
+            assertThat(helper.run("CLIENT UNBLOCK " + id)).isEqualTo("0");
+            clientA.send("BLMOVE", "list", "to", "LEFT", "RIGHT", "0");
+            awaitBlocked("a", 1);
+            assertThat(helper.run("CLIENT UNBLOCK " + id + " ERROR")).isEqualTo("1");
+            assertThat(clientA.receive()).isEqualTo("(error) UNBLOCKED client unblocked via CLIENT UNBLOCK");
+            clientA.send("BRPOP", "list", "0");
+            awaitBlocked("a", 1);
+            assertThat(helper.run("CLIENT UNBLOCK " + id)).isEqualTo("1");
+            assertThat(clientA.receive()).isEqualTo("nil");
+        }
+    }
+
+    // ---- Blocking moves and type errors
+
+    @Test
+    void clientWaitingForManyElementsDoesNotBlockOthers() throws Exception {
+        try (RespClient third = client("a")) {
+            clientA.send("BLMOVEM", "{t}list", "{t}to", "LEFT", "RIGHT", "0", "EXACTLY", "3", "BULK");
+            awaitBlocked("a", 1);
+            third.send("BLPOP", "{t}list", "0");
+            awaitBlocked("a", 2);
+
+            clientB.run("RPUSH {t}list 1");
+            assertThat(third.receive()).isEqualTo("[\"{t}list\", \"1\"]");
+
+            third.send("BLPOP", "{t}list", "0");
+            awaitBlocked("a", 2);
+            clientB.run("RPUSH {t}list 2 3 4 5");
+            assertThat(clientA.receive()).isEqualTo("[\"2\", \"3\", \"4\"]");
+            assertThat(third.receive()).isEqualTo("[\"{t}list\", \"5\"]");
+        }
+    }
+
+    @Test
+    void bzmoveWaitsForMembers() throws Exception {
+        clientA.send("BZMOVE", "{t}from", "{t}to", "MAX", "0", "COUNT", "2");
+        awaitBlocked("a", 1);
+        clientB.run("ZADD {t}to 1 x");
+        clientB.run("ZADD {t}from 1 a 2 b 3 c");
+
+        assertThat(clientA.receive()).isEqualTo("[[\"c\", \"3\"], [\"b\", \"2\"]]");
+        assertThat(clientA.run("ZRANGE {t}to 0 -1")).isEqualTo("[\"x\", \"b\", \"c\"]");
+        assertThat(clientA.run("BZMOVE {t}none {t}to MIN 0.05")).isEqualTo("nil");
+    }
+
+    @Test
+    void wrongTypeErrorLeavesListIntact() throws Exception {
+        clientA.run("RPUSH list 1 2");
+        for (String command : List.of(
+                "SET list 1 GET",
+                "GETSET list 1",
+                "GETDEL list",
+                "APPEND list 1",
+                "SETRANGE list 1 1",
+                "SETBIT list 1 1",
+                "BITFIELD list SET u8 0 1",
+                "BITOP NOT to list",
+                "INCR list",
+                "INCRBYFLOAT list 1",
+                "HSET list a 1",
+                "SADD list 1",
+                "ZADD list 1 1",
+                "LMOVE list {list}string LEFT LEFT")) {
+            clientA.run("SET {list}string 1");
+            assertThat(clientA.run(command)).as(command).startsWith("(error) WRONGTYPE ");
+            assertThat(clientB.run("LRANGE list 0 -1")).isEqualTo("[\"1\", \"2\"]");
+        }
+        assertThat(clientA.run("RPUSH list 3")).isEqualTo("3");
+    }
+
+    // ---- Interaction with the Java client
+
+    @Test
+    void javaClientGetsTypeErrorForHash() throws Exception {
+        clientA.run("MURMUR CACHE default");
+        clientA.run("HSET hash field value");
+        clientA.run("SET text value");
+        try (MurmurClient client = cluster.client()) {
+            BlockingCache<String, String> cache = TestCluster.strings(client);
+            assertThat(cache.get("text")).contains("value");
+            assertThatThrownBy(() -> cache.get("hash")).hasMessageContaining("this key holds a Redis collection");
+        }
+    }
+
+    @Test
+    void rejectsStringWithReservedCollectionPrefix() throws Exception {
+        String hash = new String(TaggedValue.header(TaggedValue.Kind.HASH), StandardCharsets.ISO_8859_1);
+        for (List<String> command :
+                List.of(List.of("SET", "a", hash, "NX"), List.of("GETSET", "a", hash), List.of("APPEND", "a", hash))) {
+            StringBuilder request = new StringBuilder("*" + command.size() + "\r\n");
+            command.forEach(word -> request.append("$" + word.length() + "\r\n" + word + "\r\n"));
+            clientA.sendRaw(request.toString().getBytes(StandardCharsets.ISO_8859_1));
+            assertThat(clientA.receive())
+                    .isEqualTo("(error) ERR value starts with a prefix reserved for collections; prepend a byte");
+        }
+    }
+
+    // ---- Transactions and scripts
+
+    @Test
+    void watchDetectsWriteThroughAnotherNode() throws Exception {
+        clientA.run("WATCH {a}1");
+        clientB.run("SET {a}1 2");
+        clientA.run("MULTI");
+        clientA.run("SET {a}2 3");
+        assertThat(clientA.run("EXEC")).isEqualTo("nil");
+        assertThat(clientB.run("GET {a}2")).isEqualTo("nil");
+    }
+
+    @Test
+    void scriptMayUseAnyDeclaredKeyInOneSlot() throws Exception {
+        String script = "return redis.call('INCR', KEYS[tonumber(ARGV[1])])";
+        assertThat(clientA.execute("EVAL", script, "2", "{a}1", "{a}2", "1")).isEqualTo("1");
+        assertThat(clientA.execute("EVAL", script, "2", "{a}1", "{b}2", "1")).contains("CROSSSLOT");
+        assertThat(clientA.execute("EVAL", script, "2", "{a}1", "{a}2", "2")).isEqualTo("1");
+        assertThat(clientA.execute("EVAL", script, "2", "{a}1", "{a}2", "1")).isEqualTo("2");
+    }
+
+    @Test
+    @Tag("slow")
+    void infiniteScriptDoesNotBlockOtherClients() throws Exception {
+        clientA.send("EVAL", "while true do end", "2", "{a}1", "{a}2");
+        int done = 0;
+        try (RespClient same = client("a")) {
+            while (!clientA.hasReply()) {
+                // This key is on the same shard as the script's keys.
+                same.run("INCR {a}3");
+                done++;
+            }
+        }
+        // If the script blocked the shard, only the few increments before it would complete.
+        assertThat(done).isGreaterThan(50);
+        assertThat(clientA.receive())
+                .isEqualTo("(error) ERR the script exceeded the time limit of 5000 ms; split it into smaller steps");
+    }
+
+    @Test
+    void retriesSlowScriptAfterConcurrentWrite() throws Exception {
+        String slow = "local seen = redis.call('get', KEYS[1]) or 0 for i = 1, 3e6 do end redis.call('set', KEYS[2], 1)"
+                + " return redis.call('set', KEYS[1], seen + 1)";
+        clientA.send("EVAL", slow, "2", "{a}1", "{a}2");
+        for (int i = 0; i < 20; i++) {
+            clientB.run("INCR {a}1");
+        }
+        assertThat(clientA.receive()).isEqualTo("OK");
+        assertThat(clientB.run("GET {a}1")).isEqualTo("\"21\"");
+    }
+
+    @Test
+    void loadedScriptIsAvailableOnAllNodes() throws Exception {
+        String hash = clientA.execute("SCRIPT", "LOAD", "return redis.call('incrby', KEYS[1], ARGV[1])")
+                .replace("\"", "");
+        assertThat(clientB.execute("EVALSHA", hash, "1", "count", "2")).isEqualTo("2");
+        assertThat(clientA.execute("EVALSHA", hash, "1", "count", "3")).isEqualTo("5");
+    }
+
+    @Test
+    void lockSurvivesLossOfCoordinator() throws Exception {
+        String lock = "if redis.call('exists', KEYS[1]) == 0 then redis.call('hset', KEYS[1], ARGV[1], 1)"
+                + " redis.call('pexpire', KEYS[1], 60000) return 1 end return 0";
+        assertThat(clientA.execute("EVAL", lock, "1", "lock", "me")).isEqualTo("1");
+        clientA.close();
+        cluster.stop("a");
+        assertThat(clientB.execute("EVAL", lock, "1", "lock", "you")).isEqualTo("0");
+        assertThat(clientB.run("HGETALL lock")).isEqualTo("[\"me\", \"1\"]");
+    }
+
+    @Test
+    void keysNeverListsAKeyThatAScriptOnlyTested() throws IOException {
+        for (int i = 0; i < 50; i++) {
+            clientA.send("EVAL", "return redis.call('EXISTS', KEYS[1], KEYS[2])", "2", "{tested}1", "{tested}2");
+            assertThat(clientB.run("KEYS {tested}*")).isEqualTo("[]");
+            assertThat(clientA.receive()).isEqualTo("0");
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.murmur.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.message.EndpointAttributes;
+import io.murmur.cluster.message.EndpointDigest;
+import io.murmur.cluster.message.EndpointLoad;
+import io.murmur.cluster.message.EndpointState;
+import io.murmur.cluster.message.EndpointStatus;
+import io.murmur.engine.ClusterView;
+import io.murmur.gossip.EndpointView;
+import io.murmur.gossip.LivenessState;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.node.redis.ClusterAdapter;
+import io.murmur.redis.backend.RedisTopology;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** Tests which nodes the cluster topology advertises to Redis clients. */
+class RespTopologyTest {
+
+    private static final NodeId SELF = new NodeId(0, 1);
+    private static final NodeId MOVED = new NodeId(0, 2);
+
+    private static Member member(NodeId node, int port) {
+        return new Member(node, "n" + node.low(), "127.0.0.1", port, "region", "zone", 1);
+    }
+
+    private static EndpointView gossiped(Member member, LivenessState liveness) {
+        EndpointAttributes attributes =
+                new EndpointAttributes(member, 8000, 6379, EndpointStatus.UP, EndpointLoad.NONE, "test", 1);
+        return new EndpointView(
+                new EndpointState(new EndpointDigest(member.id(), 1, 1, 1, 1), attributes), liveness, 0, 0);
+    }
+
+    private static boolean isAlive(Member inTheRing, Member gossiped) {
+        return isAlive(inTheRing, gossiped, LivenessState.ALIVE);
+    }
+
+    private static boolean isAlive(Member inTheRing, Member gossiped, LivenessState liveness) {
+        Member self = member(SELF, 7001);
+        Ring ring = new Ring(1, 1, 2, List.of(self, inTheRing), List.of(List.of(SELF, MOVED)));
+        List<EndpointView> endpoints = List.of(gossiped(self, LivenessState.ALIVE), gossiped(gossiped, liveness));
+        ClusterView view = new ClusterView(ring, endpoints, Duration.ofMinutes(1), null, null);
+        RedisTopology topology = ClusterAdapter.topology(view, SELF);
+        return Objects.requireNonNull(topology.endpoints().get(MOVED)).isAlive();
+    }
+
+    @Test
+    void hidesMovedNodeUntilRingHasItsAddress() {
+        assertThat(isAlive(member(MOVED, 7002), member(MOVED, 7002))).isTrue();
+        assertThat(isAlive(member(MOVED, 7002), member(MOVED, 7003))).isFalse();
+    }
+
+    /** Jedis refreshes its topology after 4 s, when a paused node is only suspect, and gives up after 10 s. */
+    @Test
+    void hidesSuspectNode() {
+        Member member = member(MOVED, 7002);
+
+        assertThat(isAlive(member, member, LivenessState.SUSPECT)).isFalse();
+    }
+}

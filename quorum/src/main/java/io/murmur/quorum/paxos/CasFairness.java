@@ -1,0 +1,66 @@
+package io.murmur.quorum.paxos;
+
+import io.murmur.model.Key;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Prevents starvation on contended keys: after each successful change, this shard yields the key to other coordinators
+ * for a while. Otherwise it would always be one step ahead, and slower coordinators would never win.
+ *
+ * <p>The yield time adapts: a conflict adds the duration of two rounds, and a change without a conflict subtracts an
+ * eighth. Operations that arrive meanwhile are queued and applied as one batch.
+ */
+final class CasFairness {
+
+    /** Maximum number of tracked keys. The least recently updated key is evicted. */
+    private static final int MAX_KEYS = 1 << 10;
+
+    private static final long MAX_YIELD_NANOS = 100_000_000;
+
+    /** A key is no longer tracked once its yield time falls below this. */
+    private static final long MIN_YIELD_NANOS = 500_000;
+
+    private final Map<Key, YieldPeriod> periods = new LinkedHashMap<>();
+
+    /**
+     * @param yieldNanos how long to yield the key after a change
+     * @param endsAtNanos the end of the current yield period, on the monotonic clock
+     */
+    private record YieldPeriod(long yieldNanos, long endsAtNanos) {}
+
+    /**
+     * Increases the yield time after another coordinator has preempted this one.
+     *
+     * @param roundNanos the duration of the failed round
+     */
+    void recordConflict(Key key, long roundNanos, long now) {
+        YieldPeriod period = periods.remove(key);
+        long before = period == null ? 0 : period.yieldNanos;
+        periods.put(key, new YieldPeriod(Math.min(MAX_YIELD_NANOS, before + 2 * roundNanos), now));
+        if (periods.size() > MAX_KEYS) {
+            Iterator<Key> oldest = periods.keySet().iterator();
+            oldest.next();
+            oldest.remove();
+        }
+    }
+
+    /** Starts a yield period after this shard has changed a contended key. */
+    void recordSuccess(Key key, boolean hadConflict, long now) {
+        YieldPeriod period = periods.isEmpty() ? null : periods.remove(key);
+        if (period == null) {
+            return;
+        }
+        long nanos = hadConflict ? period.yieldNanos : period.yieldNanos / 8 * 7;
+        if (nanos >= MIN_YIELD_NANOS) {
+            periods.put(key, new YieldPeriod(nanos, now + nanos));
+        }
+    }
+
+    /** Returns the remaining yield time of a key, or 0. */
+    long remainingNanos(Key key, long now) {
+        YieldPeriod period = periods.isEmpty() ? null : periods.get(key);
+        return period == null ? 0 : Math.max(0, period.endsAtNanos - now);
+    }
+}

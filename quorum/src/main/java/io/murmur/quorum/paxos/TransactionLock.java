@@ -1,0 +1,47 @@
+package io.murmur.quorum.paxos;
+
+import io.murmur.model.Cell;
+import io.murmur.model.TaggedValue;
+import io.murmur.model.Version;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A transaction's lock, stored as the value of the locked key. The key's real value is undetermined until the
+ * transaction commits or aborts.
+ *
+ * @param transactionId the version that identifies the transaction
+ * @param previous the value before the lock, or null if the key was absent
+ */
+public record TransactionLock(Version transactionId, Cell.@Nullable Live previous) {
+
+    /** Upper bound on the bytes that a lock adds to the previous value. */
+    public static final int MAX_OVERHEAD_BYTES = 128;
+
+    /** Decodes the lock in a cell, or returns null if the cell is not a lock. */
+    public static @Nullable TransactionLock of(@Nullable Cell cell) {
+        if (!(cell instanceof Cell.Live live) || TaggedValue.kindOf(live.value()) != TaggedValue.Kind.LOCK) {
+            return null;
+        }
+        WireReader in = new WireReader(live.value(), TaggedValue.HEADER_BYTES, live.value().length);
+        return new TransactionLock(CellCodec.readVersion(in), (Cell.Live) CellCodec.readOptionalCell(in));
+    }
+
+    public byte[] value() {
+        WireWriter out = taggedWriter(TaggedValue.Kind.LOCK);
+        CellCodec.writeVersion(out, transactionId);
+        CellCodec.writeCell(out, previous);
+        return out.toByteArray();
+    }
+
+    /** Returns a writer that already contains the header of an internal value. */
+    public static WireWriter taggedWriter(TaggedValue.Kind kind) {
+        WireWriter out = new WireWriter();
+        for (byte headerByte : TaggedValue.header(kind)) {
+            out.writeByte(headerByte);
+        }
+        return out;
+    }
+}

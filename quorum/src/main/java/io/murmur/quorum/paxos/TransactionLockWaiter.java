@@ -1,0 +1,59 @@
+package io.murmur.quorum.paxos;
+
+import io.murmur.cluster.Storage;
+import io.murmur.model.Key;
+import io.murmur.quorum.plan.ReplicaPlan;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks the transaction lock, if any, that a proposer is waiting for. */
+final class TransactionLockWaiter {
+
+    /** Maximum number of consecutive checks that trust the local replica, which may have missed the lock's release. */
+    private static final int MAX_LOCAL_CHECKS = 16;
+
+    private final Storage storage;
+    private final BiConsumer<Key, TransactionLock> resolveLock;
+    private final Key key;
+    private int localChecks;
+    private @Nullable TransactionLock lock;
+
+    TransactionLockWaiter(Storage storage, BiConsumer<Key, TransactionLock> resolveLock, Key key) {
+        this.storage = storage;
+        this.resolveLock = resolveLock;
+        this.key = key;
+    }
+
+    /** Records a lock, and tries to resolve its transaction. */
+    void onLockFound(TransactionLock found) {
+        lock = found;
+        resolveLock.accept(key, found);
+    }
+
+    /** Returns whether the proposer is waiting for a lock that {@code call} may bypass. */
+    boolean canBypass(CasCall<?> call) {
+        return lock != null && call.canBypass(lock);
+    }
+
+    /** Discards the recorded lock, which may have been released. */
+    void reset() {
+        lock = null;
+    }
+
+    /**
+     * Returns whether the local replica holds a lock that blocks all queued operations. A prepare request would then
+     * only preempt the lock's holder.
+     */
+    boolean isLockedLocally(ReplicaPlan plan, CasQueue queue) {
+        Storage.ReadOutcome.Found local =
+                plan.self() < 0 || localChecks == MAX_LOCAL_CHECKS ? null : storage.readFromMemory(key);
+        TransactionLock held = local == null ? null : TransactionLock.of(local.cell());
+        if (held == null || queue.canAnyBypass(held)) {
+            localChecks = 0;
+            return false;
+        }
+        localChecks++;
+        onLockFound(held);
+        return true;
+    }
+}

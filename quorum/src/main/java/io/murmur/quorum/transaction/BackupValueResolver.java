@@ -1,0 +1,39 @@
+package io.murmur.quorum.transaction;
+
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.TaggedValue;
+import io.murmur.quorum.paxos.TransactionLock;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Resolves the client-visible value of a key in a backup, which may contain the locks of unfinished transactions. */
+public final class BackupValueResolver {
+
+    private BackupValueResolver() {}
+
+    /** Looks up other cells of the backup. */
+    public interface Cells {
+        @Nullable
+        Cell get(Key key) throws IOException;
+    }
+
+    /** Returns the client-visible value, or null if the key was absent or holds a transaction decision. */
+    public static Cell.@Nullable Live of(Key key, Cell cell, Cells others) throws IOException {
+        TransactionLock lock = TransactionLock.of(cell);
+        if (lock == null) {
+            boolean isClientValue =
+                    cell instanceof Cell.Live live && TaggedValue.kindOf(live.value()) != TaggedValue.Kind.DECISION;
+            return isClientValue ? (Cell.Live) cell : null;
+        }
+        Cell decided = others.get(TransactionDecision.key(
+                key.cache(), key.slot(), lock.transactionId().node()));
+        TransactionDecision decision = decided instanceof Cell.Live live ? TransactionDecision.of(live) : null;
+        if (decision != null
+                && decision.transactionId().equals(lock.transactionId())
+                && decision.newValues().containsKey(key)) {
+            return decision.newValues().get(key);
+        }
+        return lock.previous();
+    }
+}

@@ -1,0 +1,70 @@
+package io.murmur.quorum.transaction;
+
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ReservedKey;
+import io.murmur.model.TaggedValue;
+import io.murmur.model.Version;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
+import io.murmur.quorum.paxos.TransactionLock;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commit or abort record of a coordinator's last transaction in a slot, stored under a reserved key. The whole
+ * transaction takes effect when this record is accepted, although its keys still hold {@link TransactionLock}s.
+ *
+ * @param newValues the new value of each key, with null for a deletion; empty if the transaction was aborted
+ */
+record TransactionDecision(Version transactionId, Map<Key, Cell.@Nullable Live> newValues) {
+
+    /** Upper bound on the bytes per key for the version, the expiry and the lengths. */
+    private static final int OVERHEAD_BYTES = 64;
+
+    /** Returns the key of a coordinator's decisions in a slot. */
+    static Key key(String cache, int slot, NodeId coordinator) {
+        return ReservedKey.of(cache, slot, "group of " + coordinator);
+    }
+
+    /** Decodes the decision in a cell, or returns null if the cell is not a decision. */
+    static @Nullable TransactionDecision of(Cell.@Nullable Live cell) {
+        if (cell == null || TaggedValue.kindOf(cell.value()) != TaggedValue.Kind.DECISION) {
+            return null;
+        }
+        WireReader in = new WireReader(cell.value(), TaggedValue.HEADER_BYTES, cell.value().length);
+        Version transactionId = CellCodec.readVersion(in);
+        Map<Key, Cell.@Nullable Live> newValues = new LinkedHashMap<>();
+        while (in.remaining() > 0) {
+            Key key = CellCodec.readKey(in);
+            newValues.put(key, (Cell.Live) CellCodec.readOptionalCell(in));
+        }
+        return new TransactionDecision(transactionId, newValues);
+    }
+
+    /** Returns an upper bound on the encoded size of a decision with these values. */
+    static long maxEncodedBytes(Map<Key, Cell.@Nullable Live> newValues) {
+        long bytes = OVERHEAD_BYTES;
+        for (Map.Entry<Key, Cell.@Nullable Live> entry : newValues.entrySet()) {
+            Cell.Live state = entry.getValue();
+            bytes += OVERHEAD_BYTES
+                    + entry.getKey().cache().length()
+                    + entry.getKey().bytes().length
+                    + (state == null ? 0 : state.value().length);
+        }
+        return bytes;
+    }
+
+    byte[] value() {
+        WireWriter out = TransactionLock.taggedWriter(TaggedValue.Kind.DECISION);
+        CellCodec.writeVersion(out, transactionId);
+        newValues.forEach((key, state) -> {
+            CellCodec.writeKey(out, key);
+            CellCodec.writeCell(out, state);
+        });
+        return out.toByteArray();
+    }
+}

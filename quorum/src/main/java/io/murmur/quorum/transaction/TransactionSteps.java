@@ -1,0 +1,180 @@
+package io.murmur.quorum.transaction;
+
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.model.Cell;
+import io.murmur.model.Limits;
+import io.murmur.model.Version;
+import io.murmur.quorum.paxos.TransactionLock;
+import io.murmur.quorum.paxos.TransactionStep;
+import java.util.Arrays;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Steps of a multi-key transaction, each an atomic operation on one key. */
+public final class TransactionSteps {
+
+    private TransactionSteps() {}
+
+    /** The result of trying to lock a key. */
+    sealed interface LockResult {
+        /** The lock was acquired. Carries the key's previous cell. */
+        record Acquired(Cell previous) implements LockResult {}
+
+        /** Another transaction holds the lock. */
+        record Conflict(TransactionLock lock) implements LockResult {}
+
+        /** The value is too large to be wrapped in a lock. */
+        record TooLarge() implements LockResult {}
+    }
+
+    /**
+     * Locks a key. Idempotent.
+     *
+     * @param waitsForLock whether to wait while another transaction holds the lock
+     */
+    record Acquire(Version transactionId, boolean waitsForLock)
+            implements TransactionStep<LockResult>, ChangeFunction.OfCell<LockResult> {
+
+        @Override
+        public boolean isRewrite() {
+            return true;
+        }
+
+        @Override
+        public boolean expectsFollowUp() {
+            return true;
+        }
+
+        @Override
+        public boolean canBypass(TransactionLock lock) {
+            return !waitsForLock || lock.transactionId().equals(transactionId);
+        }
+
+        @Override
+        public boolean isUrgent() {
+            return false;
+        }
+
+        @Override
+        public Step<LockResult> applyToCell(Cell cell, long wallMillis) {
+            Cell.Live current = Cell.visible(cell, wallMillis);
+            TransactionLock lock = TransactionLock.of(current);
+            if (lock != null) {
+                boolean isOwn = lock.transactionId().equals(transactionId);
+                Cell previous = lock.previous() == null ? new Cell.Tombstone(cell.lastChange()) : lock.previous();
+                return new Step.Keep<>(isOwn ? new LockResult.Acquired(previous) : new LockResult.Conflict(lock));
+            }
+            if (current != null
+                    && current.value().length > Limits.VALUE_CEILING_BYTES - TransactionLock.MAX_OVERHEAD_BYTES) {
+                return new Step.Keep<>(new LockResult.TooLarge());
+            }
+            byte[] value = new TransactionLock(transactionId, current).value();
+            return new Step.Put<>(value, Cell.NEVER, new LockResult.Acquired(cell));
+        }
+    }
+
+    /** Checks whether a lock is still held. A plain write may have overwritten it. */
+    record Validate(Version transactionId) implements TransactionStep<Boolean> {
+        @Override
+        public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+            TransactionLock lock = TransactionLock.of(current);
+            return new Step.Keep<>(lock != null && lock.transactionId().equals(transactionId));
+        }
+    }
+
+    /**
+     * Releases a lock if this transaction still holds it.
+     *
+     * @param decision the commit record, or null to restore the previous value
+     * @param next the committed value, or null for a deletion
+     */
+    record Release(Version transactionId, @Nullable TransactionDecision decision, Cell.@Nullable Live next)
+            implements TransactionStep<Boolean> {
+
+        @Override
+        public boolean isRewrite() {
+            return decision == null;
+        }
+
+        @Override
+        public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+            TransactionLock lock = TransactionLock.of(current);
+            if (lock == null || !lock.transactionId().equals(transactionId)) {
+                return new Step.Keep<>(false);
+            }
+            Cell.Live state = decision == null ? lock.previous() : next;
+            return state == null
+                    ? new Step.Remove<>(true)
+                    : new Step.Put<>(state.value(), state.expiresAtMillis(), true);
+        }
+    }
+
+    /**
+     * Stores a decision, unless the stored decision has changed since the coordinator read it.
+     *
+     * @param expected the expected encoded decision, or null if none is expected
+     */
+    record Decide(Version transactionId, byte @Nullable [] expected, byte[] decision)
+            implements TransactionStep<Boolean> {
+        @Override
+        public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+            byte[] held = current == null ? null : current.value();
+            if (Arrays.equals(held, decision)) {
+                return new Step.Keep<>(true);
+            }
+            return Arrays.equals(held, expected) ? new Step.Put<>(decision, Cell.NEVER, true) : new Step.Keep<>(false);
+        }
+    }
+
+    /** The status of a transaction, as seen by an operation that it blocks. */
+    sealed interface Status {
+        /** The coordinator may still commit. */
+        record Pending() implements Status {}
+
+        /** The coordinator has committed, or a waiter has aborted the transaction. */
+        record Decided(TransactionDecision decision) implements Status {}
+
+        /** A later transaction has been decided, so this lock has no effect. */
+        record Obsolete() implements Status {}
+
+        /** The keys of the previous decision must be released before the transaction can be aborted. */
+        record AwaitingPrevious(TransactionDecision previous) implements Status {}
+    }
+
+    /**
+     * Reads the status of a transaction, and aborts it if it is undecided and overdue.
+     *
+     * @param finished the last decision whose keys are all known to be released, or null
+     */
+    record Resolve(
+            Version transactionId,
+            boolean isOverdue,
+            @Nullable Version finished) implements TransactionStep<Status> {
+        @Override
+        public boolean isUrgent() {
+            return false;
+        }
+
+        @Override
+        public Step<Status> apply(Cell.@Nullable Live current, long wallMillis) {
+            TransactionDecision last = TransactionDecision.of(current);
+            if (last != null && last.transactionId().equals(transactionId)) {
+                return new Step.Keep<>(new Status.Decided(last));
+            }
+            if (last != null && last.transactionId().isAfter(transactionId)) {
+                // A coordinator starts its next transaction only after releasing all keys of the previous decision.
+                return new Step.Keep<>(new Status.Obsolete());
+            }
+            if (!isOverdue) {
+                return new Step.Keep<>(new Status.Pending());
+            }
+            if (last != null
+                    && !last.newValues().isEmpty()
+                    && !last.transactionId().equals(finished)) {
+                return new Step.Keep<>(new Status.AwaitingPrevious(last));
+            }
+            TransactionDecision aborted = new TransactionDecision(transactionId, Map.of());
+            return new Step.Put<>(aborted.value(), Cell.NEVER, new Status.Decided(aborted));
+        }
+    }
+}

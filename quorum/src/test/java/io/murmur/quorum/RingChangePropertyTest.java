@@ -1,0 +1,68 @@
+package io.murmur.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.quorum.common.QuorumStatistics;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
+
+/** Checks under random schedules that reads see acknowledged writes while the ring changes. */
+class RingChangePropertyTest {
+
+    private static final int TRIES = 240;
+    static final String SEED = "20260101";
+
+    /**
+     * Checks invariants 2, 3, 6 and 7 with lost, duplicated and reordered messages, while nodes are partitioned,
+     * removed, replaced and reconnected.
+     */
+    @Property(tries = TRIES, seed = SEED)
+    void resultsAreMonotonicDuringRingChanges(@ForAll long seed) {
+        RingChangeSimulation moving = new RingChangeSimulation(seed, false);
+
+        moving.run(600);
+
+        moving.quiesce();
+    }
+
+    /** Nodes join, leave and move one at a time without client errors. */
+    @Property(tries = TRIES / 3, seed = SEED)
+    void plannedRingChangeFailsNoRequest(@ForAll long seed) {
+        RingChangeSimulation moving = new RingChangeSimulation(seed, true);
+
+        moving.run(600);
+
+        moving.quiesce();
+        assertThat(moving.failures).isEmpty();
+        assertThat(moving.completed).isPositive();
+    }
+
+    /** Guards against the properties above passing vacuously. */
+    @Test
+    void schedulesCoverReroutingParkingAndStaleRejections() {
+        long reroutes = 0;
+        long parked = 0;
+        long rejected = 0;
+        long completed = 0;
+        long changed = 0;
+        long transactions = 0;
+        for (long seed = 0; seed < 100; seed++) {
+            RingChangeSimulation moving = new RingChangeSimulation(seed, false);
+            moving.run(600);
+            reroutes += moving.sum(QuorumStatistics::reroutes);
+            parked += moving.sum(QuorumStatistics::parkedRequests);
+            rejected += moving.sum(QuorumStatistics::replicaRejections);
+            completed += moving.completed;
+            changed += moving.changed;
+            transactions += moving.transactions;
+        }
+
+        assertThat(reroutes).isGreaterThan(100);
+        assertThat(parked).isGreaterThan(100);
+        assertThat(rejected).isGreaterThan(100);
+        assertThat(completed).isGreaterThan(1_000);
+        assertThat(changed).isGreaterThan(60);
+        assertThat(transactions).isGreaterThan(20);
+    }
+}

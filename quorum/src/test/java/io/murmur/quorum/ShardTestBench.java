@@ -1,0 +1,550 @@
+package io.murmur.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.AccessCounters;
+import io.murmur.cluster.Hints;
+import io.murmur.cluster.RingSource;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.PeerCalls;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.Clock;
+import io.murmur.model.Digest;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.Limits;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.Trace;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Test fixture with the real shard of node 1, by default a replica of every key. The test controls its storage, its
+ * clock and the other replicas' replies.
+ */
+@SuppressWarnings("this-escape") // The shard calls back only after construction.
+public class ShardTestBench {
+
+    public static final CacheSettings CACHE = CacheSettings.named("cache");
+    public static final CacheSettings BRIEF =
+            new CacheSettings("brief", 3, Level.QUORUM, Level.QUORUM, Durability.INTERVAL, Duration.ofMinutes(1));
+    public static final Key KEY = Key.of("cache", "key");
+    public static final NodeId SELF = Layouts.node(1);
+    public static final NodeId SECOND = Layouts.node(2);
+    public static final NodeId THIRD = Layouts.node(3);
+    public static final long WALL_MILLIS = 1_000_000;
+    public static final int SHARD = 5;
+
+    /** A message that the shard has sent. */
+    public record Sent(NodeId to, Message message) {}
+
+    /**
+     * In-memory storage. Defers operations until {@code catchUp} if {@code isSlow} is set, and fails them if
+     * {@code fault} is set.
+     */
+    public static final class ManualStorage implements Storage {
+        public final Map<Key, Cell> held = new HashMap<>();
+        private final Deque<Runnable> waiting = new ArrayDeque<>();
+        /** The promised timestamps, in order. */
+        public final List<Long> promises = new ArrayList<>();
+
+        /** Access statistics for eviction. */
+        public final List<AccessCounters.AccessCount> used = new ArrayList<>();
+
+        public boolean isSlow;
+        public boolean isInMemory;
+        public boolean isLate;
+        public boolean isFull;
+        public int reads;
+        public int writes;
+
+        public @Nullable StorageFault fault;
+
+        public @Nullable Durability lastDurability;
+
+        @Override
+        public void read(Key key, Consumer<ReadOutcome> callback) {
+            reads++;
+            runOrDefer(() -> callback.accept(
+                    fault == null
+                            ? new ReadOutcome.Found(held.get(key))
+                            : new ReadOutcome.Refused(fault, "injected fault")));
+        }
+
+        @Override
+        public ReadOutcome.@Nullable Found readFromMemory(Key key) {
+            return isInMemory ? new ReadOutcome.Found(held.get(key)) : null;
+        }
+
+        @Override
+        public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+            writes++;
+            lastDurability = durability;
+            if (isFull) {
+                runOrDefer(() -> callback.accept(new WriteOutcome.Refused(StorageFault.DISK_FULL, "disk full")));
+                return;
+            }
+            runOrDefer(() -> callback.accept(
+                    fault == null
+                            ? new WriteOutcome.Stored(held.merge(key, cell, Cell::mergePresent), isLate)
+                            : new WriteOutcome.Refused(fault, "injected fault")));
+        }
+
+        @Override
+        public void promise(long timestamp, Consumer<PromiseOutcome> callback) {
+            promises.add(timestamp);
+            runOrDefer(() -> callback.accept(
+                    fault == null
+                            ? new PromiseOutcome.Recorded()
+                            : new PromiseOutcome.Refused(fault, "injected fault")));
+        }
+
+        @Override
+        public void afterPendingWrites(Runnable callback) {
+            runOrDefer(callback);
+        }
+
+        @Override
+        public AccessCounters uses() {
+            return new AccessCounters() {
+                @Override
+                public void find(String cache, long upToTimestamp, int limit, Consumer<List<AccessCount>> callback) {
+                    callback.accept(List.copyOf(used));
+                }
+
+                @Override
+                public AccessCount of(Key key) {
+                    return used.stream()
+                            .filter(one -> one.key().equals(key))
+                            .findAny()
+                            .orElse(AccessCount.never(key));
+                }
+
+                @Override
+                public void set(AccessCount now) {
+                    used.replaceAll(one -> one.key().equals(now.key()) ? now : one);
+                }
+            };
+        }
+
+        private void runOrDefer(Runnable work) {
+            if (isSlow) {
+                waiting.add(work);
+            } else {
+                work.run();
+            }
+        }
+
+        @Override
+        public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+            callback.accept(new ScanOutcome.Page(
+                    held.entrySet().stream()
+                            .filter(entry -> entry.getKey().slot() >= firstSlot
+                                    && entry.getKey().slot() <= lastSlot
+                                    && (after == null || entry.getKey().compareTo(after) > 0))
+                            .sorted(Map.Entry.comparingByKey())
+                            .limit(limit)
+                            .map(entry -> new Entry(entry.getKey(), entry.getValue()))
+                            .toList(),
+                    true));
+        }
+
+        /** Completes all deferred operations. */
+        public void catchUp() {
+            while (!waiting.isEmpty()) {
+                waiting.removeFirst().run();
+            }
+        }
+    }
+
+    /** A hint that the shard has asked to store. */
+    public record Hinted(NodeId owner, Key key, Cell cell, Consumer<Boolean> callback) {}
+
+    /**
+     * In-memory hint store. Defers hints until {@code catchUp} if {@code isSlow} is set, and rejects them if
+     * {@code isFull} is set.
+     */
+    public static final class ManualHints implements Hints {
+        public final List<Hinted> requested = new ArrayList<>();
+        private final Deque<Hinted> waiting = new ArrayDeque<>();
+        public boolean isSlow;
+        public boolean isFull;
+
+        @Override
+        public void store(NodeId target, Key key, Cell cell, Consumer<Boolean> callback) {
+            Hinted hinted = new Hinted(target, key, cell, callback);
+            requested.add(hinted);
+            if (isSlow) {
+                waiting.add(hinted);
+            } else {
+                callback.accept(!isFull);
+            }
+        }
+
+        public void catchUp() {
+            while (!waiting.isEmpty()) {
+                waiting.removeFirst().callback().accept(!isFull);
+            }
+        }
+
+        public List<NodeId> owners() {
+            return requested.stream().map(Hinted::owner).toList();
+        }
+
+        /** Returns the hinted values for a replica, in order. */
+        public List<String> valuesFor(NodeId owner) {
+            return requested.stream()
+                    .filter(hinted -> hinted.owner().equals(owner))
+                    .map(hinted -> new String(((Cell.Live) hinted.cell()).value(), StandardCharsets.UTF_8))
+                    .toList();
+        }
+    }
+
+    public final ManualHints hints = new ManualHints();
+    public final ManualStorage storage = new ManualStorage();
+
+    /** All sent messages, with write batches split into individual writes. */
+    public final List<Sent> sent = new ArrayList<>();
+
+    public final List<Sent> batches = new ArrayList<>();
+    public final List<ClientReply> replies = new ArrayList<>();
+    public final Set<NodeId> dead = new HashSet<>();
+    /** The nodes from which the shard has requested a newer ring. */
+    public final Set<NodeId> askedForRing = new HashSet<>();
+
+    protected final QuorumEnvironment environment;
+    protected final QuorumSettings settings;
+    public final QuorumShard shard;
+    public final PeerCalls calls;
+    public Ring ring;
+
+    private final ManualShardTime time = new ManualShardTime();
+    private final Clock clock = time.clock(0);
+    private long lastRequestId;
+
+    /** Creates a fixture with three replicas in one region. */
+    public ShardTestBench() {
+        this(Layouts.ring(3));
+    }
+
+    public ShardTestBench(Ring ring) {
+        this(ring, UnaryOperator.identity());
+    }
+
+    public ShardTestBench(Ring ring, UnaryOperator<QuorumSettings> change) {
+        this(ring, change, 1, 0);
+    }
+
+    public ShardTestBench(Ring ring, UnaryOperator<QuorumSettings> change, long seed, long greatestTimestamp) {
+        this.ring = ring;
+        RingSource rings = new RingSource() {
+            @Override
+            public Ring current() {
+                return ShardTestBench.this.ring;
+            }
+
+            @Override
+            public void fetchNewerFrom(NodeId node) {
+                askedForRing.add(node);
+            }
+        };
+        calls = new PeerCalls(SHARD, rings, new Random(seed));
+        environment = new QuorumEnvironment(
+                SELF,
+                clock,
+                time,
+                this::send,
+                calls,
+                storage,
+                node -> !dead.contains(node),
+                new Random(seed),
+                rings,
+                hints);
+        Map<String, CacheSettings> caches = Map.of("cache", CACHE, "brief", BRIEF);
+        settings = change.apply(withBackgroundRepairShare(QuorumSettings.of(caches, SHARD), 0));
+        shard = new QuorumShard(environment, settings, greatestTimestamp, 0);
+    }
+
+    private void send(NodeId to, Message message) {
+        if (message instanceof StoreWrites batch) {
+            batches.add(new Sent(to, batch));
+            batch.writes().forEach(write -> sent.add(new Sent(to, write)));
+        } else {
+            sent.add(new Sent(to, message));
+        }
+    }
+
+    public long nanos() {
+        return time.nanos();
+    }
+
+    public Clock clock() {
+        return clock;
+    }
+
+    public void stepWallClock(Duration step) {
+        time.stepWallClock(step);
+    }
+
+    /** Returns a deadline beyond the default timeouts. */
+    public long inFiveSeconds() {
+        return time.inFiveSeconds();
+    }
+
+    public int pendingTimers() {
+        return time.pendingTimers();
+    }
+
+    public void advance(Duration length) {
+        time.advance(length);
+    }
+
+    /** Simulates a process stall: advances the clock, but runs no timer until the next {@link #advance}. */
+    public void freeze(Duration length) {
+        time.freeze(length);
+    }
+
+    /** Advances time past the grace period in which requests wait for unreachable replicas. */
+    public void advancePastGracePeriod() {
+        advance(Duration.ofMillis(500));
+    }
+
+    /** Delivers a request or reply from another node. */
+    public void receive(NodeId from, Message message) {
+        switch (message) {
+            case PeerRequest request -> shard.receive(from, request);
+            case StoreWrites request -> shard.receive(from, request);
+            case CompareDigests request -> shard.receive(from, request);
+            case Message.Reply reply -> calls.receive(from, reply);
+            default -> throw new AssertionError("unexpected message: " + message);
+        }
+    }
+
+    /** Submits a client request. A write also ends the event-loop iteration, so its batch is sent immediately. */
+    public void submit(ClientRequest request) {
+        if (request instanceof ClientRequest.Put
+                || request instanceof ClientRequest.PutAll
+                || request instanceof ClientRequest.Delete) {
+            time.runIteration(() -> shard.coordinate(request, replies::add));
+        } else {
+            shard.coordinate(request, replies::add);
+        }
+    }
+
+    public void put(String value, @Nullable Level level) {
+        submit(new ClientRequest.Put(++lastRequestId, 1, inFiveSeconds(), KEY, bytes(value), 0, level));
+    }
+
+    public void putSloppy(String value, @Nullable Level level) {
+        submit(new ClientRequest.Put(
+                ++lastRequestId, 1, inFiveSeconds(), KEY, bytes(value), 0, level, true, false, null));
+    }
+
+    public void putTraced(String value, @Nullable Level level, boolean sloppy) {
+        submit(new ClientRequest.Put(
+                ++lastRequestId, 1, inFiveSeconds(), KEY, bytes(value), 0, level, sloppy, true, null));
+    }
+
+    public void getTraced(@Nullable Level level) {
+        submit(new ClientRequest.Get(++lastRequestId, 1, inFiveSeconds(), KEY, level, true));
+    }
+
+    public void get(@Nullable Level level) {
+        submit(new ClientRequest.Get(++lastRequestId, 1, inFiveSeconds(), KEY, level));
+    }
+
+    /** Returns the messages of one type that were sent to a node. */
+    public <M> List<M> sentTo(NodeId node, Class<M> kind) {
+        return sent.stream()
+                .filter(one -> one.to().equals(node) && kind.isInstance(one.message()))
+                .map(one -> kind.cast(one.message()))
+                .toList();
+    }
+
+    public <M> M lastTo(NodeId node, Class<M> kind) {
+        List<M> all = sentTo(node, kind);
+        assertThat(all).as("sent to " + node).isNotEmpty();
+        return all.get(all.size() - 1);
+    }
+
+    public void acknowledge(NodeId from) {
+        receive(
+                from,
+                new PeerReply.WriteReply(lastTo(from, PeerRequest.Write.class).id(), 1, null));
+    }
+
+    /** Acknowledges the last hint sent to a fallback node. */
+    public void keep(NodeId fallbackNode) {
+        receive(
+                fallbackNode,
+                new PeerReply.HintStored(
+                        lastTo(fallbackNode, PeerRequest.Hint.class).id(), 1));
+    }
+
+    public void supersede(NodeId from, Version greater) {
+        receive(
+                from,
+                new PeerReply.WriteReply(lastTo(from, PeerRequest.Write.class).id(), 1, greater));
+    }
+
+    /** Replies to the last read, digest or prepare request as a replica that holds {@code held}. */
+    public void respond(NodeId from, @Nullable Cell held) {
+        respond(from, lastTo(from, PeerRequest.class), held);
+    }
+
+    public void respond(NodeId from, PeerRequest request, @Nullable Cell held) {
+        receive(
+                from,
+                switch (request) {
+                    case PeerRequest.Read read -> new PeerReply.ReadReply(read.id(), 1, held);
+                    case PeerRequest.ReadDigest read ->
+                        new PeerReply.DigestReply(read.id(), 1, held == null ? null : Digest.of(held));
+                    case PeerRequest.Write write -> throw new AssertionError("not a read: " + write);
+                    case PeerRequest.Hint hint -> throw new AssertionError("not a read: " + hint);
+                    case PeerRequest.Prepare prepare -> new PeerReply.Promised(prepare.id(), 1, held, true, List.of());
+                    case PeerRequest.Accept accept -> throw new AssertionError("not a read: " + accept);
+                });
+    }
+
+    /** Rejects the last request sent to a node. */
+    public void reject(NodeId from, Failure failure) {
+        reject(from, lastTo(from, PeerRequest.class), failure);
+    }
+
+    public void reject(NodeId from, PeerRequest request, Failure failure) {
+        long epoch = failure instanceof Failure.StaleRing stale ? stale.epoch() : 1;
+        receive(from, new PeerReply.Refused(request.id(), epoch, failure));
+    }
+
+    /** Rejects the last request sent to a node with a stale-ring failure. */
+    public void rejectAsStale(NodeId from, long epoch) {
+        reject(from, new Failure.StaleRing(epoch, Failure.Effect.NONE));
+    }
+
+    /** Installs a ring and notifies the shard. */
+    public void adopt(Ring next) {
+        ring = next;
+        shard.ringChanged();
+    }
+
+    /** Installs {@code next} under the next epoch without notifying the shard. */
+    public void moveRing(Ring next) {
+        ring = Layouts.atEpoch(ring.epoch() + 1, next);
+    }
+
+    /** Returns the trace of the last reply, or null. */
+    public @Nullable Trace trace() {
+        assertThat(replies).isNotEmpty();
+        return ((ClientReply.One) replies.get(replies.size() - 1)).trace();
+    }
+
+    public ClientReply.Result result() {
+        assertThat(replies).hasSize(1);
+        return ((ClientReply.One) replies.get(0)).result();
+    }
+
+    public <R> R result(Class<R> kind) {
+        assertThat(result()).isInstanceOf(kind);
+        return kind.cast(result());
+    }
+
+    /** Returns the value of the only reply, or null for a miss. */
+    public @Nullable String value() {
+        Cell.Live live = result(ClientReply.Value.class).cell();
+        return live == null ? null : new String(live.value(), StandardCharsets.UTF_8);
+    }
+
+    /** Asserts that the only reply is a failure of this type, and returns it. */
+    public <F> F failure(Class<F> kind) {
+        Failure failure = result(ClientReply.Failed.class).failure();
+        assertThat(failure).isInstanceOf(kind);
+        return kind.cast(failure);
+    }
+
+    public static QuorumSettings withHedgeShare(QuorumSettings settings, double share) {
+        return changed(settings, share, settings.backgroundRepairShare(), settings.slowThreshold());
+    }
+
+    public static QuorumSettings withBackgroundRepairShare(QuorumSettings settings, double share) {
+        return changed(settings, settings.hedgeShare(), share, settings.slowThreshold());
+    }
+
+    public static QuorumSettings withSlowThreshold(QuorumSettings settings, Duration threshold) {
+        return changed(settings, settings.hedgeShare(), settings.backgroundRepairShare(), threshold);
+    }
+
+    private static QuorumSettings changed(
+            QuorumSettings settings, double hedgeShare, double backgroundRepairShare, Duration slowThreshold) {
+        return new QuorumSettings(
+                settings.caches(),
+                settings.limits(),
+                settings.readTimeout(),
+                settings.writeTimeout(),
+                settings.maxClockDrift(),
+                settings.maxPending(),
+                settings.maxReplyBytes(),
+                hedgeShare,
+                backgroundRepairShare,
+                settings.minPurgeAge(),
+                slowThreshold,
+                settings.shard(),
+                settings.shards());
+    }
+
+    public static QuorumSettings withBounds(
+            QuorumSettings settings, Limits limits, int maxPending, long maxReplyBytes) {
+        return new QuorumSettings(
+                settings.caches(),
+                limits,
+                settings.readTimeout(),
+                settings.writeTimeout(),
+                settings.maxClockDrift(),
+                maxPending,
+                maxReplyBytes,
+                settings.hedgeShare(),
+                settings.backgroundRepairShare(),
+                settings.minPurgeAge(),
+                settings.slowThreshold(),
+                settings.shard(),
+                settings.shards());
+    }
+
+    public static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    public static Version version(long wallMillis, NodeId node) {
+        return new Version(wallMillis << 16, node);
+    }
+
+    /** Returns a live cell stamped by node 2. */
+    public static Cell.Live live(long wallMillis, String value) {
+        return new Cell.Live(version(wallMillis, SECOND), Cell.NEVER, bytes(value));
+    }
+}

@@ -1,0 +1,93 @@
+package io.murmur.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Tests Redis commands that a node read before a stall and processes afterwards, when their clients may have retried
+ * elsewhere.
+ */
+class StalledCoordinatorTest {
+
+    private static final Failure NOT_DONE = new Failure.Timeout(0, 2, Failure.Effect.NONE);
+
+    private final ShardTestBench bench =
+            new ShardTestBench(Layouts.ring(3), settings -> settings.withTimeouts(Duration.ofSeconds(10)));
+    private final long arrivedNanos = bench.clock().monotonicNanos();
+    private final long deadlineNanos = arrivedNanos + Duration.ofMinutes(1).toNanos();
+
+    static Stream<LongFunction<ClientRequest>> writes() {
+        return Stream.of(
+                deadline -> new ClientRequest.Put(1, 1, deadline, ShardTestBench.KEY, new byte[1], 0, Level.QUORUM),
+                deadline -> new ClientRequest.Delete(1, 1, deadline, ShardTestBench.KEY, Level.QUORUM));
+    }
+
+    @ParameterizedTest
+    @MethodSource("writes")
+    void doesNotStartWriteAfterLongStall(LongFunction<ClientRequest> write) {
+        bench.freeze(Duration.ofMillis(1600));
+
+        bench.shard.coordinate(write.apply(deadlineNanos), arrivedNanos, bench.replies::add);
+        bench.advance(Duration.ZERO);
+
+        assertThat(bench.result(ClientReply.Failed.class).failure()).isEqualTo(NOT_DONE);
+        assertThat(bench.sentTo(ShardTestBench.SECOND, PeerRequest.Write.class)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("writes")
+    void startsWriteAfterShortStall(LongFunction<ClientRequest> write) {
+        bench.freeze(Duration.ofMillis(400));
+
+        bench.shard.coordinate(write.apply(deadlineNanos), arrivedNanos, bench.replies::add);
+        bench.advance(Duration.ZERO);
+
+        assertThat(bench.sentTo(ShardTestBench.SECOND, PeerRequest.Write.class)).hasSize(1);
+    }
+
+    @Test
+    void atomicOperationTimeoutStartsAtArrival() {
+        List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
+        List<Key> keys =
+                List.of(Key.of(ShardTestBench.KEY.cache(), "{t}a"), Key.of(ShardTestBench.KEY.cache(), "{t}b"));
+        bench.freeze(Duration.ofSeconds(15));
+
+        bench.shard.change(
+                ShardTestBench.KEY,
+                arrivedNanos,
+                deadlineNanos,
+                (current, now) -> new ChangeFunction.Step.Put<>(new byte[1], Cell.NEVER, true),
+                outcomes::add);
+        bench.shard.changeAll(
+                keys,
+                arrivedNanos,
+                deadlineNanos,
+                (current, now) -> new TransactionFunction.Changed<>(current, true),
+                outcomes::add);
+        bench.advance(Duration.ofMillis(1));
+
+        assertThat(outcomes)
+                .hasSize(2)
+                .allSatisfy(outcome -> assertThat(
+                                ((CasOutcome.Failed<Boolean>) outcome).failure().effect())
+                        .isEqualTo(Failure.Effect.NONE));
+    }
+}

@@ -1,0 +1,62 @@
+package io.murmur.quorum.call;
+
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.message.PeerRequest.Write;
+import io.murmur.model.Level;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.Failure;
+import io.murmur.quorum.Layouts;
+import io.murmur.quorum.ShardTestBench;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** Tests that requests with long deadlines are resent after message loss. */
+class RequestResendTest {
+
+    private static final Duration PAST_RESEND_DELAY = Duration.ofMillis(1001);
+
+    private final ShardTestBench bench =
+            new ShardTestBench(Layouts.ring(3), settings -> settings.withTimeouts(Duration.ofSeconds(20)));
+
+    @Test
+    void resendsWriteWithSameVersion() {
+        bench.put("value", Level.QUORUM);
+        Write first = bench.lastTo(SECOND, Write.class);
+        bench.sent.clear();
+
+        bench.advance(PAST_RESEND_DELAY);
+
+        assertThat(bench.lastTo(SECOND, Write.class).cell()).isEqualTo(first.cell());
+        bench.acknowledge(SECOND);
+        assertThat(bench.result(ClientReply.Written.class).version())
+                .isEqualTo(first.cell().version());
+    }
+
+    @Test
+    void resendsReadWithoutReply() {
+        bench.get(Level.QUORUM);
+        bench.advance(Duration.ofMillis(900));
+        bench.sent.clear();
+
+        bench.advance(Duration.ofMillis(101));
+
+        bench.respond(bench.sent.get(0).to(), null);
+        assertThat(bench.result(ClientReply.Value.class).responses()).isEqualTo(2);
+    }
+
+    @Test
+    void writeSupersededAfterRestampWindowHasUnknownOutcome() {
+        bench.put("value", Level.QUORUM);
+        bench.advance(PAST_RESEND_DELAY);
+        int sent = bench.sent.size();
+
+        bench.supersede(SECOND, ShardTestBench.version(ShardTestBench.WALL_MILLIS + 1000, THIRD));
+        bench.supersede(THIRD, ShardTestBench.version(ShardTestBench.WALL_MILLIS + 1000, THIRD));
+
+        assertThat(bench.sent).as("no restamped write is sent").hasSize(sent);
+        assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Failure.Effect.UNKNOWN);
+    }
+}

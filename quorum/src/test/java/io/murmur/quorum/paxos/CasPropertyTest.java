@@ -1,0 +1,112 @@
+package io.murmur.quorum.paxos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmur.quorum.common.QuorumStatistics;
+import org.junit.jupiter.api.Test;
+
+/** Checks that atomic operations are linearizable under random schedules of messages, fsyncs and crashes. */
+class CasPropertyTest {
+
+    /** A seed that detects the mutant. If the schedule changes and it no longer does, try the next seeds. */
+    private static final long SEED_THAT_LOSES_A_PROMISE = 7;
+
+    private static final int STEPS = 800;
+
+    /** Returns how many random schedules to run. The soak test runs more. */
+    int seeds() {
+        return 30;
+    }
+
+    private static RegisterWorkload run(long seed, double faultRate, double plainShare, boolean withCrashes) {
+        RegisterWorkload register = new RegisterWorkload(seed, faultRate, plainShare);
+        try {
+            register.run(STEPS, withCrashes);
+            register.check();
+        } catch (AssertionError e) {
+            throw new AssertionError("seed " + seed, e);
+        }
+        return register;
+    }
+
+    @Test
+    void allOperationsSucceedWithoutFaults() {
+        long combined = 0;
+        long conflicts = 0;
+        long oneTrips = 0;
+        for (int seed = 0; seed < seeds(); seed++) {
+            RegisterWorkload register = run(seed, 0, 0, false);
+            assertThat(register.calls).as("seed %d", seed).allMatch(RegisterWorkload.Call::isDone);
+            combined += register.sum(QuorumStatistics::changesCombined);
+            conflicts += register.sum(QuorumStatistics::changeConflicts);
+            oneTrips += register.sum(QuorumStatistics::changesInOneTrip);
+        }
+        assertThat(combined).isPositive();
+        assertThat(conflicts).isPositive();
+        assertThat(oneTrips).isPositive();
+    }
+
+    @Test
+    void linearizableWithLostAndDuplicatedMessages() {
+        for (int seed = 0; seed < seeds(); seed++) {
+            run(seed, 0.2, 0, false);
+        }
+    }
+
+    @Test
+    void linearizableWithCrashes() {
+        for (int seed = 0; seed < seeds(); seed++) {
+            run(seed, 0.1, 0, true);
+        }
+    }
+
+    @Test
+    void linearizableWithPlainWrites() {
+        long restamps = 0;
+        long unknown = 0;
+        for (int seed = 0; seed < seeds(); seed++) {
+            RegisterWorkload register = run(seed, 0.1, 0.3, seed % 2 == 0);
+            restamps += register.sum(QuorumStatistics::restamps);
+            unknown += register.sum(QuorumStatistics::changesUnknown);
+        }
+        assertThat(restamps).isPositive();
+        assertThat(unknown).isPositive();
+    }
+
+    /**
+     * Runs without crashes: a restarted replica forgets which cells are unsettled, and only SERIAL reads allow for
+     * that.
+     */
+    @Test
+    void linearizableWithQuorumReads() {
+        long shared = 0;
+        long repairs = 0;
+        for (int seed = 0; seed < 2 * seeds(); seed++) {
+            RegisterWorkload register = new RegisterWorkload(seed, seed % 3 * 0.1, seed % 4 * 0.2);
+            register.isBursty = true;
+            try {
+                register.run(STEPS, false);
+                register.check();
+            } catch (AssertionError e) {
+                throw new AssertionError("seed " + seed, e);
+            }
+            shared += register.sum(QuorumStatistics::repairsShared);
+            repairs += register.sum(QuorumStatistics::repairs);
+        }
+        assertThat(shared).isPositive();
+        assertThat(repairs).isGreaterThan(shared);
+    }
+
+    @Test
+    void detectsNonDurablePromiseMutant() {
+        RegisterWorkload register = new RegisterWorkload(SEED_THAT_LOSES_A_PROMISE, 0.1, 0);
+        register.forgetsPromises = true;
+
+        assertThatThrownBy(() -> {
+                    register.run(STEPS, true);
+                    register.check();
+                })
+                .isInstanceOf(AssertionError.class);
+    }
+}

@@ -1,0 +1,652 @@
+package io.murmur.quorum.paxos;
+
+import static io.murmur.quorum.ShardTestBench.KEY;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
+import static io.murmur.quorum.ShardTestBench.bytes;
+import static io.murmur.quorum.ShardTestBench.live;
+import static io.murmur.quorum.ShardTestBench.version;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerReply.ReadReply;
+import io.murmur.cluster.message.PeerReply.SettledState;
+import io.murmur.cluster.message.PeerRequest.Accept;
+import io.murmur.cluster.message.PeerRequest.Prepare;
+import io.murmur.cluster.message.PeerRequest.Read;
+import io.murmur.cluster.message.PeerRequest.ReadDigest;
+import io.murmur.cluster.message.PeerRequest.Write;
+import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.Limits;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply.Value;
+import io.murmur.protocol.ClientReply.Written;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Failure.Effect;
+import io.murmur.quorum.Layouts;
+import io.murmur.quorum.ShardTestBench;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the coordinator's side of atomic operations. The local node is the first of three replicas. */
+class CasProposerTest {
+
+    private final List<CasOutcome<String>> outcomes = new ArrayList<>();
+    private ShardTestBench bench = new ShardTestBench();
+
+    /** Appends to the value atomically. The operation's result is the previous value. */
+    private void append(String letters) {
+        change((current, now) ->
+                new ChangeFunction.Step.Put<>(bytes(text(current) + letters), Cell.NEVER, text(current)));
+    }
+
+    private void readAtomically() {
+        change((current, now) -> new ChangeFunction.Step.Keep<>(text(current)));
+    }
+
+    private void change(ChangeFunction<String> change) {
+        bench.shard.change(KEY, bench.inFiveSeconds(), change, outcomes::add);
+    }
+
+    private static String text(Cell.@Nullable Live cell) {
+        return cell == null ? "" : new String(cell.value(), StandardCharsets.UTF_8);
+    }
+
+    private Prepare prepare(NodeId replica) {
+        return bench.lastTo(replica, Prepare.class);
+    }
+
+    private Accept accept(NodeId replica) {
+        return bench.lastTo(replica, Accept.class);
+    }
+
+    private void promise(NodeId replica, @Nullable Cell held) {
+        bench.receive(replica, new PeerReply.Promised(prepare(replica).id(), 1, held, true, List.of()));
+    }
+
+    private void accepts(NodeId replica) {
+        bench.receive(replica, new PeerReply.Accepted(accept(replica).id(), 1));
+    }
+
+    private void preempt(NodeId replica, long id, Version version) {
+        bench.receive(replica, new PeerReply.BallotRejected(id, 1, version));
+    }
+
+    private CasOutcome.Done<String> done(int index) {
+        assertThat(outcomes.get(index)).isInstanceOf(CasOutcome.Done.class);
+        return (CasOutcome.Done<String>) outcomes.get(index);
+    }
+
+    private Failure failure() {
+        assertThat(outcomes).hasSize(1);
+        return ((CasOutcome.Failed<String>) outcomes.get(0)).failure();
+    }
+
+    /** Redis clients may send a delete without waiting, and then read over another connection. */
+    @Test
+    void readWaitsForEarlierAtomicOperation() {
+        append("x");
+        bench.get(Level.ONE);
+        promise(SECOND, null);
+        assertThat(bench.replies).isEmpty();
+
+        accepts(SECOND);
+
+        assertThat(bench.value()).isEqualTo("x");
+    }
+
+    @Test
+    void readWaitForAtomicOperationIsBounded() {
+        bench.storage.held.put(KEY, live(WALL_MILLIS - 9, "old"));
+        append("x");
+        bench.get(Level.ONE);
+
+        bench.advance(Duration.ofMillis(400));
+
+        assertThat(bench.value()).isEqualTo("old");
+        assertThat(outcomes).isEmpty();
+        promise(SECOND, null);
+        accepts(SECOND);
+        assertThat(bench.replies).hasSize(1);
+    }
+
+    @Test
+    void appliesToNewestCellAndCompletesOnMajorityAccept() {
+        bench.storage.held.put(KEY, live(WALL_MILLIS - 9, "a"));
+
+        append("b");
+        promise(SECOND, live(WALL_MILLIS - 5, "x"));
+        assertThat(outcomes).isEmpty();
+        assertThat(text((Cell.Live) accept(THIRD).cell())).isEqualTo("xb");
+        accepts(SECOND);
+
+        assertThat(done(0).result()).isEqualTo("x");
+        assertThat(done(0).version()).isEqualTo(prepare(SECOND).ballot());
+        assertThat(text((Cell.Live) bench.storage.held.get(KEY))).isEqualTo("xb");
+        assertThat(bench.shard.statistics().changes()).isEqualTo(1);
+        assertThat(bench.shard.pendingCalls()).isZero();
+    }
+
+    @Test
+    void ignoresPromisesAfterStallPastDeadline() {
+        append("b");
+        bench.freeze(Duration.ofSeconds(15));
+
+        promise(SECOND, null);
+
+        assertThat(failure().effect()).isEqualTo(Effect.NONE);
+        assertThat(bench.sentTo(THIRD, Accept.class)).isEmpty();
+        assertThat(bench.shard.pendingCalls()).isZero();
+        bench.advance(Duration.ZERO);
+        assertThat(outcomes).hasSize(1);
+    }
+
+    /** Appends like a Redis client: with a long deadline and no operation id to deduplicate retries. */
+    private void appendWithLongDeadline(String letters) {
+        bench = new ShardTestBench(Layouts.ring(3), settings -> settings.withTimeouts(Duration.ofSeconds(20)));
+        bench.shard.change(
+                KEY,
+                bench.nanos() + Duration.ofSeconds(20).toNanos(),
+                (current, now) ->
+                        new ChangeFunction.Step.Put<>(bytes(text(current) + letters), Cell.NEVER, text(current)),
+                outcomes::add);
+    }
+
+    @Test
+    void doesNotApplyOperationWithoutIdAfterClientMayHaveRetried() {
+        appendWithLongDeadline("b");
+        bench.freeze(Duration.ofSeconds(2));
+
+        promise(SECOND, null);
+
+        assertThat(failure().effect()).isEqualTo(Effect.NONE);
+        assertThat(bench.sentTo(THIRD, Accept.class)).isEmpty();
+    }
+
+    @Test
+    void reportsSuccessOfInDoubtOperationAfterStall() {
+        appendWithLongDeadline("b");
+        promise(SECOND, null);
+        Cell written = accept(SECOND).cell();
+        bench.freeze(Duration.ofSeconds(15));
+        bench.advance(Duration.ZERO);
+
+        promise(SECOND, written);
+        accepts(SECOND);
+
+        assertThat(done(0).result()).isEmpty();
+    }
+
+    /** Until then, another proposer could find the cell on one replica and build on it. */
+    @Test
+    void reportsNoEffectOnlyAfterProposalIsSuperseded() {
+        appendWithLongDeadline("b");
+        bench.storage.held.put(KEY, live(WALL_MILLIS - 9, "a"));
+        promise(SECOND, live(WALL_MILLIS - 9, "a"));
+        bench.freeze(Duration.ofSeconds(15));
+        bench.storage.held.put(KEY, live(WALL_MILLIS - 9, "a"));
+        bench.advance(Duration.ZERO);
+
+        promise(SECOND, live(WALL_MILLIS - 9, "a"));
+        assertThat(outcomes).isEmpty();
+        assertThat(text((Cell.Live) accept(THIRD).cell())).isEqualTo("a");
+        accepts(SECOND);
+
+        assertThat(failure().effect()).isEqualTo(Effect.NONE);
+    }
+
+    @Test
+    void doesNotStartExpiredOperation() {
+        bench.shard.change(
+                KEY,
+                bench.nanos(),
+                (current, now) -> new ChangeFunction.Step.Put<>(bytes("b"), Cell.NEVER, ""),
+                outcomes::add);
+
+        assertThat(failure().effect()).isEqualTo(Effect.NONE);
+        assertThat(bench.sent).isEmpty();
+    }
+
+    @Test
+    void readArrivingAfterPrepareWaitsForNextRound() {
+        Cell previous = live(WALL_MILLIS - 9, "a");
+        bench.storage.held.put(KEY, previous);
+        readAtomically();
+        long asked = prepare(SECOND).id();
+        Cell now = live(WALL_MILLIS - 5, "b");
+        bench.storage.held.put(KEY, now);
+        readAtomically();
+
+        promise(SECOND, previous);
+
+        assertThat(outcomes).hasSize(1);
+        assertThat(prepare(SECOND).id()).isNotEqualTo(asked);
+        promise(SECOND, now);
+        assertThat(done(1).result()).isEqualTo("b");
+    }
+
+    @Test
+    void thirdConsecutiveOperationSkipsPrepare() {
+        append("a");
+        promise(SECOND, null);
+        assertThat(accept(SECOND).next()).isNull();
+        accepts(SECOND);
+        append("b");
+        promise(SECOND, bench.storage.held.get(KEY));
+        Version next = accept(SECOND).next();
+        assertThat(next).isNotNull();
+        accepts(SECOND);
+        int prepares = bench.sentTo(SECOND, Prepare.class).size();
+
+        append("c");
+        assertThat(accept(SECOND).cell().version()).isEqualTo(next);
+        accepts(SECOND);
+
+        assertThat(done(2).result()).isEqualTo("ab");
+        assertThat(bench.sentTo(SECOND, Prepare.class)).hasSize(prepares);
+        assertThat(bench.shard.statistics().changesInOneTrip()).isEqualTo(1);
+    }
+
+    @Test
+    void preparesAgainWhenPreparedBallotIsPreempted() {
+        append("a");
+        promise(SECOND, null);
+        accepts(SECOND);
+        append("b");
+        promise(SECOND, bench.storage.held.get(KEY));
+        accepts(SECOND);
+        Cell greater = live(WALL_MILLIS + 50, "other");
+
+        bench.storage.held.put(KEY, greater);
+        append("c");
+        preempt(SECOND, accept(SECOND).id(), greater.version());
+        preempt(THIRD, accept(THIRD).id(), greater.version());
+        bench.advance(Duration.ofMillis(100));
+        promise(SECOND, greater);
+        accepts(SECOND);
+
+        assertThat(done(2).result()).isEqualTo("other");
+    }
+
+    @Test
+    void localPlainWriteDropsPreparedBallot() {
+        append("a");
+        promise(SECOND, null);
+        accepts(SECOND);
+        append("b");
+        promise(SECOND, bench.storage.held.get(KEY));
+        accepts(SECOND);
+        int accepts = bench.sentTo(SECOND, Accept.class).size();
+
+        bench.put("x", Level.QUORUM);
+        append("c");
+
+        assertThat(bench.sentTo(SECOND, Accept.class)).hasSize(accepts);
+        promise(SECOND, bench.storage.held.get(KEY));
+        accepts(SECOND);
+        assertThat(done(2).result()).isEqualTo("x");
+    }
+
+    /** Replicas would reject the prepared ballot, and the operation's outcome would be unknown. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void clearDropsPreparedBallots(boolean isByThisNode) {
+        append("a");
+        promise(SECOND, null);
+        accepts(SECOND);
+        append("b");
+        promise(SECOND, bench.storage.held.get(KEY));
+        accepts(SECOND);
+        int accepts = bench.sentTo(SECOND, Accept.class).size();
+
+        if (isByThisNode) {
+            bench.submit(new ClientRequest.Clear(9, 1, bench.inFiveSeconds(), KEY.cache(), null));
+        } else {
+            int firstSlot = bench.ring.firstSlot(bench.ring.partitionOf(KEY.slot()));
+            Key mark = ClearMark.key(KEY.cache(), firstSlot, firstSlot + bench.ring.slotsPerPartition() - 1);
+            Cell cleared = ClearMark.cell(version(WALL_MILLIS + 1, SECOND));
+            bench.receive(SECOND, new Write(9, 1, bench.inFiveSeconds(), mark, cleared));
+        }
+        append("c");
+
+        assertThat(bench.sentTo(SECOND, Accept.class)).hasSize(accepts);
+        assertThat(bench.lastTo(SECOND, Prepare.class).key()).isEqualTo(KEY);
+    }
+
+    @Test
+    void skipsAcceptForUnchangedSettledCell() {
+        Cell cell = live(WALL_MILLIS - 9, "a");
+        bench.storage.held.put(KEY, cell);
+
+        readAtomically();
+        promise(SECOND, cell);
+
+        assertThat(done(0)).isEqualTo(new CasOutcome.Done<>("a", cell.version(), 2));
+        assertThat(bench.sentTo(SECOND, Accept.class)).isEmpty();
+    }
+
+    @Test
+    void reusesBallotOfReadOnlyOperation() {
+        Cell cell = live(WALL_MILLIS - 9, "a");
+        bench.storage.held.put(KEY, cell);
+        readAtomically();
+        promise(SECOND, cell);
+        Version ballot = prepare(SECOND).ballot();
+
+        append("b");
+        accepts(SECOND);
+
+        assertThat(accept(SECOND).cell().version()).isEqualTo(ballot);
+        assertThat(done(1).result()).isEqualTo("a");
+        assertThat(bench.sentTo(SECOND, Prepare.class)).hasSize(1);
+    }
+
+    @Test
+    void reacceptsMinorityCellBeforeReturningIt() {
+        readAtomically();
+        promise(SECOND, live(WALL_MILLIS - 9, "a"));
+        assertThat(outcomes).isEmpty();
+        accepts(SECOND);
+
+        assertThat(done(0).result()).isEqualTo("a");
+        assertThat(text((Cell.Live) accept(SECOND).cell())).isEqualTo("a");
+    }
+
+    @Test
+    void replacesRecentlyExpiredValueWithTombstone() {
+        Cell expired = new Cell.Live(version(WALL_MILLIS - 100, SECOND), WALL_MILLIS - 10, bytes("a"));
+        bench.storage.held.put(KEY, expired);
+
+        readAtomically();
+        promise(SECOND, expired);
+        assertThat(accept(SECOND).cell()).isInstanceOf(Cell.Tombstone.class);
+        accepts(SECOND);
+
+        assertThat(done(0).result()).isEmpty();
+    }
+
+    @Test
+    void longExpiredValueNeedsNoTombstone() {
+        Cell expired = new Cell.Live(version(WALL_MILLIS - 9_000, SECOND), WALL_MILLIS - 8_000, bytes("a"));
+        bench.storage.held.put(KEY, expired);
+
+        readAtomically();
+        promise(SECOND, expired);
+
+        assertThat(done(0).result()).isEmpty();
+        assertThat(bench.sentTo(SECOND, Accept.class)).isEmpty();
+    }
+
+    @Test
+    void removalWritesTombstone() {
+        bench.storage.held.put(KEY, live(WALL_MILLIS - 9, "a"));
+
+        change((current, now) -> new ChangeFunction.Step.Remove<>(text(current)));
+        promise(SECOND, null);
+        accepts(SECOND);
+
+        assertThat(done(0).result()).isEqualTo("a");
+        assertThat(bench.storage.held.get(KEY)).isInstanceOf(Cell.Tombstone.class);
+    }
+
+    @Test
+    void batchesQueuedOperationsInOrder() {
+        append("a");
+        append("b");
+        readAtomically();
+        promise(SECOND, null);
+        accepts(SECOND);
+
+        assertThat(outcomes).hasSize(3);
+        assertThat(List.of(done(0).result(), done(1).result(), done(2).result()))
+                .containsExactly("", "a", "ab");
+        assertThat(bench.sentTo(SECOND, Accept.class)).hasSize(1);
+        assertThat(bench.shard.statistics().changesCombined()).isEqualTo(2);
+    }
+
+    @Test
+    void rejectsOperationWhenQueueIsFull() {
+        for (int i = 0; i <= CasQueue.MAX_OPERATIONS; i++) {
+            readAtomically();
+        }
+
+        assertThat(failure()).isInstanceOf(Failure.Overloaded.class);
+    }
+
+    @Test
+    void retriesWithHigherBallotWhenPreempted() {
+        Version greater = version(WALL_MILLIS + 60, THIRD);
+        append("a");
+        preempt(SECOND, prepare(SECOND).id(), greater);
+        preempt(THIRD, prepare(THIRD).id(), greater);
+        bench.advance(Duration.ofMillis(2));
+
+        assertThat(prepare(SECOND).ballot()).isGreaterThan(greater);
+        promise(SECOND, null);
+        accepts(SECOND);
+        assertThat(done(0).result()).isEmpty();
+        assertThat(bench.shard.statistics().changeConflicts()).isEqualTo(1);
+    }
+
+    @Test
+    void prepareTimeoutHasNoEffect() {
+        append("a");
+        bench.advance(Duration.ofSeconds(2));
+
+        assertThat(failure()).isEqualTo(new Failure.Timeout(1, 2, Effect.NONE));
+        assertThat(bench.pendingTimers()).isZero();
+        assertThat(bench.calls.size()).isZero();
+    }
+
+    @Test
+    void acceptTimeoutHasUnknownEffect() {
+        append("a");
+        promise(SECOND, null);
+        bench.advance(Duration.ofSeconds(2));
+
+        assertThat(failure().effect()).isEqualTo(Effect.UNKNOWN);
+        assertThat(bench.shard.statistics().changesUnknown()).isEqualTo(1);
+    }
+
+    @Test
+    void doesNotReapplyOperationWhoseCellIsFound() {
+        append("a");
+        promise(SECOND, null);
+        Cell own = accept(SECOND).cell();
+        bench.advance(Duration.ofMillis(300));
+        promise(SECOND, own);
+        accepts(SECOND);
+
+        assertThat(done(0).result()).isEmpty();
+        assertThat(text((Cell.Live) accept(SECOND).cell())).isEqualTo("a");
+    }
+
+    @Test
+    void storesHintForUnreachableReplica() {
+        bench.dead.add(THIRD);
+
+        append("a");
+        promise(SECOND, null);
+        accepts(SECOND);
+
+        assertThat(bench.hints.owners()).containsExactly(THIRD);
+        assertThat(bench.hints.valuesFor(THIRD)).containsExactly("a");
+    }
+
+    @Test
+    void unavailableWithoutMajority() {
+        bench.dead.addAll(List.of(SECOND, THIRD));
+
+        append("a");
+        bench.advancePastGracePeriod();
+
+        assertThat(failure()).isEqualTo(new Failure.Unavailable(1, 2));
+    }
+
+    @Test
+    void rejectsOversizedResult() {
+        bench = new ShardTestBench(
+                Layouts.ring(3), settings -> ShardTestBench.withBounds(settings, new Limits(100, 3, 3), 100, 1_000));
+        append("abcd");
+        promise(SECOND, null);
+
+        assertThat(failure()).isInstanceOf(Failure.BadRequest.class);
+        assertThat(bench.shard.pendingCalls()).isZero();
+        assertThat(bench.sentTo(SECOND, Accept.class)).isEmpty();
+    }
+
+    @Test
+    void throwingCallbackDoesNotAffectOtherOperations() {
+        append("a");
+        ChangeFunction<String> keep = (current, now) -> new ChangeFunction.Step.Keep<>(text(current));
+        bench.shard.change(KEY, bench.inFiveSeconds(), keep, outcome -> {
+            throw new IllegalStateException("injected callback failure");
+        });
+        readAtomically();
+        promise(SECOND, null);
+        accepts(SECOND);
+        promise(SECOND, bench.storage.held.get(KEY));
+
+        assertThat(done(1).result()).isEqualTo("a");
+        readAtomically();
+        promise(SECOND, bench.storage.held.get(KEY));
+        assertThat(done(2).result()).isEqualTo("a");
+    }
+
+    /** Checks an in-doubt proposal: both live replicas reject it, but node 2 turns out to hold the cell. */
+    private void assertInDoubtProposalAppliesOnce(Consumer<Accept> rejection) {
+        bench.dead.add(THIRD);
+        Version others = version(WALL_MILLIS + 2, THIRD);
+        append("a");
+        bench.receive(THIRD, new Prepare(7, 1, bench.inFiveSeconds(), KEY, others, null));
+        promise(SECOND, null);
+        Cell first = accept(SECOND).cell();
+        assertThat(bench.storage.held).isEmpty();
+        rejection.accept(accept(SECOND));
+
+        bench.advance(Duration.ofMillis(100));
+        promise(SECOND, first);
+        accepts(SECOND);
+
+        assertThat(done(0).result()).isEmpty();
+        assertThat(text((Cell.Live) bench.storage.held.get(KEY))).isEqualTo("a");
+    }
+
+    @Test
+    void rejectionByPromiseFloorLeavesProposalInDoubt() {
+        assertInDoubtProposalAppliesOnce(accept ->
+                preempt(SECOND, accept.id(), new Version(accept.cell().version().timestamp(), NodeId.GREATEST)));
+    }
+
+    @Test
+    void staleRingRejectionLeavesProposalInDoubt() {
+        assertInDoubtProposalAppliesOnce(accept -> bench.reject(SECOND, accept, new Failure.StaleRing(1, Effect.NONE)));
+    }
+
+    // ---- the level SERIAL
+
+    private void readAtSerial(Cell cell, SettledState standing) {
+        bench.storage.held.put(KEY, cell);
+        bench.get(Level.SERIAL);
+        List<Read> reads = bench.sentTo(SECOND, Read.class);
+        if (reads.isEmpty()) {
+            bench.receive(
+                    SECOND,
+                    new PeerReply.DigestReply(
+                            bench.lastTo(SECOND, ReadDigest.class).id(), 1, Digest.of(cell), standing));
+        } else {
+            bench.receive(SECOND, new ReadReply(reads.get(0).id(), 1, cell, standing));
+        }
+    }
+
+    @Test
+    void serialReadOfSettledCellSkipsPaxos() {
+        readAtSerial(live(WALL_MILLIS - 9, "a"), SettledState.SETTLED);
+
+        assertThat(bench.value()).isEqualTo("a");
+        assertThat(bench.sentTo(SECOND, Prepare.class)).isEmpty();
+    }
+
+    @Test
+    void serialReadOfPossiblyUnsettledCellUsesPaxos() {
+        Cell cell = live(WALL_MILLIS - 9, "a");
+        readAtSerial(cell, SettledState.FORGOTTEN);
+        assertThat(bench.replies).isEmpty();
+
+        bench.receive(SECOND, new PeerReply.Promised(prepare(SECOND).id(), 1, cell, false, List.of()));
+        accepts(SECOND);
+
+        assertThat(bench.value()).isEqualTo("a");
+        assertThat(bench.result(Value.class).seen()).isEqualTo(prepare(SECOND).ballot());
+    }
+
+    /** Starts a quorum read of a cell that the local replica holds and node 2 lacks. */
+    private void readLocalOnlyCell(Cell cell) {
+        bench.storage.held.put(KEY, cell);
+        bench.get(Level.QUORUM);
+        bench.respond(SECOND, null);
+    }
+
+    @Test
+    void unsettledReplicaDoesNotCountTowardsRepair() {
+        bench.receive(THIRD, new Prepare(7, 1, bench.inFiveSeconds(), KEY, version(WALL_MILLIS + 2, THIRD), null));
+        Cell cell = live(WALL_MILLIS + 1, "a");
+        bench.receive(THIRD, new Write(8, 1, bench.inFiveSeconds(), KEY, cell));
+
+        readLocalOnlyCell(cell);
+        assertThat(bench.sentTo(SECOND, Write.class)).isEmpty();
+        bench.advance(Duration.ofMillis(10));
+        promise(SECOND, null);
+        accepts(SECOND);
+
+        assertThat(bench.value()).isEqualTo("a");
+    }
+
+    @Test
+    void preemptedRepairFallsBackToPaxos() {
+        Cell greater = live(WALL_MILLIS - 1, "b");
+        readLocalOnlyCell(live(WALL_MILLIS - 9, "a"));
+
+        preempt(SECOND, bench.lastTo(SECOND, Write.class).id(), greater.version());
+        assertThat(bench.replies).isEmpty();
+        promise(SECOND, greater);
+        accepts(SECOND);
+
+        assertThat(bench.value()).isEqualTo("b");
+    }
+
+    @Test
+    void serialPutUsesPaxos() {
+        bench.put("a", Level.SERIAL);
+        promise(SECOND, null);
+        accepts(SECOND);
+
+        assertThat(bench.result(Written.class).required()).isEqualTo(2);
+        assertThat(text((Cell.Live) bench.storage.held.get(KEY))).isEqualTo("a");
+    }
+
+    @Test
+    void serialDeleteOfAbsentKeySucceeds() {
+        bench.submit(new ClientRequest.Delete(7, 1, bench.inFiveSeconds(), KEY, Level.SERIAL));
+        promise(SECOND, null);
+
+        assertThat(bench.result(Written.class).required()).isEqualTo(2);
+        assertThat(bench.storage.held).isEmpty();
+    }
+}

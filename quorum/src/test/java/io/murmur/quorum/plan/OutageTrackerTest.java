@@ -1,0 +1,109 @@
+package io.murmur.quorum.plan;
+
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Level;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.Failure;
+import io.murmur.quorum.ShardTestBench;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the grace period of requests that find too few live replicas. */
+class OutageTrackerTest {
+
+    private final ShardTestBench bench = new ShardTestBench();
+
+    @BeforeEach
+    void markPeersDown() {
+        bench.dead.addAll(List.of(SECOND, THIRD));
+    }
+
+    @Test
+    void writeProceedsWhenReplicaRecoversQuickly() {
+        bench.put("value", Level.QUORUM);
+        bench.advance(Duration.ofMillis(300));
+        assertThat(bench.replies).isEmpty();
+        assertThat(bench.sent).isEmpty();
+
+        bench.dead.remove(SECOND);
+        bench.advance(Duration.ofMillis(10));
+        bench.acknowledge(SECOND);
+
+        assertThat(bench.result(ClientReply.Written.class).acknowledged()).isEqualTo(2);
+    }
+
+    @Test
+    void readProceedsWhenReplicaRecoversQuickly() {
+        bench.get(Level.QUORUM);
+        bench.advance(Duration.ofMillis(300));
+        assertThat(bench.replies).isEmpty();
+
+        bench.dead.remove(SECOND);
+        bench.advance(Duration.ofMillis(10));
+        long id = bench.lastTo(SECOND, PeerRequest.ReadDigest.class).id();
+        bench.receive(SECOND, new PeerReply.DigestReply(id, 1, null));
+
+        assertThat(bench.result(ClientReply.Value.class).responses()).isEqualTo(2);
+    }
+
+    @Test
+    void atomicOperationProceedsWhenReplicaRecoversQuickly() {
+        bench.put("value", Level.SERIAL);
+        bench.advance(Duration.ofMillis(300));
+        assertThat(bench.replies).isEmpty();
+        assertThat(bench.sent).isEmpty();
+
+        bench.dead.remove(SECOND);
+        bench.advance(Duration.ofMillis(10));
+
+        assertThat(bench.sentTo(SECOND, PeerRequest.Prepare.class)).hasSize(1);
+    }
+
+    @Test
+    void failsFastAfterGracePeriod() {
+        bench.put("value", Level.QUORUM);
+        bench.advancePastGracePeriod();
+        bench.failure(Failure.Unavailable.class);
+
+        bench.replies.clear();
+        bench.put("value", Level.QUORUM);
+
+        bench.failure(Failure.Unavailable.class);
+        assertThat(bench.pendingTimers()).isZero();
+    }
+
+    /** After a full network partition heals, clients may reach the node slightly before its peers do. */
+    @Test
+    void gracePeriodRestartsAfterIdleTime() {
+        bench.put("value", Level.QUORUM);
+        bench.advancePastGracePeriod();
+        bench.replies.clear();
+        bench.advance(Duration.ofSeconds(2));
+
+        bench.put("value", Level.QUORUM);
+
+        assertThat(bench.replies).isEmpty();
+    }
+
+    @Test
+    void gracePeriodRestartsAfterRecovery() {
+        bench.put("value", Level.QUORUM);
+        bench.advancePastGracePeriod();
+        bench.dead.clear();
+        bench.put("value", Level.QUORUM);
+        bench.acknowledge(SECOND);
+        bench.replies.clear();
+
+        bench.dead.addAll(List.of(SECOND, THIRD));
+        bench.put("value", Level.QUORUM);
+
+        assertThat(bench.replies).isEmpty();
+    }
+}

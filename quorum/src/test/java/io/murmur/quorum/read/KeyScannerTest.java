@@ -1,0 +1,252 @@
+package io.murmur.quorum.read;
+
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.SELF;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncReply.Head;
+import io.murmur.cluster.message.SyncRequest.Heads;
+import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
+import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.paxos.TransactionLock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests key listing with node 1 as the coordinator and nodes 1 to 3 as replicas. */
+class KeyScannerTest {
+
+    private static final int SLOT = ShardTestBench.KEY.slot();
+
+    private final ShardTestBench bench = new ShardTestBench();
+    private final List<KeysOutcome> outcomes = new ArrayList<>();
+
+    private void list(Level level) {
+        bench.shard.keys(
+                new KeysCall("cache", SLOT, SLOT, null, 10, level, bench.nanos() + 1_000_000_000L), outcomes::add);
+    }
+
+    private List<NodeId> queriedNodes() {
+        return bench.sent.stream()
+                .filter(one -> one.message() instanceof Heads)
+                .map(ShardTestBench.Sent::to)
+                .toList();
+    }
+
+    private void replyWithPage(NodeId from, Head... heads) {
+        reply(from, new SyncReply.HeadsReply(lastId(from), 1, null, List.of(heads), false));
+    }
+
+    private void reject(NodeId from, Failure reason) {
+        reply(from, new SyncReply.Refused(lastId(from), 1, reason));
+    }
+
+    private void reply(NodeId from, SyncReply reply) {
+        bench.calls.receive(from, reply);
+    }
+
+    private long lastId(NodeId node) {
+        return bench.lastTo(node, Heads.class).id();
+    }
+
+    private static Head live(Key key, long version) {
+        return new Head(key, new Version(version, SELF), Cell.NEVER, false);
+    }
+
+    private static Head tombstone(Key key, long version) {
+        return new Head(key, new Version(version, SELF), 0, false);
+    }
+
+    private void assertListed(Key... keys) {
+        assertThat(outcomes).containsExactly(new KeysOutcome.Page(Arrays.asList(keys), null));
+    }
+
+    private void assertFailed(Class<? extends Failure> kind) {
+        assertThat(outcomes).hasSize(1);
+        assertThat(((KeysOutcome.Failed) outcomes.get(0)).failure()).isInstanceOf(kind);
+    }
+
+    @Test
+    void queriesAsManyReplicasAsLevelRequires() {
+        list(Level.ONE);
+        assertThat(queriedNodes()).containsExactly(SELF);
+
+        bench.sent.clear();
+        list(Level.QUORUM);
+        assertThat(queriedNodes()).hasSize(2).contains(SELF);
+
+        bench.sent.clear();
+        list(Level.ALL);
+        assertThat(queriedNodes()).containsExactlyInAnyOrder(SELF, SECOND, THIRD);
+    }
+
+    @Test
+    void mergesPagesOfQuorum() {
+        list(Level.QUORUM);
+
+        replyWithPage(SELF, tombstone(ShardTestBench.KEY, 1));
+        assertThat(outcomes).isEmpty();
+        replyWithPage(queriedNodes().get(1), live(ShardTestBench.KEY, 2));
+
+        assertListed(ShardTestBench.KEY);
+        assertThat(bench.pendingTimers()).isZero();
+    }
+
+    @Test
+    void hedgesUnresponsiveReplica() {
+        list(Level.QUORUM);
+        replyWithPage(SELF);
+
+        bench.advance(Duration.ofMillis(300));
+        assertThat(queriedNodes()).hasSize(3);
+        replyWithPage(queriedNodes().get(2), live(ShardTestBench.KEY, 2));
+
+        assertListed(ShardTestBench.KEY);
+    }
+
+    @Test
+    void replacesRejectingReplica() {
+        list(Level.QUORUM);
+        replyWithPage(SELF);
+
+        reject(queriedNodes().get(1), new Failure.StorageFailed("damaged", Failure.Effect.NONE));
+        replyWithPage(queriedNodes().get(2), live(ShardTestBench.KEY, 2));
+
+        assertListed(ShardTestBench.KEY);
+    }
+
+    @Test
+    void retriesAfterStaleRingRejection() {
+        list(Level.ALL);
+        replyWithPage(SELF);
+        reject(SECOND, new Failure.StaleRing(2, Failure.Effect.NONE));
+        reject(THIRD, new Failure.StaleRing(2, Failure.Effect.NONE));
+        bench.sent.clear();
+
+        bench.advance(Duration.ofMillis(50));
+        replyWithPage(SELF);
+        replyWithPage(SECOND, live(ShardTestBench.KEY, 2));
+        assertThat(outcomes).isEmpty();
+        replyWithPage(THIRD);
+
+        assertListed(ShardTestBench.KEY);
+    }
+
+    @Test
+    void timesOutWithTooFewReplies() {
+        list(Level.QUORUM);
+        replyWithPage(SELF);
+
+        bench.advance(Duration.ofSeconds(2));
+
+        assertFailed(Failure.Timeout.class);
+        assertThat(bench.pendingTimers()).isZero();
+    }
+
+    @Test
+    void reportsStorageFailure() {
+        list(Level.QUORUM);
+        Failure damaged = new Failure.StorageFailed("damaged", Failure.Effect.NONE);
+        replyWithPage(SELF);
+        reject(queriedNodes().get(1), damaged);
+
+        reject(queriedNodes().get(2), damaged);
+
+        assertFailed(Failure.StorageFailed.class);
+    }
+
+    @Test
+    void unavailableWithTooFewLiveReplicas() {
+        bench.dead.addAll(List.of(SECOND, THIRD));
+
+        list(Level.QUORUM);
+        bench.advancePastGracePeriod();
+
+        assertFailed(Failure.Unavailable.class);
+        assertThat(queriedNodes()).isEmpty();
+        assertThat(bench.pendingTimers()).isZero();
+    }
+
+    @Test
+    void ignoresLateAndUnrelatedReplies() {
+        list(Level.ONE);
+        long id = lastId(SELF);
+        replyWithPage(SELF);
+
+        reply(SELF, new SyncReply.HeadsReply(id, 1, null, List.of(live(ShardTestBench.KEY, 1)), false));
+        bench.calls.receive(SECOND, new SyncReply.PushAck(17, 1));
+
+        assertListed();
+    }
+
+    @Test
+    void rejectsLevelAny() {
+        list(Level.ANY);
+
+        assertFailed(Failure.BadRequest.class);
+    }
+
+    @Test
+    void reportsThatOldDeletionsMayBePurged() {
+        bench.advance(Duration.ofHours(4));
+        long threeHoursAgo = bench.clock().wallMillis() - Duration.ofHours(3).toMillis();
+
+        changedSince(threeHoursAgo);
+        assertThat(queriedNodes()).hasSize(2);
+        assertThat(outcomes).isEmpty();
+
+        changedSince(threeHoursAgo - Duration.ofMinutes(10).toMillis());
+        assertListed(ClearMark.purgedTombstonesKey("cache"));
+    }
+
+    private void changedSince(long millis) {
+        bench.shard.keys(
+                new KeysCall("cache", SLOT, SLOT, null, 10, Level.QUORUM, bench.nanos() + 1_000_000_000L, millis),
+                outcomes::add);
+    }
+
+    private void listLockedKey() {
+        list(Level.ALL);
+        Version version = new Version(5, SECOND);
+        Cell lock = new Cell.Live(version, Cell.NEVER, new TransactionLock(version, null).value());
+        List.of(SELF, SECOND, THIRD)
+                .forEach(node -> replyWithPage(node, Head.of(new Storage.Entry(ShardTestBench.KEY, lock))));
+        assertThat(outcomes).isEmpty();
+    }
+
+    @Test
+    void omitsLockedKeyThatTheTransactionLeftAbsent() {
+        listLockedKey();
+        bench.respond(SECOND, null);
+        bench.respond(THIRD, null);
+        assertListed();
+    }
+
+    @Test
+    void listsLockedKeyThatTheTransactionCreated() {
+        Cell created = ShardTestBench.live(1, "created");
+        bench.storage.held.put(ShardTestBench.KEY, created);
+        listLockedKey();
+        bench.respond(SECOND, created);
+        bench.respond(THIRD, created);
+        assertListed(ShardTestBench.KEY);
+    }
+
+    @Test
+    void failsWhenLockedKeyCannotBeRead() {
+        listLockedKey();
+        bench.advance(Duration.ofSeconds(2));
+        assertFailed(Failure.Timeout.class);
+    }
+}

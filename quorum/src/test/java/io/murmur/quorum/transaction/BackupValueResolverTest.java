@@ -1,0 +1,64 @@
+package io.murmur.quorum.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.quorum.paxos.TransactionLock;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Tests the values restored from a backup that was taken during a transaction. */
+final class BackupValueResolverTest {
+
+    private static final NodeId COORDINATOR = new NodeId(1, 7);
+    private static final Key KEY = Key.of("default", "{a}1");
+    private static final Key OTHER = Key.of("default", "{a}2");
+    private static final Key DECISIONS = TransactionDecision.key("default", KEY.slot(), COORDINATOR);
+
+    private static Cell.Live cell(long timestamp, byte... value) {
+        return new Cell.Live(new Version(timestamp, COORDINATOR), Cell.NEVER, value);
+    }
+
+    private static Cell.Live locked(long transactionId, Cell.@Nullable Live previous) {
+        return cell(transactionId, new TransactionLock(new Version(transactionId, COORDINATOR), previous).value());
+    }
+
+    private static Cell.@Nullable Live saved(Cell cell, long transactionId, Map<Key, Cell.@Nullable Live> decided)
+            throws IOException {
+        Cell decision = cell(
+                transactionId + 1, new TransactionDecision(new Version(transactionId, COORDINATOR), decided).value());
+        return BackupValueResolver.of(KEY, cell, key -> key.equals(DECISIONS) ? decision : null);
+    }
+
+    @Test
+    void committedTransactionYieldsNewValue() throws Exception {
+        Map<Key, Cell.@Nullable Live> next = new HashMap<>();
+        next.put(KEY, cell(5, (byte) 2));
+        next.put(OTHER, null);
+        assertThat(saved(locked(5, cell(1, (byte) 1)), 5, next)).isEqualTo(cell(5, (byte) 2));
+    }
+
+    @Test
+    void undecidedOrAbortedTransactionYieldsPreviousValue() throws Exception {
+        Cell.Live previous = cell(1, (byte) 1);
+        assertThat(saved(locked(5, previous), 5, Map.of())).isEqualTo(previous);
+        assertThat(saved(locked(5, previous), 3, Map.of(KEY, cell(3, (byte) 9))))
+                .isEqualTo(previous);
+        assertThat(BackupValueResolver.of(KEY, locked(5, null), key -> null)).isNull();
+    }
+
+    @Test
+    void omitsTombstonesAndDecisions() throws Exception {
+        assertThat(BackupValueResolver.of(KEY, cell(1, (byte) 1), key -> null)).isEqualTo(cell(1, (byte) 1));
+        assertThat(BackupValueResolver.of(KEY, new Cell.Tombstone(new Version(1, COORDINATOR)), key -> null))
+                .isNull();
+        Cell.Live decision = cell(1, new TransactionDecision(new Version(1, COORDINATOR), Map.of()).value());
+        assertThat(BackupValueResolver.of(DECISIONS, decision, key -> null)).isNull();
+    }
+}

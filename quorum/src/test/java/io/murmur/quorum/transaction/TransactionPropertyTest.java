@@ -1,0 +1,256 @@
+package io.murmur.quorum.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.Limits;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.quorum.FaultyNodes;
+import io.murmur.quorum.ShardTestBench;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Tests multi-key transactions under random schedules of messages, fsyncs and crashes. */
+class TransactionPropertyTest {
+
+    private static final int STEPS = 1500;
+
+    /** Returns how many random schedules to run. The soak test runs more. */
+    int seeds() {
+        return 40;
+    }
+
+    private static int run(long seed, double faultRate, boolean withCrashes) {
+        LedgerWorkload ledgers = new LedgerWorkload(seed, faultRate);
+        try {
+            ledgers.run(STEPS, withCrashes);
+            return ledgers.check();
+        } catch (AssertionError e) {
+            throw new AssertionError("seed " + seed, e);
+        }
+    }
+
+    private int run(double faultRate, boolean withCrashes) {
+        int done = 0;
+        for (int seed = 0; seed < seeds(); seed++) {
+            done += run(seed, faultRate, withCrashes);
+        }
+        return done;
+    }
+
+    @Test
+    void transactionsAreAtomic() {
+        assertThat(run(0, false)).isGreaterThan(10 * seeds());
+    }
+
+    @Test
+    void atomicWithLostAndDuplicatedMessages() {
+        assertThat(run(0.2, false)).isGreaterThan(5 * seeds());
+    }
+
+    @Test
+    void atomicWithCrashes() {
+        assertThat(run(0.1, true)).isGreaterThan(5 * seeds());
+    }
+
+    /** A workload that is submitted once, so that only the schedule varies. */
+    private abstract static class OneShotWorkload extends FaultyNodes {
+
+        private boolean hasStarted;
+
+        OneShotWorkload(long seed) {
+            super(seed, 0);
+        }
+
+        abstract void start();
+
+        @Override
+        public void onCrash(Node node) {}
+
+        @Override
+        public void submitRequests() {
+            if (!hasStarted) {
+                hasStarted = true;
+                start();
+            }
+        }
+    }
+
+    /** A two-key transaction races with a client that writes the first key and then reads the second. */
+    private static final class RacingWrite extends OneShotWorkload {
+
+        private static final List<Key> KEYS = List.of(Key.of("cache", "{a}1"), Key.of("cache", "{a}2"));
+
+        @Nullable
+        List<Boolean> foundByChange;
+
+        @Nullable
+        Boolean isChangeRead;
+
+        RacingWrite(long seed) {
+            super(seed);
+        }
+
+        @Override
+        public void start() {
+            long deadline = time.nanos() + 1_000_000_000L;
+            TransactionFunction<List<Boolean>> change = (current, now) -> {
+                Cell.Live changed =
+                        new Cell.Live(new Version(1, ShardTestBench.SELF), Cell.NEVER, ShardTestBench.bytes("changed"));
+                List<Boolean> found = new ArrayList<>();
+                current.forEach(cell -> found.add(cell instanceof Cell.Live));
+                return new TransactionFunction.Changed<>(List.of(changed, changed), found);
+            };
+            randomNode().shard.changeAll(KEYS, deadline, change, outcome -> {
+                if (outcome instanceof CasOutcome.Done<List<Boolean>> done) {
+                    foundByChange = done.result();
+                }
+            });
+            Node writer = randomNode();
+            ClientRequest put = new ClientRequest.Put(
+                    1, 1, deadline, KEYS.get(0), ShardTestBench.bytes("written"), 0, Level.QUORUM);
+            writer.shard.coordinate(put, written -> {
+                assertThat(((ClientReply.One) written).result()).isInstanceOf(ClientReply.Written.class);
+                ClientRequest get = new ClientRequest.Get(2, 1, deadline, KEYS.get(1), Level.SERIAL);
+                writer.shard.coordinate(
+                        get,
+                        read -> isChangeRead = ((ClientReply.Value) ((ClientReply.One) read).result()).cell() != null);
+            });
+        }
+    }
+
+    /** Otherwise the transaction would be ordered both before and after the write. */
+    @Test
+    void transactionSeesWriteAcknowledgedBeforeCommit() {
+        int afterwards = 0;
+        for (int seed = 0; seed < 10 * seeds(); seed++) {
+            RacingWrite race = new RacingWrite(seed);
+            race.run(400, false);
+            assertThat(race.foundByChange).as("seed %d", seed).isNotNull();
+            if (Boolean.FALSE.equals(race.isChangeRead)) {
+                afterwards++;
+                assertThat(race.foundByChange).as("seed %d", seed).first().isEqualTo(true);
+            }
+        }
+        assertThat(afterwards).isPositive();
+    }
+
+    /** Many concurrent transactions on one node. One exceeds the size limit, and each of the others appends a byte. */
+    private static final class Burst extends OneShotWorkload {
+
+        private static final int CALLS = 200;
+        private static final int OVERSIZED_INDEX = 70;
+
+        final List<Integer> results = new ArrayList<>();
+        final List<Failure> failures = new ArrayList<>();
+
+        Burst() {
+            super(1);
+        }
+
+        @Override
+        public void start() {
+            Node node = randomNode();
+            for (int call = 0; call < CALLS; call++) {
+                int added = call == OVERSIZED_INDEX ? Limits.DEFAULT.maxValueBytes() : 1;
+                TransactionFunction<Integer> change = (current, now) -> {
+                    Cell.Live before = Cell.visible(current.get(0), now);
+                    int length = before == null ? 0 : before.value().length;
+                    Cell.Live next = new Cell.Live(new Version(1, node.id), Cell.NEVER, new byte[length + added]);
+                    return new TransactionFunction.Changed<>(List.of(next, next), length);
+                };
+                // Too short for the transactions to run without batching.
+                long deadline = time.nanos() + 200_000_000L;
+                node.shard.changeAll(RacingWrite.KEYS, deadline, change, outcome -> {
+                    switch (outcome) {
+                        case CasOutcome.Done<Integer> done -> results.add(done.result());
+                        case CasOutcome.Failed<Integer> failed -> failures.add(failed.failure());
+                    }
+                });
+            }
+        }
+    }
+
+    @Test
+    void rejectedTransactionDoesNotAffectItsBatch() {
+        Burst burst = new Burst();
+        burst.run(400, false);
+
+        assertThat(burst.results)
+                .isEqualTo(IntStream.range(0, Burst.CALLS - 1).boxed().toList());
+        assertThat(burst.failures).singleElement().isInstanceOf(Failure.BadRequest.class);
+    }
+
+    /** Submits many transactions to one node, and measures the largest batch. */
+    private static final class BatchSizeProbe extends OneShotWorkload {
+
+        private static final int CALLS = 50;
+
+        private final Duration applyTime;
+        private final IntFunction<List<Key>> keys;
+        int completed;
+        int maxBatchSize;
+        private int batchSize;
+        private long lastAppliedNanos;
+
+        /** @param applyTime the time that applying one transaction takes */
+        BatchSizeProbe(Duration applyTime, IntFunction<List<Key>> keys) {
+            super(2);
+            this.applyTime = applyTime;
+            this.keys = keys;
+        }
+
+        @Override
+        public void start() {
+            Node node = randomNode();
+            for (int call = 0; call < CALLS; call++) {
+                TransactionFunction<Integer> change = (current, now) -> {
+                    batchSize = time.nanos() == lastAppliedNanos ? batchSize + 1 : 1;
+                    maxBatchSize = Math.max(maxBatchSize, batchSize);
+                    time.freeze(applyTime);
+                    lastAppliedNanos = time.nanos();
+                    Cell.Live next =
+                            new Cell.Live(new Version(1, node.id), Cell.NEVER, ShardTestBench.bytes("changed"));
+                    return new TransactionFunction.Changed<>(List.of(next, next), batchSize);
+                };
+                node.shard.changeAll(
+                        keys.apply(call),
+                        time.nanos() + 1_500_000_000L,
+                        change,
+                        outcome -> completed += outcome instanceof CasOutcome.Done<Integer> ? 1 : 0);
+            }
+        }
+    }
+
+    /** A long batch would block the event loop, and waiters for its locks would abort it. */
+    @Test
+    void limitsBatchByApplyTime() {
+        BatchSizeProbe slow = new BatchSizeProbe(Duration.ofMillis(7), call -> RacingWrite.KEYS);
+        slow.run(400, false);
+
+        assertThat(slow.completed).isEqualTo(BatchSizeProbe.CALLS);
+        assertThat(slow.maxBatchSize).isEqualTo(2);
+    }
+
+    @Test
+    void limitsBatchByKeyCount() {
+        BatchSizeProbe many = new BatchSizeProbe(
+                Duration.ofNanos(1), call -> List.of(Key.of("cache", "{a}1-" + call), Key.of("cache", "{a}2-" + call)));
+        many.run(400, false);
+
+        assertThat(many.completed).isEqualTo(BatchSizeProbe.CALLS);
+        assertThat(many.maxBatchSize).isEqualTo(TransactionCoordinator.MAX_KEYS / 2);
+    }
+}

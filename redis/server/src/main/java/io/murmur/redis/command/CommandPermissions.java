@@ -1,0 +1,90 @@
+package io.murmur.redis.command;
+
+import io.murmur.model.CacheSettings;
+import io.murmur.model.ring.Caches;
+import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
+import io.murmur.security.Permission;
+import io.murmur.security.User;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Determines which cache a command accesses, and checks the user's permissions on that cache. */
+public final class CommandPermissions {
+
+    /** Finds the cache that a key belongs to. */
+    public interface CacheLookup {
+
+        /** Returns the cache of {@code key} when {@code session} uses it. Thread-safe. */
+        CacheSettings cacheOf(ClientSession session, byte[] key);
+    }
+
+    private CommandPermissions() {}
+
+    /** Returns the error message if the user may not run the command on the cache, or null if it is permitted. */
+    public static @Nullable String denialMessage(Command command, User user, String cache) {
+        if (command.flags().contains(Command.Flag.ADMIN) && !user.hasPermission(Permission.ADMIN, User.ANY_CACHE)) {
+            return denialMessage(command, user, Permission.ADMIN, User.ANY_CACHE);
+        }
+        for (Permission right : command.permissions()) {
+            if (!user.hasPermission(right, cache)) {
+                return denialMessage(command, user, right, cache);
+            }
+        }
+        // Function libraries are stored in a separate cache.
+        return command.name().startsWith("function|")
+                        && !command.isReadOnly()
+                        && !user.hasPermission(Permission.WRITE, Caches.FUNCTIONS)
+                ? denialMessage(command, user, Permission.WRITE, Caches.FUNCTIONS)
+                : null;
+    }
+
+    private static String denialMessage(Command command, User user, Permission right, String cache) {
+        return "User " + user.name() + " has no permissions to run the '" + command.name()
+                + "' command: it is not permitted to " + right.name().toLowerCase(Locale.ROOT) + " cache '" + cache
+                + "'";
+    }
+
+    /**
+     * Returns the cache that contains the command's keys, or the session's cache if the command has no keys.
+     *
+     * @throws CommandException if the keys belong to different caches
+     */
+    public static CacheSettings cache(
+            CacheLookup caches, ClientSession session, Command command, CommandRequest request) {
+        return cache(caches, session, command, request, command.keys().of(request));
+    }
+
+    public static CacheSettings cache(
+            CacheLookup caches, ClientSession session, Command command, CommandRequest request, List<byte[]> keys) {
+        CacheSettings commonCache = null;
+        for (byte[] key :
+                keys.isEmpty() ? pattern(command, request) : command.keys().withPatterns(keys, request)) {
+            CacheSettings cache = caches.cacheOf(session, key);
+            if (commonCache != null && !commonCache.name().equals(cache.name())) {
+                throw new CommandException("ERR keys of the caches '" + commonCache.name() + "' and '" + cache.name()
+                        + "' in one command; send a command for each cache");
+            }
+            commonCache = cache;
+        }
+        return commonCache == null ? session.cache() : commonCache;
+    }
+
+    /** Returns the key pattern of KEYS or SCAN, if any. Its prefix selects a cache just as a key's prefix does. */
+    private static List<byte[]> pattern(Command command, CommandRequest request) {
+        if (command.name().equals("keys")) {
+            return List.of(request.argument(1));
+        }
+        if (command.name().equals("scan") || command.name().equals("clusterscan")) {
+            for (int index = 2; index + 1 < request.size(); index += 2) {
+                if (request.is(index, "MATCH")) {
+                    return List.of(request.argument(index + 1));
+                }
+            }
+        }
+        return List.of();
+    }
+}

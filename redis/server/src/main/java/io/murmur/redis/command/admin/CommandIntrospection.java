@@ -1,0 +1,239 @@
+package io.murmur.redis.command.admin;
+
+import io.murmur.redis.command.CommandFamily;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandSupport;
+import io.murmur.redis.command.Commands;
+import io.murmur.redis.command.LevelOptions;
+import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Glob;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.KeyPositions;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Implements COMMAND and its subcommands, which describe the supported commands. */
+public final class CommandIntrospection implements CommandGroup {
+
+    /** Limits the reply size: a command's description is about 100 times as large as its name. */
+    private static final int MAX_NAMES = 1024;
+
+    private final Supplier<Commands> commands;
+
+    /** Creates the commands. The supplier is not called until a command runs. */
+    public CommandIntrospection(Supplier<Commands> commands) {
+        this.commands = commands;
+    }
+
+    @Override
+    public CommandFamily family() {
+        return CommandFamily.SERVER;
+    }
+
+    @Override
+    public List<Command> commands() {
+        List<Command> subcommands = List.of(
+                Command.keyless(
+                        "command|count",
+                        2,
+                        "2.8.13",
+                        "Returns the number of commands.",
+                        call -> call.reply(Reply.number(commands.get().all().size()))),
+                Command.keyless(
+                        "command|info", -2, "2.8.13", "Returns the arity, flags and keys of commands.", this::info),
+                Command.keyless("command|docs", -2, "7.0.0", "Returns the documentation of commands.", this::docs),
+                Command.keyless("command|list", -2, "7.0.0", "Lists the command names.", this::list),
+                Command.keyless("command|getkeys", -3, "2.8.13", "Extracts the keys from a command.", this::getKeys),
+                Command.help(
+                        "command",
+                        "5.0.0",
+                        "(no subcommand)",
+                        "    Return details about all commands.",
+                        "COUNT",
+                        "    Return the total number of commands.",
+                        "DOCS [<command-name> ...]",
+                        "    Return documentation details about commands.",
+                        "GETKEYS <full-command>",
+                        "    Return the keys from a full command.",
+                        "INFO [<command-name> ...]",
+                        "    Return details about multiple commands.",
+                        "LIST [FILTERBY PATTERN|ACLCAT|MODULE <value>]",
+                        "    Return a list of command names."));
+        return List.of(Command.container("command", "2.8.13", "Describes the supported commands.", subcommands)
+                .withDefaultHandler(call -> call.reply(new Reply.Array(
+                        commands.get().all().stream().map(this::details).toList()))));
+    }
+
+    private void info(CommandCall call) {
+        CommandRequest request = call.request();
+        if (request.size() == 2) {
+            call.reply(new Reply.Array(
+                    commands.get().all().stream().map(this::details).toList()));
+            return;
+        }
+        checkNames(request);
+        List<Reply> all = new ArrayList<>();
+        for (int index = 2; index < request.size(); index++) {
+            Command command = commands.get().named(request.text(index).toLowerCase(Locale.ROOT));
+            all.add(command == null ? Reply.NIL_ARRAY : details(command));
+        }
+        call.reply(new Reply.Array(all));
+    }
+
+    private static void checkNames(CommandRequest request) {
+        if (request.size() - 2 > MAX_NAMES) {
+            throw new CommandException("ERR too many command names; the limit is " + MAX_NAMES);
+        }
+    }
+
+    private Reply details(Command command) {
+        KeyPositions keys = command.keys();
+        return new Reply.Array(List.of(
+                CommandSupport.bulk(command.name()),
+                Reply.number(command.arity()),
+                new Reply.Distinct(command.flags().stream()
+                        .map(flag -> new Reply.Simple(flag.text()))
+                        .toList()),
+                Reply.number(keys.first()),
+                Reply.number(keys.last()),
+                Reply.number(keys.step()),
+                new Reply.Distinct(
+                        categories(command).stream().map(Reply.Simple::new).toList()),
+                Reply.EMPTY_ARRAY,
+                !keys.hasKeys() ? Reply.EMPTY_ARRAY : new Reply.Array(List.of(keySpecification(command))),
+                new Reply.Array(
+                        command.subcommands().stream().map(this::details).toList())));
+    }
+
+    private Set<String> categories(Command command) {
+        return CommandCategories.of(command, commands.get());
+    }
+
+    private static Reply keySpecification(Command command) {
+        KeyPositions keys = command.keys();
+        int last = keys.last() < 0 ? keys.last() : keys.last() - keys.first();
+        String access = command.isReadOnly() ? "RO" : "RW";
+        boolean isCounted = keys.first() == 0;
+        Reply findKeys = isCounted
+                ? specification(
+                        "keynum",
+                        List.of(
+                                CommandSupport.pair("keynumidx", Reply.ZERO),
+                                CommandSupport.pair("firstkey", Reply.ONE),
+                                CommandSupport.pair("keystep", Reply.number(keys.step()))))
+                : specification(
+                        "range",
+                        List.of(
+                                CommandSupport.pair("lastkey", Reply.number(last)),
+                                CommandSupport.pair("keystep", Reply.number(keys.step())),
+                                CommandSupport.pair("limit", Reply.ZERO)));
+        Reply first = Reply.number(isCounted ? keys.count() : keys.first());
+        return new Reply.Pairs(List.of(
+                CommandSupport.pair("flags", new Reply.Distinct(List.of(new Reply.Simple(access)))),
+                CommandSupport.pair(
+                        "begin_search", specification("index", List.of(CommandSupport.pair("index", first)))),
+                CommandSupport.pair("find_keys", findKeys)));
+    }
+
+    private static Reply specification(String type, List<Map.Entry<Reply, Reply>> fields) {
+        return new Reply.Pairs(List.of(
+                CommandSupport.pair("type", CommandSupport.bulk(type)),
+                CommandSupport.pair("spec", new Reply.Pairs(fields))));
+    }
+
+    private void docs(CommandCall call) {
+        CommandRequest request = call.request();
+        checkNames(request);
+        Collection<Command> wanted = commands.get().all();
+        if (request.size() > 2) {
+            wanted = new ArrayList<>();
+            for (int index = 2; index < request.size(); index++) {
+                @Nullable
+                Command command = commands.get().named(request.text(index).toLowerCase(Locale.ROOT));
+                if (command != null) {
+                    wanted.add(command);
+                }
+            }
+        }
+        call.reply(docs(wanted));
+    }
+
+    private Reply docs(Collection<Command> all) {
+        return new Reply.Pairs(all.stream()
+                .map(command -> CommandSupport.pair(command.name(), doc(command)))
+                .toList());
+    }
+
+    private Reply doc(Command command) {
+        List<Map.Entry<Reply, Reply>> fields = new ArrayList<>();
+        fields.add(CommandSupport.pair("summary", CommandSupport.bulk(command.summary())));
+        fields.add(CommandSupport.pair("since", CommandSupport.bulk(command.since())));
+        fields.add(CommandSupport.pair(
+                "group", CommandSupport.bulk(commands.get().family(command).group())));
+        if (!command.subcommands().isEmpty()) {
+            fields.add(CommandSupport.pair("subcommands", docs(command.subcommands())));
+        }
+        return new Reply.Pairs(fields);
+    }
+
+    private void list(CommandCall call) {
+        CommandRequest request = call.request();
+        Predicate<Command> filter = command -> true;
+        if (request.size() > 2) {
+            if (request.size() != 5 || !request.is(2, "filterby")) {
+                throw CommandException.syntax();
+            }
+            filter = filter(request);
+        }
+        call.reply(new Reply.Array(commands.get().allWithSubcommands().stream()
+                .filter(filter)
+                .map(Command::name)
+                .map(CommandSupport::bulk)
+                .toList()));
+    }
+
+    private Predicate<Command> filter(CommandRequest request) {
+        if (request.is(3, "pattern")) {
+            Glob pattern = new Glob(request.argument(4));
+            return command -> pattern.matches(command.name().getBytes(StandardCharsets.US_ASCII));
+        }
+        if (request.is(3, "aclcat")) {
+            String category = "@" + request.text(4).toLowerCase(Locale.ROOT);
+            return command -> categories(command).contains(category);
+        }
+        if (request.is(3, "module")) {
+            return command -> false;
+        }
+        throw CommandException.syntax();
+    }
+
+    private void getKeys(CommandCall call) {
+        CommandRequest inner = LevelOptions.unwrap(call.request().from(2));
+        Command command = commands.get().named(inner.name());
+        if (command != null && !command.subcommands().isEmpty() && inner.size() > 1) {
+            command = commands.get().named(inner.name() + "|" + inner.text(1).toLowerCase(Locale.ROOT));
+        }
+        if (command == null) {
+            throw new CommandException("ERR Invalid command specified");
+        }
+        if (!command.acceptsArgumentCount(inner.size())) {
+            throw new CommandException("ERR Invalid number of arguments specified for command");
+        }
+        List<byte[]> keys = command.keys().of(inner);
+        if (keys.isEmpty() && !command.keys().hasKeys()) {
+            throw new CommandException("ERR The command has no key arguments");
+        }
+        call.reply(new Reply.Array(keys.stream().map(Reply.Bulk::new).toList()));
+    }
+}

@@ -1,0 +1,289 @@
+package io.murmur.redis.command.admin;
+
+import com.sun.management.OperatingSystemMXBean;
+import io.murmur.redis.backend.NodeFacts;
+import io.murmur.redis.backend.RedisTopology;
+import io.murmur.redis.monitor.CommandHistogram;
+import io.murmur.redis.monitor.Statistics;
+import io.murmur.redis.monitor.Throughput;
+import io.murmur.redis.pubsub.Clients;
+import io.murmur.redis.session.ClientInfo;
+import io.murmur.redis.session.Subscriptions.Kind;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryUsage;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** Builds the INFO reply, using Redis' field names wherever Murmur has an equivalent. */
+public final class InfoReport {
+
+    /**
+     * The Redis version reported to clients. They use it to enable features: Jedis requires 7.4 for client-side
+     * caching.
+     */
+    public static final String REDIS_VERSION = "7.4.0";
+
+    private static final List<String> DEFAULT_SECTIONS = List.of(
+            "server",
+            "clients",
+            "memory",
+            "persistence",
+            "stats",
+            "replication",
+            "cpu",
+            "errorstats",
+            "cluster",
+            "keyspace");
+
+    private static final List<String> EXTRA_SECTIONS = List.of("commandstats", "latencystats");
+
+    private final NodeFacts facts;
+    private final Clients clients;
+    private final Statistics statistics;
+    private final Collection<ClientInfo> connected;
+    private final long pendingCalls;
+    private final CacheInfo caches;
+
+    InfoReport(
+            NodeFacts facts,
+            Clients clients,
+            Collection<ClientInfo> connected,
+            Statistics statistics,
+            long pendingCalls,
+            CacheInfo caches) {
+        this.facts = facts;
+        this.clients = clients;
+        this.connected = connected;
+        this.statistics = statistics;
+        this.pendingCalls = pendingCalls;
+        this.caches = caches;
+    }
+
+    /**
+     * Returns the text of the INFO reply.
+     *
+     * @param wanted lowercase section names, or an empty list for the default sections
+     */
+    String text(List<String> wanted) {
+        StringBuilder page = new StringBuilder();
+        for (String section : sections(wanted)) {
+            Map<String, Object> lines = section(section);
+            if (page.length() > 0) {
+                page.append("\r\n");
+            }
+            page.append("# ")
+                    .append(section.substring(0, 1).toUpperCase(Locale.ROOT))
+                    .append(section.substring(1))
+                    .append("\r\n");
+            lines.forEach(
+                    (name, value) -> page.append(name).append(':').append(value).append("\r\n"));
+        }
+        return page.toString();
+    }
+
+    private static Set<String> sections(List<String> wanted) {
+        Set<String> sections = new LinkedHashSet<>();
+        if (wanted.isEmpty()) {
+            sections.addAll(DEFAULT_SECTIONS);
+        }
+        for (String section : wanted) {
+            switch (section) {
+                case "default" -> sections.addAll(DEFAULT_SECTIONS);
+                case "all", "everything" -> {
+                    sections.addAll(DEFAULT_SECTIONS);
+                    sections.addAll(EXTRA_SECTIONS);
+                }
+                default -> {
+                    if (DEFAULT_SECTIONS.contains(section) || EXTRA_SECTIONS.contains(section)) {
+                        sections.add(section);
+                    }
+                }
+            }
+        }
+        return sections;
+    }
+
+    private Map<String, Object> section(String name) {
+        Map<String, Object> lines = new LinkedHashMap<>();
+        switch (name) {
+            case "server" -> server(lines);
+            case "clients" -> clients(lines);
+            case "memory" -> memory(lines);
+            case "persistence" -> persistence(lines);
+            case "stats" -> stats(lines);
+            case "replication" -> replication(lines);
+            case "cpu" -> cpu(lines);
+            case "cluster" -> lines.put("cluster_enabled", 1);
+            case "errorstats" ->
+                statistics.errors().forEach((code, count) -> lines.put("errorstat_" + code, "count=" + count));
+            case "commandstats" -> commands(lines);
+            case "latencystats" -> latencies(lines);
+            default -> caches.addKeyspace(lines);
+        }
+        return lines;
+    }
+
+    private void server(Map<String, Object> lines) {
+        long uptime = TimeUnit.MILLISECONDS.toSeconds(
+                ManagementFactory.getRuntimeMXBean().getUptime());
+        lines.put("redis_version", REDIS_VERSION);
+        lines.put("redis_mode", "cluster");
+        lines.put("murmur_version", facts.profile().release());
+        lines.put("murmur_cluster", facts.profile().cluster());
+        lines.put("murmur_node", facts.profile().name());
+        lines.put(
+                "os",
+                System.getProperty("os.name") + " " + System.getProperty("os.version") + " "
+                        + System.getProperty("os.arch"));
+        lines.put("arch_bits", 64);
+        lines.put("process_id", ProcessHandle.current().pid());
+        lines.put("run_id", RedisTopology.id(facts.profile().id()));
+        lines.put("tcp_port", facts.respPort());
+        lines.put("server_time_usec", facts.clock().unixMillis() * 1000);
+        lines.put("uptime_in_seconds", uptime);
+        lines.put("uptime_in_days", TimeUnit.SECONDS.toDays(uptime));
+        lines.put("executable", ProcessHandle.current().info().command().orElse(""));
+        lines.put("config_file", "");
+        lines.put("io_threads_active", facts.profile().shards() > 1 ? 1 : 0);
+    }
+
+    private void clients(Map<String, Object> lines) {
+        lines.put("connected_clients", connected.size());
+        lines.put("cluster_connections", 0);
+        lines.put("maxclients", clients.maxCount());
+        lines.put(
+                "blocked_clients",
+                connected.stream().filter(ClientInfo::isBlocked).count());
+        lines.put("tracking_clients", clients.tracking().clients());
+        lines.put("murmur_pending_calls", pendingCalls);
+    }
+
+    private void memory(Map<String, Object> lines) {
+        MemoryUsage memory = MemoryCommands.heapAndBuffers();
+        long maxMemory = caches.memoryConfig().maxMemory();
+        // Alerts divide used_memory by maxmemory, so both must measure the same thing.
+        long used = maxMemory == 0 ? memory.getUsed() : caches.bytesTowardLimit();
+        lines.put("used_memory", used);
+        lines.put("used_memory_human", human(used));
+        lines.put("used_memory_rss", memory.getCommitted());
+        lines.put("used_memory_rss_human", human(memory.getCommitted()));
+        long peak = MemoryCommands.peakBytes();
+        lines.put("used_memory_peak", peak);
+        lines.put("used_memory_peak_human", human(peak));
+        lines.put("used_memory_dataset", facts.storedBytes());
+        if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
+            lines.put("total_system_memory", system.getTotalMemorySize());
+            lines.put("total_system_memory_human", human(system.getTotalMemorySize()));
+        }
+        lines.put("maxmemory", maxMemory);
+        lines.put("maxmemory_human", human(maxMemory));
+        lines.put("maxmemory_policy", caches.memoryConfig().policy());
+        lines.put("mem_allocator", "jvm");
+        caches.addMemory(lines);
+    }
+
+    private static String human(long bytes) {
+        String[] units = {"B", "K", "M", "G", "T"};
+        double amount = bytes;
+        int unit = 0;
+        while (amount >= 1024 && unit < units.length - 1) {
+            amount /= 1024;
+            unit++;
+        }
+        return unit == 0 ? bytes + "B" : String.format(Locale.ROOT, "%.2f%s", amount, units[unit]);
+    }
+
+    private void persistence(Map<String, Object> lines) {
+        lines.put("loading", facts.isReady() ? 0 : 1);
+        lines.put("async_loading", 0);
+        lines.put("rdb_changes_since_last_save", 0);
+        lines.put("rdb_bgsave_in_progress", 0);
+        lines.put("rdb_last_bgsave_status", "ok");
+        lines.put("aof_enabled", 1);
+        lines.put("aof_rewrite_in_progress", 0);
+        lines.put("aof_last_bgrewrite_status", "ok");
+        lines.put("aof_last_write_status", "ok");
+    }
+
+    private void stats(Map<String, Object> lines) {
+        lines.put("total_connections_received", statistics.connections());
+        lines.put("total_commands_processed", statistics.calls());
+        Throughput.Amount perSecond = statistics.throughput().perSecond();
+        lines.put("instantaneous_ops_per_sec", Math.round(perSecond.commands()));
+        lines.put("total_net_input_bytes", statistics.bytesIn());
+        lines.put("total_net_output_bytes", statistics.bytesOut());
+        lines.put("instantaneous_input_kbps", kilobytes(perSecond.bytesIn()));
+        lines.put("instantaneous_output_kbps", kilobytes(perSecond.bytesOut()));
+        lines.put("rejected_connections", statistics.rejectedConnections());
+        caches.addStats(lines);
+        lines.put("murmur_memory_hits", facts.memoryHits());
+        lines.put("murmur_memory_misses", facts.memoryMisses());
+        lines.put("pubsub_channels", clients.channels().names(Kind.CHANNEL).size());
+        lines.put("pubsub_patterns", clients.channels().names(Kind.PATTERN).size());
+        lines.put("pubsubshard_channels", clients.channels().names(Kind.SHARDED).size());
+        lines.put("tracking_total_keys", clients.tracking().keys());
+        lines.put("tracking_total_items", clients.tracking().items());
+        lines.put("tracking_total_prefixes", clients.tracking().prefixes());
+        lines.put("total_error_replies", statistics.totalErrors());
+        lines.put("murmur_protocol_errors", statistics.protocolErrors());
+    }
+
+    private static String kilobytes(double bytes) {
+        return String.format(Locale.ROOT, "%.2f", bytes / 1024);
+    }
+
+    /** Adds the replication section. Replication is leaderless, so every node reports itself as a master. */
+    private void replication(Map<String, Object> lines) {
+        lines.put("role", "master");
+        lines.put("connected_slaves", 0);
+        lines.put("master_failover_state", "no-failover");
+        lines.put("master_replid", RedisTopology.id(facts.profile().id()));
+        lines.put("master_repl_offset", 0);
+    }
+
+    private void cpu(Map<String, Object> lines) {
+        if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
+            // The JVM does not report user and system CPU time separately.
+            lines.put("used_cpu_sys", "0.000000");
+            lines.put("used_cpu_user", String.format(Locale.ROOT, "%.6f", system.getProcessCpuTime() / 1e9));
+        }
+    }
+
+    private void latencies(Map<String, Object> lines) {
+        statistics.commands().forEach((name, counts) -> {
+            CommandHistogram times = counts.histogram();
+            if (times.calls() > 0) {
+                lines.put(
+                        "latency_percentiles_usec_" + name,
+                        String.format(
+                                Locale.ROOT,
+                                "p50=%.3f,p99=%.3f,p99.9=%.3f",
+                                times.quantileMicros(0.5),
+                                times.quantileMicros(0.99),
+                                times.quantileMicros(0.999)));
+            }
+        });
+    }
+
+    private void commands(Map<String, Object> lines) {
+        statistics.commands().forEach((name, counts) -> {
+            long micros = TimeUnit.NANOSECONDS.toMicros(counts.nanos());
+            lines.put(
+                    "cmdstat_" + name,
+                    String.format(
+                            Locale.ROOT,
+                            "calls=%d,usec=%d,usec_per_call=%.2f,rejected_calls=%d,failed_calls=%d",
+                            counts.calls(),
+                            micros,
+                            counts.calls() == 0 ? 0.0 : (double) micros / counts.calls(),
+                            counts.rejected(),
+                            counts.failed()));
+        });
+    }
+}

@@ -1,0 +1,123 @@
+package io.murmur.redis.command.admin;
+
+import com.google.common.math.LongMath;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.ring.Caches;
+import io.murmur.redis.resp.CommandException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Translates between a cache's size limit and Redis' {@code maxmemory} and {@code maxmemory-policy} parameters. */
+final class MaxMemoryConfig {
+
+    static final String MAX_MEMORY = "maxmemory";
+    static final String POLICY = "maxmemory-policy";
+
+    /** Redis' size syntax, in which "k" means 1000 bytes and "kb" means 1024. */
+    private static final Pattern SIZE = Pattern.compile("(\\d{1,15})(b|k|kb|m|mb|g|gb|)");
+
+    private static final Map<String, Long> UNITS = Map.of(
+            "",
+            1L,
+            "b",
+            1L,
+            "k",
+            1000L,
+            "kb",
+            1L << 10,
+            "m",
+            1_000_000L,
+            "mb",
+            1L << 20,
+            "g",
+            1_000_000_000L,
+            "gb",
+            1L << 30);
+
+    private final Caches caches;
+    private final CacheSettings cache;
+
+    MaxMemoryConfig(Caches caches, CacheSettings cache) {
+        this.caches = caches;
+        this.cache = cache;
+    }
+
+    /** Returns the cache's per-node size limit in bytes, or else the node-wide limit, or 0 if there is neither. */
+    long maxMemory() {
+        long maxBytes = hasOwnMaxMemory() ? cache.sizeLimit().maxBytes() : caches.maxBytes();
+        return maxBytes == Long.MAX_VALUE ? 0 : maxBytes;
+    }
+
+    boolean hasOwnMaxMemory() {
+        return cache.sizeLimit().maxBytes() != Long.MAX_VALUE;
+    }
+
+    String policy() {
+        return policy(caches.isBounded(cache) ? cache.sizeLimit().eviction() : CacheSizeLimit.Eviction.NONE);
+    }
+
+    private static String policy(CacheSizeLimit.Eviction eviction) {
+        return switch (eviction) {
+            case LFU -> "allkeys-lfu";
+            case LRU -> "allkeys-lru";
+            case TTL -> "volatile-ttl";
+            case NONE -> "noeviction";
+        };
+    }
+
+    private static CacheSizeLimit.Eviction eviction(String policy) {
+        return Stream.of(CacheSizeLimit.Eviction.values())
+                .filter(eviction -> policy(eviction).equals(policy))
+                .findAny()
+                .orElseThrow(() -> refusal(
+                        POLICY, "expected allkeys-lfu, allkeys-lru, volatile-ttl or noeviction, not '" + policy + "'"));
+    }
+
+    /**
+     * Converts CONFIG SET parameters to settings for {@link io.murmur.redis.backend.ClusterBackend#alterCache}.
+     *
+     * @param parameters values for {@link #MAX_MEMORY}, {@link #POLICY} or both
+     */
+    List<String> toCacheSettings(Map<String, String> parameters) {
+        String policy = parameters.getOrDefault(POLICY, policy()).toLowerCase(Locale.ROOT);
+        CacheSizeLimit.Eviction eviction = eviction(policy);
+        List<String> settings = new ArrayList<>();
+        boolean hasMaxMemory = hasOwnMaxMemory();
+        if (parameters.containsKey(MAX_MEMORY)) {
+            long maxMemory = bytes(parameters.get(MAX_MEMORY));
+            hasMaxMemory = maxMemory != 0;
+            settings.add("max-bytes=" + (hasMaxMemory ? maxMemory + "B" : "none"));
+        }
+        if (hasMaxMemory || cache.sizeLimit().maxEntries() != Long.MAX_VALUE || caches.maxBytes() != Long.MAX_VALUE) {
+            settings.add("eviction=" + eviction.name().toLowerCase(Locale.ROOT));
+        } else if (eviction != CacheSizeLimit.Eviction.NONE && parameters.containsKey(POLICY)) {
+            throw refusal(
+                    POLICY,
+                    "eviction requires a size limit; set both: CONFIG SET maxmemory 1gb maxmemory-policy " + policy);
+        }
+        return settings;
+    }
+
+    private static long bytes(String text) {
+        Matcher size = SIZE.matcher(text.toLowerCase(Locale.ROOT));
+        long bytes = size.matches()
+                ? LongMath.saturatedMultiply(Long.parseLong(size.group(1)), UNITS.getOrDefault(size.group(2), 1L))
+                : Long.MAX_VALUE;
+        if (bytes == Long.MAX_VALUE) {
+            throw refusal(
+                    MAX_MEMORY,
+                    "argument must be a memory value, such as 512mb, or 0 for no limit; got '" + text + "'");
+        }
+        return bytes;
+    }
+
+    private static CommandException refusal(String name, String reason) {
+        return new CommandException(ConfigTable.failure(name, reason));
+    }
+}

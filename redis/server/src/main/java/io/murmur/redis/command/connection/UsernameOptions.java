@@ -1,0 +1,63 @@
+package io.murmur.redis.command.connection;
+
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Level;
+import io.murmur.model.ring.Caches;
+import io.murmur.redis.command.CommandSupport;
+import io.murmur.redis.command.LevelOptions;
+import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.session.Levels;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connection options appended to the user name in AUTH or HELLO, as in
+ * {@code alice?read=one&write=quorum&cache=orders}. Intended for clients that can configure only a user name and
+ * password.
+ *
+ * @param cache the cache to select, or null if not specified
+ */
+record UsernameOptions(Levels levels, @Nullable CacheSettings cache) {
+
+    /**
+     * Returns the user name without options. Options are parsed only after authentication, so their errors leak
+     * nothing.
+     */
+    static String user(String userWithOptions) {
+        int mark = userWithOptions.indexOf('?');
+        return mark < 0 ? userWithOptions : userWithOptions.substring(0, mark);
+    }
+
+    /**
+     * Parses the options after the question mark.
+     *
+     * @throws CommandException if an option is invalid
+     */
+    static UsernameOptions of(String userWithOptions, Levels defaults, Caches caches) {
+        int mark = userWithOptions.indexOf('?');
+        if (mark < 0) {
+            return new UsernameOptions(defaults, null);
+        }
+        Level read = defaults.read();
+        Level write = defaults.write();
+        CacheSettings cache = null;
+        for (String option : userWithOptions.substring(mark + 1).split("&", -1)) {
+            int equals = option.indexOf('=');
+            String name = equals < 0 ? option : option.substring(0, equals);
+            String value = equals < 0 ? "" : option.substring(equals + 1);
+            switch (name) {
+                case "level" -> {
+                    read = LevelOptions.level(value);
+                    write = read;
+                }
+                case "read" -> read = LevelOptions.level(value);
+                case "write" -> write = LevelOptions.level(value);
+                case "cache" -> cache = CommandSupport.cache(value, caches);
+                default ->
+                    throw new CommandException("ERR '" + option
+                            + "' is not a login option; use level=, read=, write= or cache=, as in"
+                            + " alice?read=one&write=quorum");
+            }
+        }
+        return new UsernameOptions(new Levels(read, write), cache);
+    }
+}

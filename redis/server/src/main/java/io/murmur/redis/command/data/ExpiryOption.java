@@ -1,0 +1,79 @@
+package io.murmur.redis.command.data;
+
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.resp.CommandRequest;
+
+/**
+ * Parses the time argument of an expiry option: EX, PX, EXAT or PXAT.
+ *
+ * @param name the option's keyword
+ * @param seconds whether the unit is seconds rather than milliseconds
+ * @param absolute whether the time is a Unix timestamp rather than a TTL
+ */
+record ExpiryOption(String name, boolean seconds, boolean absolute) {
+
+    static final ExpiryOption EX = new ExpiryOption("EX", true, false);
+    static final ExpiryOption PX = new ExpiryOption("PX", false, false);
+    static final ExpiryOption EXAT = new ExpiryOption("EXAT", true, true);
+    static final ExpiryOption PXAT = new ExpiryOption("PXAT", false, true);
+
+    /** Redis' upper bound for the expiry time of a field or member, in milliseconds since the Unix epoch. */
+    private static final long ELEMENT_EXPIRY_LIMIT = 1L << 48;
+
+    /**
+     * Parses the expiry of a write such as SET.
+     *
+     * @throws CommandException if the argument is not a positive integer, or the time overflows
+     */
+    Lifetime parseForWrite(CommandRequest request, int index, Keyspace keyspace) {
+        long number = request.integer(index);
+        if (number <= 0) {
+            throw invalid(request);
+        }
+        return lifetime(request, number, keyspace);
+    }
+
+    /**
+     * Parses the expiry of a command such as EXPIRE, for which a time in the past deletes the key.
+     *
+     * @throws CommandException if the argument is not an integer, or the time overflows
+     */
+    Lifetime parseForExpire(CommandRequest request, int index, Keyspace keyspace) {
+        return lifetime(request, request.integer(index), keyspace);
+    }
+
+    /**
+     * Parses the expiry of a field or member. Returns milliseconds since the Unix epoch, possibly in the past.
+     *
+     * @throws CommandException if the argument is not an integer, is negative or is too large
+     */
+    long parseForElement(CommandRequest request, int index, Keyspace keyspace) {
+        if (request.integer(index) < 0) {
+            throw new CommandException("ERR invalid expire time, must be >= 0");
+        }
+        long millis = parseForExpire(request, index, keyspace).expiresAtMillis(null, keyspace.wallMillis());
+        if (millis >= ELEMENT_EXPIRY_LIMIT) {
+            throw invalid(request);
+        }
+        return millis;
+    }
+
+    private Lifetime lifetime(CommandRequest request, long number, Keyspace keyspace) {
+        if (seconds && (number > Long.MAX_VALUE / 1000 || number < Long.MIN_VALUE / 1000)) {
+            throw invalid(request);
+        }
+        long millis = seconds ? number * 1000 : number;
+        if (absolute) {
+            return Lifetime.atUnixTime(millis, keyspace.leadMillis());
+        }
+        if (millis > Long.MAX_VALUE - keyspace.wallMillis()) {
+            throw invalid(request);
+        }
+        return new Lifetime.In(millis);
+    }
+
+    private static CommandException invalid(CommandRequest request) {
+        return new CommandException("ERR invalid expire time in '" + request.name() + "' command");
+    }
+}

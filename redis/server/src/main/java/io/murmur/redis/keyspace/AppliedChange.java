@@ -1,0 +1,41 @@
+package io.murmur.redis.keyspace;
+
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.model.Cell;
+import io.murmur.redis.pubsub.KeyChange;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of applying a change function to a key. If the function is retried, only the committed attempt is
+ * reported.
+ *
+ * @param change the modification, or null if the function only read the key; {@code WAIT} ignores such operations
+ * @param thrown the exception that the function threw, if any; the key is then unchanged
+ */
+record AppliedChange<R>(
+        @Nullable R result,
+        @Nullable KeyChange change,
+        @Nullable RuntimeException thrown) {
+
+    /**
+     * Wraps a function so that its exceptions are returned to the command instead of being thrown on the coordinating
+     * shard.
+     */
+    static <R> ChangeFunction.OfCell<AppliedChange<R>> of(ChangeFunction<R> change) {
+        return (current, now) -> {
+            try {
+                Step<R> step = change.applyToCell(current, now);
+                AppliedChange<R> applied =
+                        new AppliedChange<>(step.answer(), KeyChange.of(Cell.visible(current, now), step), null);
+                return switch (step) {
+                    case Step.Keep<R> ignored -> new Step.Keep<>(applied);
+                    case Step.Put<R> put -> new Step.Put<>(put.value(), put.expiresAtMillis(), applied);
+                    case Step.Remove<R> remove -> new Step.Remove<>(applied, remove.isAlwaysChange());
+                };
+            } catch (RuntimeException e) {
+                return new Step.Keep<>(new AppliedChange<>(null, null, e));
+            }
+        };
+    }
+}

@@ -1,0 +1,103 @@
+package io.murmur.redis.monitor;
+
+import java.util.Arrays;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * A latency histogram for one command. The first bucket ends at about 1 microsecond, followed by eight buckets per
+ * power of two. Thread-safe.
+ */
+public final class CommandHistogram {
+
+    /**
+     * The first bucket ends at 2^FIRST_POWER ns. The last ends at 2^LAST_POWER ns (34 s) and also counts higher
+     * latencies.
+     */
+    private static final int FIRST_POWER = 10;
+
+    private static final int LAST_POWER = 35;
+    private static final int SUB_BUCKET_BITS = 3;
+    private static final int SUB_BUCKETS = 1 << SUB_BUCKET_BITS;
+    private static final int BUCKETS = 1 + (LAST_POWER - FIRST_POWER) * SUB_BUCKETS;
+
+    /** The buckets are allocated lazily, because most commands are never used. */
+    private volatile LongAdder[] buckets = {};
+
+    private static int bucket(long nanos) {
+        if (nanos <= 1 << FIRST_POWER) {
+            return 0;
+        }
+        int power = 63 - Long.numberOfLeadingZeros(nanos - 1);
+        int part = (int) ((nanos - 1) >>> (power - SUB_BUCKET_BITS)) & (SUB_BUCKETS - 1);
+        return Math.min(BUCKETS - 1, 1 + (power - FIRST_POWER) * SUB_BUCKETS + part);
+    }
+
+    private static long upperNanos(int bucket) {
+        int power = FIRST_POWER + (bucket - 1) / SUB_BUCKETS;
+        int parts = SUB_BUCKETS + (bucket - 1) % SUB_BUCKETS + 1;
+        return bucket == 0 ? 1 << FIRST_POWER : (long) parts << (power - SUB_BUCKET_BITS);
+    }
+
+    /** Records {@code calls} executions that took {@code nanos} each. */
+    public void add(int calls, long nanos) {
+        LongAdder[] counts = buckets;
+        (counts.length == 0 ? allocateBuckets() : counts)[bucket(nanos)].add(calls);
+    }
+
+    private synchronized LongAdder[] allocateBuckets() {
+        if (buckets.length == 0) {
+            LongAdder[] fresh = new LongAdder[BUCKETS];
+            Arrays.setAll(fresh, ignored -> new LongAdder());
+            buckets = fresh;
+        }
+        return buckets;
+    }
+
+    public void reset() {
+        buckets = new LongAdder[0];
+    }
+
+    /** Returns the number of recorded executions. */
+    public long calls() {
+        return Arrays.stream(buckets).mapToLong(LongAdder::sum).sum();
+    }
+
+    /**
+     * Returns a latency quantile in microseconds, rounded up to the end of its bucket, or 0 if the histogram is empty.
+     *
+     * @param quantile the quantile, in the range (0, 1]
+     */
+    public double quantileMicros(double quantile) {
+        long[] counts = Arrays.stream(buckets).mapToLong(LongAdder::sum).toArray();
+        double left = quantile * Arrays.stream(counts).sum();
+        for (int bucket = 0; bucket < counts.length; bucket++) {
+            left -= counts[bucket];
+            if (left <= 0 && counts[bucket] > 0) {
+                return upperNanos(bucket) / 1000.0;
+            }
+        }
+        return 0;
+    }
+
+    /**
+     * Returns cumulative counts by upper bound in microseconds, for each non-empty power-of-two range. The bounds match
+     * Redis' {@code LATENCY HISTOGRAM}.
+     */
+    public SortedMap<Long, Long> cumulative() {
+        LongAdder[] counts = buckets;
+        SortedMap<Long, Long> found = new TreeMap<>();
+        long sum = 0;
+        long before = 0;
+        for (int bucket = 0; bucket < counts.length; bucket++) {
+            sum += counts[bucket].sum();
+            if (bucket % SUB_BUCKETS == 0 && sum > before) {
+                long nanos = upperNanos(bucket);
+                found.put((nanos + nanos / 128 - 1) / 1000, sum);
+                before = sum;
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,67 @@
+package io.murmur.redis.monitor;
+
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.resp.ReplyWriter;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.CommandRecorder;
+import io.murmur.redis.session.ResolvedCommand;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+
+/** Adds the commands of a transaction or a script to the statistics and the monitors, once it has taken effect. */
+final class NestedCommandRecorder implements CommandRecorder {
+
+    /**
+     * Maximum number of commands per script or transaction that are passed to monitors. Later commands are only
+     * counted.
+     */
+    private static final int MAX_RECORDED = 10_000;
+
+    private record Recorded(ResolvedCommand command, boolean isFromScript, long durationNanos, long netBytes) {}
+
+    private static final class Count {
+        private int calls;
+        private int failures;
+        private long nanos;
+    }
+
+    private final ClientSession session;
+    private final Statistics statistics;
+    private final IdentityHashMap<Command, Count> counts = new IdentityHashMap<>();
+    private final List<Recorded> recorded = new ArrayList<>();
+
+    NestedCommandRecorder(Statistics statistics, ClientSession session) {
+        this.session = session;
+        this.statistics = statistics;
+    }
+
+    @Override
+    public void add(ResolvedCommand command, boolean isFromScript, long durationNanos, Reply reply) {
+        Count count = counts.computeIfAbsent(command.command(), first -> new Count());
+        count.calls++;
+        count.nanos += durationNanos;
+        count.failures += reply instanceof Reply.Failed ? 1 : 0;
+        if (statistics.observer().shouldRecord(durationNanos) && recorded.size() < MAX_RECORDED) {
+            long netBytes = command.request().wireBytes() + ReplyWriter.wireBytesOf(reply);
+            recorded.add(new Recorded(command, isFromScript, durationNanos, netBytes));
+        }
+    }
+
+    @Override
+    public void publish() {
+        counts.forEach((command, count) -> statistics.of(command).record(count.calls, count.nanos, count.failures));
+        CommandObserver observer = statistics.observer();
+        for (Recorded each : recorded) {
+            observer.monitors()
+                    .publish(
+                            each.command,
+                            each.isFromScript ? "lua" : session.connection().address());
+            observer.onCompleted(each.command, session, each.durationNanos);
+            if (!each.isFromScript) {
+                observer.hotKeys().add(each.command, each.durationNanos, each.netBytes);
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.murmur.redis.pubsub;
+
+import io.murmur.model.Key;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Changed;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientReply.Written;
+import io.murmur.protocol.ClientRequest;
+import java.util.List;
+
+/** Maps the writes of non-Redis clients to the equivalent Redis commands, for keyspace notifications. */
+public final class NonRedisWrites {
+
+    private NonRedisWrites() {}
+
+    /** Receives each key that was written. */
+    public interface Listener {
+        void written(Key key, String command, KeyChange change);
+    }
+
+    /** Reports each key that a request wrote successfully, according to its reply. */
+    public static void forEachWrite(ClientRequest request, ClientReply reply, Listener listener) {
+        switch (request) {
+            case ClientRequest.Put put
+            when singleResult(reply) instanceof Written ->
+                listener.written(put.key(), "set", KeyChange.overwritten(put.timeToLiveMillis()));
+            case ClientRequest.Delete delete
+            when singleResult(reply) instanceof Written -> listener.written(delete.key(), "del", KeyChange.DELETED);
+            case ClientRequest.Change change
+            when singleResult(reply) instanceof Changed changed && changed.applied() ->
+                changed(change.key(), change.operation(), changed.value() != null, listener);
+            case ClientRequest.PutAll all
+            when reply instanceof ClientReply.Many many -> {
+                List<Key> keys = all.keys();
+                for (int i = 0; i < keys.size(); i++) {
+                    if (many.results().get(i) instanceof Written) {
+                        listener.written(keys.get(i), "set", KeyChange.overwritten(all.timeToLiveMillis()));
+                    }
+                }
+            }
+            default -> {}
+        }
+    }
+
+    private static Result singleResult(ClientReply reply) {
+        return reply instanceof ClientReply.One singleResult ? singleResult.result() : NOTHING;
+    }
+
+    private static final Result NOTHING = new Changed(false, null, null);
+
+    /**
+     * Reports a successful atomic operation.
+     *
+     * @param hasValue whether the operation returned a value
+     */
+    private static void changed(Key key, AtomicOperation operation, boolean hasValue, Listener listener) {
+        switch (operation) {
+            case AtomicOperation.PutIfAbsent put ->
+                listener.written(key, "set", KeyChange.stored(false, put.timeToLiveMillis()));
+            case AtomicOperation.Replace put ->
+                listener.written(key, "set", KeyChange.stored(true, put.timeToLiveMillis()));
+            case AtomicOperation.CompareAndSet put ->
+                listener.written(key, "set", KeyChange.stored(true, put.timeToLiveMillis()));
+            case AtomicOperation.GetAndPut put ->
+                listener.written(key, "set", KeyChange.stored(hasValue, put.timeToLiveMillis()));
+            case AtomicOperation.CompareAndRemove ignored -> listener.written(key, "del", KeyChange.DELETED);
+            case AtomicOperation.GetAndRemove ignored -> {
+                if (hasValue) {
+                    listener.written(key, "del", KeyChange.DELETED);
+                }
+            }
+            case AtomicOperation.Increment ignored -> listener.written(key, "incrby", KeyChange.overwritten(0));
+        }
+    }
+}

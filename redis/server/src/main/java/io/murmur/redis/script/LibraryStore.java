@@ -1,0 +1,120 @@
+package io.murmur.redis.script;
+
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.ReservedKey;
+import io.murmur.model.ring.Caches;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.keyspace.StagedKeyspace;
+import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.Levels;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the cluster's function libraries under a single key of {@link Caches#FUNCTIONS}. A change is visible on all
+ * nodes by the time it is acknowledged. Thread-safe.
+ */
+final class LibraryStore {
+
+    static final CacheSettings CACHE = CacheSettings.named(Caches.FUNCTIONS);
+    private static final byte[] KEY =
+            ReservedKey.of(CACHE.name(), 0, "libraries").bytes();
+
+    /**
+     * The result of a change.
+     *
+     * @param next the libraries after the operation
+     * @param error the error that rejected the change, or null on success
+     */
+    private record Changed(Libraries next, @Nullable CommandException error) {}
+
+    private final Keyspace keyspace;
+    private final CachedLibraries.Times times;
+    private volatile CachedLibraries cached;
+
+    LibraryStore(Keyspace keyspace, CachedLibraries.Times times) {
+        this.keyspace = keyspace;
+        this.times = times;
+        long expiredNanos = System.nanoTime() - times.lease().toNanos();
+        this.cached = new CachedLibraries(Libraries.NONE, expiredNanos, expiredNanos);
+    }
+
+    /** Passes the current libraries to the callback, reading them from the cluster if the cached copy is not valid. */
+    void get(CommandCall call, Consumer<Libraries> callback) {
+        long startNanos = call.nanos();
+        CachedLibraries snapshot = cached;
+        if (snapshot.isValid(startNanos, times)) {
+            callback.accept(snapshot.libraries());
+            return;
+        }
+        if (call.isStaged()) {
+            throw StagedKeyspace.restartAfter((parent, restart) -> get(parent, ignored -> restart.run()));
+        }
+        keyspace.get(part(call), KEY, cell -> whenActive(call, refreshCache(of(cell), startNanos), callback));
+    }
+
+    /**
+     * Changes the libraries atomically, and runs the callback once the change is in effect on all nodes.
+     *
+     * @param change returns its argument if nothing changes; may throw a {@code CommandException} to fail the command
+     */
+    void change(CommandCall call, UnaryOperator<Libraries> change, Runnable callback) {
+        long startNanos = call.nanos();
+        ChangeFunction<Changed> function = (current, wallMillis) -> {
+            Libraries previous = of(current);
+            try {
+                Libraries next = change.apply(previous);
+                if (next != previous) {
+                    Libraries versioned = next.withVersionAfter(previous, wallMillis);
+                    return new ChangeFunction.Step.Put<>(versioned.toBytes(), Cell.NEVER, new Changed(versioned, null));
+                }
+                return new ChangeFunction.Step.Keep<>(new Changed(previous, null));
+            } catch (CommandException e) {
+                return new ChangeFunction.Step.Keep<>(new Changed(previous, e));
+            }
+        };
+        keyspace.change(
+                part(call),
+                KEY,
+                function,
+                changed -> whenActive(call, refreshCache(changed.next(), startNanos), ignored -> {
+                    // Errors are delayed too: a client that receives "already exists" may call the library immediately.
+                    if (changed.error() != null) {
+                        throw changed.error();
+                    }
+                    callback.run();
+                }));
+    }
+
+    private static CommandCall part(CommandCall call) {
+        return call.child(CACHE, Levels.CACHE_DEFAULTS, call::reply);
+    }
+
+    private Libraries of(Cell.@Nullable Live cell) {
+        return Libraries.of(cell == null ? null : cell.value(), cached.libraries());
+    }
+
+    private synchronized CachedLibraries refreshCache(Libraries libraries, long startNanos) {
+        cached = cached.refresh(libraries, startNanos, System.nanoTime(), times);
+        return cached;
+    }
+
+    private void whenActive(CommandCall call, CachedLibraries refreshCache, Consumer<Libraries> callback) {
+        long waitNanos = refreshCache.activationNanos() - System.nanoTime();
+        if (waitNanos <= 0) {
+            callback.accept(refreshCache.libraries());
+        } else {
+            call.session()
+                    .loop()
+                    .schedule(
+                            () -> call.runStep(() -> callback.accept(refreshCache.libraries())),
+                            waitNanos,
+                            TimeUnit.NANOSECONDS);
+        }
+    }
+}

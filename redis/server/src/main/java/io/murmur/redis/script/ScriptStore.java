@@ -1,0 +1,103 @@
+package io.murmur.redis.script;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.murmur.model.Database;
+import io.murmur.model.Key;
+import io.murmur.model.ReservedKey;
+import io.murmur.model.Slots;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.session.CommandCall;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Stores scripts in the cluster by SHA-1 digest, and caches them on this node. Thread-safe. */
+final class ScriptStore {
+
+    private static final long MAX_BYTES = 64 << 20;
+
+    private final Keyspace keyspace;
+    private final Cache<String, LuaScript> cached = CacheBuilder.newBuilder()
+            .maximumWeight(MAX_BYTES)
+            .weigher((String sha1, LuaScript script) -> script.text().length + 200)
+            .build();
+
+    ScriptStore(Keyspace keyspace) {
+        this.keyspace = keyspace;
+    }
+
+    static String sha1(byte[] text) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(text));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-1", e);
+        }
+    }
+
+    /** All databases of a cache share the scripts that are stored in database 0. */
+    private static CommandCall inParent(CommandCall call) {
+        return call.isStaged()
+                ? call
+                : call.child(
+                        call.cache().withName(Database.of(call.cache().name()).parent()), call::reply);
+    }
+
+    private static byte[] key(CommandCall call, String sha1) {
+        int slot = Slots.of(sha1.getBytes(StandardCharsets.US_ASCII));
+        Key key = ReservedKey.of(call.cache().name(), slot, "script " + sha1);
+        return key.bytes();
+    }
+
+    /** Returns a locally cached script, or null if it is not cached. */
+    @Nullable
+    LuaScript cached(String sha1) {
+        return cached.getIfPresent(sha1);
+    }
+
+    /** Reads a script's source code from the cluster. The callback receives null if it is not stored. */
+    void text(CommandCall call, String sha1, Consumer<byte @Nullable []> callback) {
+        // Verify the digest, because any client with write permission can overwrite this key.
+        keyspace.get(
+                inParent(call),
+                key(call, sha1),
+                found -> callback.accept(found != null && sha1(found.value()).equals(sha1) ? found.value() : null));
+    }
+
+    /**
+     * Looks up a script in the local cache and, outside a transaction, in the cluster. The callback receives null if it
+     * is not found.
+     */
+    void find(CommandCall call, String sha1, Consumer<@Nullable LuaScript> callback) {
+        LuaScript local = cached(sha1);
+        if (local != null || call.isStaged()) {
+            callback.accept(local);
+            return;
+        }
+        text(call, sha1, text -> {
+            LuaScript script = text == null ? null : LuaScript.of(text);
+            if (script != null) {
+                cached.put(sha1, script);
+            }
+            callback.accept(script);
+        });
+    }
+
+    /** Stores a script locally and in the cluster, and then runs the callback. */
+    void store(CommandCall call, byte[] text, LuaScript script, Runnable callback) {
+        cached.put(script.sha1(), script);
+        keyspace.put(inParent(call), key(call, script.sha1()), text, ClientRequest.TTL_NONE, callback);
+    }
+
+    /** Deletes all locally cached scripts from this node's cache and from the cluster's storage. */
+    void flush(CommandCall call) {
+        for (String sha1 : cached.asMap().keySet()) {
+            keyspace.delete(inParent(call.child(ignored -> {})), key(call, sha1), () -> {});
+        }
+        cached.invalidateAll();
+    }
+}

@@ -1,0 +1,108 @@
+package io.murmur.redis.server;
+
+import io.murmur.redis.session.ClientSession;
+import io.murmur.security.User;
+import io.murmur.transport.Addresses;
+import io.netty.channel.Channel;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks a connection's authentication state and enforces the authentication timeout. Confined to the connection's
+ * event loop.
+ */
+final class ConnectionAuth {
+
+    /** The commands that clients send as part of their handshake. */
+    private static final Set<String> HANDSHAKE_COMMANDS = Set.of("hello", "auth", "client|setname", "client|setinfo");
+
+    /** Slightly longer than the connect timeout of clients (10 s in Lettuce). */
+    private static final long CONNECTING_NANOS = TimeUnit.SECONDS.toNanos(12);
+
+    private final RespServer server;
+    private final ClientSession session;
+    private final Channel channel;
+    private @Nullable ScheduledFuture<?> deadline;
+    private boolean hasStopped;
+    private final long sinceNanos = System.nanoTime();
+    /** Whether the client has sent a command that is not part of the handshake. */
+    private volatile boolean hasSentCommand;
+
+    ConnectionAuth(RespServer server, ClientSession session, Channel channel) {
+        this.server = server;
+        this.session = session;
+        this.channel = channel;
+    }
+
+    /** Starts the authentication timeout, if security is enabled. */
+    void startTimeout() {
+        if (hasStopped || server.security() == null) {
+            return;
+        }
+        cancel();
+        deadline = channel.eventLoop()
+                .schedule(
+                        () -> {
+                            if (session.user() == null) {
+                                server.logProblem(Addresses.host(channel) + ": disconnected: not authenticated within "
+                                        + RespServer.AUTH_TIMEOUT_SECONDS + " s");
+                                channel.close();
+                            }
+                        },
+                        RespServer.AUTH_TIMEOUT_SECONDS,
+                        TimeUnit.SECONDS);
+    }
+
+    private void cancel() {
+        if (deadline != null) {
+            deadline.cancel(false);
+        }
+    }
+
+    void stop() {
+        hasStopped = true;
+        cancel();
+    }
+
+    /** Records that the client has sent a command. */
+    void onCommand(String command) {
+        if (!hasSentCommand && !HANDSHAKE_COMMANDS.contains(command)) {
+            hasSentCommand = true;
+        }
+    }
+
+    /**
+     * Returns whether the client connected recently and has sent only handshake commands. Lettuce requests the slot map
+     * only after its connections to all nodes have succeeded or failed. Closing one of them before then delays its
+     * topology refresh by 60 s. Thread-safe.
+     */
+    boolean isAwaitingFirstCommand(long nowNanos) {
+        return !hasSentCommand && nowNanos - sinceNanos < CONNECTING_NANOS;
+    }
+
+    /** Sets the authenticated user. Null logs the client out and restarts the authentication timeout. */
+    void setUser(@Nullable User user) {
+        boolean wasAuthenticated = session.user() != null;
+        session.setUser(user);
+        if (user == null && wasAuthenticated) {
+            startTimeout();
+        }
+    }
+
+    /** Reloads the user after the users file has changed. Returns false if the user was removed or has a new secret. */
+    boolean revalidate() {
+        User before = session.user();
+        if (before == null || server.security() == null) {
+            return true;
+        }
+        User current = server.security().users().named(before.name());
+        if (current != null && current.secret().equals(before.secret())) {
+            session.setUser(current);
+            return true;
+        }
+        server.logProblem(Addresses.host(channel) + ": user '" + before.name() + "' was removed or has a new secret");
+        return false;
+    }
+}

@@ -1,0 +1,230 @@
+package io.murmur.redis.keyspace;
+
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.redis.pubsub.KeyspaceNotifier;
+import io.murmur.redis.session.CommandCall;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** An in-memory keyspace for tests, with one cache, synchronous callbacks and a manual clock. */
+public final class InMemoryKeyspace implements Keyspace {
+
+    private static final NodeId WRITER = new NodeId(1, 1);
+
+    private int initialKeyCount;
+    private final Map<String, Cell.Live> cells = new TreeMap<>();
+    private long wallMillis = 1_700_000_000_000L;
+    private final Map<List<String>, Key> listedKeys = new HashMap<>();
+    private long versionCounter;
+    private @Nullable String listError;
+
+    /** The size of each page of keys that was listed. */
+    public final List<Integer> pages = new ArrayList<>();
+
+    private final Map<String, Interruption> interruptions = new TreeMap<>();
+
+    /** A simulated concurrent action that runs between two changes of a key. */
+    private record Interruption(int changesLeft, Runnable action) {}
+
+    /** Runs an action just before the n-th next change of a key, counting from 1. */
+    public void beforeChange(String key, int nth, Runnable action) {
+        interruptions.put(key, new Interruption(nth, action));
+    }
+
+    /** Makes all later list and clear operations fail with this error. */
+    public void failListsWith(String error) {
+        listError = error;
+    }
+
+    /** Advances the clock. */
+    public void advanceClock(long millis) {
+        wallMillis += millis;
+    }
+
+    @Override
+    public long leadMillis() {
+        return 0;
+    }
+
+    @Override
+    public long wallMillis() {
+        return wallMillis;
+    }
+
+    private Cell.@Nullable Live liveCell(byte[] key) {
+        return Cell.visible(cells.get(name(key)), wallMillis);
+    }
+
+    /** Reuses keys, because computing the slots of long ones for every page is slow. */
+    private Key listedKey(String cache, String name) {
+        return listedKeys.computeIfAbsent(
+                List.of(cache, name), ignored -> new Key(cache, name.getBytes(StandardCharsets.ISO_8859_1)));
+    }
+
+    private static String name(byte[] key) {
+        return new String(key, StandardCharsets.ISO_8859_1);
+    }
+
+    private void store(byte[] key, byte[] value, long expiresAtMillis) {
+        cells.put(
+                name(key),
+                new Cell.Live(new Version((wallMillis << 16) + ++versionCounter, WRITER), expiresAtMillis, value));
+    }
+
+    @Override
+    public void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> callback) {
+        callback.accept(liveCell(key));
+    }
+
+    @Override
+    public void count(CommandCall call, List<byte[]> keys, LongConsumer callback) {
+        callback.accept(keys.stream().filter(key -> liveCell(key) != null).count());
+    }
+
+    @Override
+    public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback) {
+        List<Cell.@Nullable Live> found = new ArrayList<>();
+        keys.forEach(key -> found.add(liveCell(key)));
+        callback.accept(found);
+    }
+
+    @Override
+    public void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable callback) {
+        store(key, value, timeToLiveMillis <= 0 ? Cell.NEVER : wallMillis + timeToLiveMillis);
+        callback.run();
+    }
+
+    @Override
+    public void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable callback) {
+        for (int i = 0; i < pairs.size(); i += 2) {
+            store(pairs.get(i), pairs.get(i + 1), timeToLiveMillis <= 0 ? Cell.NEVER : wallMillis + timeToLiveMillis);
+        }
+        callback.run();
+    }
+
+    @Override
+    public void delete(CommandCall call, byte[] key, Runnable callback) {
+        cells.remove(name(key));
+        callback.run();
+    }
+
+    @Override
+    public void clear(CommandCall call, Runnable callback) {
+        if (listError != null) {
+            call.fail(listError);
+            return;
+        }
+        cells.clear();
+        callback.run();
+    }
+
+    @Override
+    public <R> void change(CommandCall call, byte[] key, ChangeFunction<R> change, Consumer<R> callback) {
+        callback.accept(changed(key, change));
+    }
+
+    @Override
+    public <R> void changeAll(
+            CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> callback) {
+        List<R> results = new ArrayList<>();
+        keys.forEach(key -> results.add(changed(key, change)));
+        callback.accept(results);
+    }
+
+    /** Returns the number of keys that the last transaction loaded for its first attempt. */
+    public int initialKeyCount() {
+        return initialKeyCount;
+    }
+
+    @Override
+    public <R> void transact(CommandCall call, List<byte[]> keys, TransactionBody<R> work, Consumer<R> callback) {
+        TreeSet<Key> all = new TreeSet<>();
+        for (int index = 0; index < keys.size(); index++) {
+            if (work.isLikelyToNeed(index)) {
+                all.add(new Key(call.cache().name(), keys.get(index)));
+            }
+        }
+        initialKeyCount = all.size();
+        R result = null;
+        boolean isDone = false;
+        while (!isDone) {
+            List<Cell> found = new ArrayList<>();
+            all.forEach(key -> found.add(Cell.valueOrTombstone(liveCell(key.bytes()), wallMillis)));
+            StagedKeyspace staged = new StagedKeyspace(
+                    List.copyOf(all), found, wallMillis, 0, true, new KeyspaceNotifier(message -> {}));
+            try {
+                result = work.run(staged);
+                isDone = true;
+                staged.afterCommit().forEach(Runnable::run);
+            } catch (StagedKeyspace.KeyMissing e) {
+                all.addAll(e.keys());
+                continue;
+            }
+            Iterator<Key> each = all.iterator();
+            for (Cell state : staged.states()) {
+                byte[] key = each.next().bytes();
+                if (!(state instanceof Cell.Live next)) {
+                    cells.remove(name(key));
+                } else if (!found.contains(next)) {
+                    store(key, next.value(), next.expiresAtMillis());
+                }
+            }
+        }
+        callback.accept(result);
+    }
+
+    @Override
+    public void list(
+            CommandCall call, int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<Page> callback) {
+        if (listError != null) {
+            call.fail(listError);
+            return;
+        }
+        List<Key> page = cells.keySet().stream()
+                .map(name -> listedKey(call.session().cache().name(), name))
+                .filter(key -> firstSlot <= key.slot() && key.slot() <= lastSlot)
+                .filter(key -> after == null || key.compareTo(after) > 0)
+                .sorted()
+                .limit(limit)
+                .toList();
+        pages.add(page.size());
+        List<Key> live =
+                page.stream().filter(key -> liveCell(key.bytes()) != null).toList();
+        callback.accept(new Page(live, page.size() == limit ? page.get(limit - 1) : null));
+    }
+
+    @Override
+    public int lastSlotOfPartition(int slot) {
+        return slot | 0xFF;
+    }
+
+    private <R> R changed(byte[] key, ChangeFunction<R> change) {
+        interruptions.computeIfPresent(
+                name(key), (ignored, next) -> new Interruption(next.changesLeft() - 1, next.action()));
+        Interruption due = interruptions.get(name(key));
+        if (due != null && due.changesLeft() == 0) {
+            interruptions.remove(name(key));
+            due.action().run();
+        }
+        ChangeFunction.Step<R> step = change.apply(liveCell(key), wallMillis);
+        switch (step) {
+            case ChangeFunction.Step.Keep<R> ignored -> {}
+            case ChangeFunction.Step.Put<R> put -> store(key, put.value(), put.expiresAtMillis());
+            case ChangeFunction.Step.Remove<R> ignored -> cells.remove(name(key));
+        }
+        return step.answer();
+    }
+}

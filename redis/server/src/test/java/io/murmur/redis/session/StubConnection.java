@@ -1,0 +1,72 @@
+package io.murmur.redis.session;
+
+import io.murmur.model.CacheSettings;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import io.murmur.security.User;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A no-op connection for tests that need a session without a socket. */
+public class StubConnection implements ClientSession.Connection {
+
+    @Override
+    public void closeAfterReplies() {}
+
+    @Override
+    public void setUser(@Nullable User user) {}
+
+    @Override
+    public boolean isInputClosed() {
+        return false;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return true;
+    }
+
+    @Override
+    public void push(Reply message) {}
+
+    @Override
+    public void afterReplies(Runnable task) {
+        task.run();
+    }
+
+    @Override
+    public void kill() {}
+
+    @Override
+    public void pauseUntil(CompletableFuture<?> ready) {}
+
+    @Override
+    public ResolvedCommand resolve(CommandRequest request, CacheSettings cache) {
+        throw new UnsupportedOperationException("there is no connection");
+    }
+
+    @Override
+    public ClientInfo info() {
+        throw new UnsupportedOperationException("there is no connection");
+    }
+
+    @Override
+    public String host() {
+        return "127.0.0.1";
+    }
+
+    @Override
+    public String address() {
+        return "127.0.0.1:1";
+    }
+
+    @Override
+    public String localAddress() {
+        return "127.0.0.1:2";
+    }
+
+    @Override
+    public boolean isAbandoned(long nowNanos) {
+        return false;
+    }
+}

@@ -1,0 +1,193 @@
+package io.murmur.testing.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.node.demo.LocalCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Protocol;
+import redis.clients.jedis.util.JedisClusterCRC16;
+
+/** A cluster of three node processes that tests can kill, restart and pause. */
+final class FaultInjectingCluster {
+
+    static final int NODES = 3;
+
+    /** The number of times that {@link #checkDuringFaults} runs its check. */
+    static final int CHECKS = 5;
+
+    private static final int BASE_PORT = 7541;
+    private static final Duration PAUSE = Duration.ofSeconds(5);
+    private static final Duration SOCKET_HANDOVER_TIMEOUT = Duration.ofSeconds(20);
+
+    /** The TCP state code in {@code /proc/net/tcp}. */
+    private static final String ESTABLISHED = "01";
+
+    private static final String SOCKET = "socket:[";
+
+    private static final LocalCluster CLUSTER =
+            new LocalCluster(Path.of("target", "libraries"), BASE_PORT, NODES, NODES, List.of(), List.of("-Xmx512m"));
+
+    private FaultInjectingCluster() {}
+
+    static void start() throws Exception {
+        CLUSTER.checkPorts();
+        CLUSTER.prepareFolder();
+        CLUSTER.startFounders();
+        for (int node = 0; node < NODES; node++) {
+            CLUSTER.awaitReady(node);
+        }
+    }
+
+    static void stop() {
+        CLUSTER.close();
+    }
+
+    static List<HostAndPort> nodes() {
+        List<HostAndPort> all = new ArrayList<>();
+        for (int node = 0; node < NODES; node++) {
+            all.add(new HostAndPort("127.0.0.1", CLUSTER.respPort(node)));
+        }
+        return all;
+    }
+
+    /** Returns the master for the key according to the given node's {@code CLUSTER SLOTS}. */
+    static HostAndPort ownerReportedBy(HostAndPort node, String key) {
+        long slot = JedisClusterCRC16.getSlot(key);
+        try (Jedis jedis = new Jedis(node)) {
+            for (Object range : (List<?>) jedis.sendCommand(Protocol.Command.CLUSTER, "SLOTS")) {
+                List<?> parts = (List<?>) range;
+                if ((long) parts.get(0) <= slot && slot <= (long) parts.get(1)) {
+                    return new HostAndPort("127.0.0.1", (int) (long) ((List<?>) parts.get(2)).get(1));
+                }
+            }
+        }
+        throw new AssertionError("no node owns slot " + slot);
+    }
+
+    static void kill(int node) {
+        CLUSTER.kill(node);
+    }
+
+    static void restart(int node) throws Exception {
+        CLUSTER.start(node);
+        CLUSTER.awaitReady(node);
+    }
+
+    /**
+     * Pauses a node for {@link #PAUSE}, and returns a future that completes when it resumes. First waits until the
+     * socket keeper holds all client sockets, which takes a few seconds after startup and is needed for client
+     * failover.
+     */
+    static CompletableFuture<Void> freeze(int node) {
+        Await.until(
+                "the clients' sockets are held",
+                SOCKET_HANDOVER_TIMEOUT,
+                () -> socketsOfKeeper(node).containsAll(socketsOfClients(node)));
+        signal("STOP", CLUSTER.process(node));
+        return CompletableFuture.runAsync(
+                () -> signal("CONT", CLUSTER.process(node)),
+                CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    /** Returns the socket inodes of the connections to a node's Redis port. */
+    private static Set<String> socketsOfClients(int node) {
+        String port = String.format(":%04X", CLUSTER.respPort(node));
+        Set<String> inodes = new HashSet<>();
+        for (String table : List.of("/proc/net/tcp", "/proc/net/tcp6")) {
+            try (Stream<String> lines = Files.lines(Path.of(table))) {
+                lines.map(line -> line.strip().split(" +"))
+                        .filter(columns -> columns[1].endsWith(port) && columns[3].equals(ESTABLISHED))
+                        .forEach(columns -> inodes.add(columns[9]));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return inodes;
+    }
+
+    /** Returns the inodes of the sockets held by a node's child processes. */
+    private static Set<String> socketsOfKeeper(int node) {
+        Set<String> inodes = new HashSet<>();
+        CLUSTER.process(node).children().forEach(child -> {
+            try (Stream<Path> files = Files.list(Path.of("/proc", Long.toString(child.pid()), "fd"))) {
+                for (Path file : files.toList()) {
+                    String name = Files.readSymbolicLink(file).toString();
+                    if (name.startsWith(SOCKET)) {
+                        inodes.add(name.substring(SOCKET.length(), name.length() - 1));
+                    }
+                }
+            } catch (IOException e) {
+                // The process closed a socket or exited concurrently. The next poll retries.
+                inodes.clear();
+            }
+        });
+        return inodes;
+    }
+
+    static void signal(String name, Process process) {
+        try {
+            assertThat(new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
+                            .start()
+                            .waitFor())
+                    .isZero();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    interface Check {
+        void run() throws Exception;
+    }
+
+    /**
+     * Runs a check before and after each step of killing, restarting, pausing and resuming the node that clients use.
+     *
+     * @param activeNode returns that node once all clients agree on it
+     */
+    static void checkDuringFaults(Supplier<HostAndPort> activeNode, Check check) throws Exception {
+        step("at first", check);
+        int killed = nodes().indexOf(activeNode.get());
+        kill(killed);
+        try {
+            step("killed", check);
+        } finally {
+            // Restart even after a failure, because later tests need all nodes.
+            restart(killed);
+        }
+        int frozen = nodes().indexOf(activeNode.get());
+        step("restarted", check);
+        CompletableFuture<Void> thawed = freeze(frozen);
+        try {
+            step("frozen", check);
+        } finally {
+            thawed.join();
+        }
+        assertThat(nodes()).contains(activeNode.get());
+        step("thawed", check);
+    }
+
+    private static void step(String when, Check check) throws Exception {
+        long start = System.nanoTime();
+        try {
+            check.run();
+        } finally {
+            System.out.println("  " + when + ": " + (System.nanoTime() - start) / 1_000_000 + " ms");
+        }
+    }
+}

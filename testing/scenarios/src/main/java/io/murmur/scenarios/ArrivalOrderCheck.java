@@ -1,0 +1,129 @@
+package io.murmur.scenarios;
+
+import io.murmur.cluster.AccessCounters;
+import io.murmur.cluster.Storage;
+import io.murmur.model.Cell;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wraps a replica's storage and checks that a read reflects every write of its key that arrived earlier and eventually
+ * became durable. Throws {@code AssertionError} otherwise, which the simulator reports as a violation.
+ */
+final class ArrivalOrderCheck implements Storage {
+
+    private final Storage storage;
+    private final Map<Key, List<Write>> inFlightWrites = new HashMap<>();
+
+    ArrivalOrderCheck(Storage storage) {
+        this.storage = storage;
+    }
+
+    /** A write that has been submitted to the storage. */
+    private static final class Write {
+        private final Key key;
+        private final Cell cell;
+        private boolean isDurable;
+        /** The stale result of a later read that did not wait for this write, or null. */
+        private @Nullable String staleResult;
+
+        private Write(Key key, Cell cell) {
+            this.key = key;
+            this.cell = cell;
+        }
+
+        void onComplete(WriteOutcome outcome) {
+            // The storage may hold a different cell, for example if this one is older than the purge boundary.
+            isDurable = outcome instanceof WriteOutcome.Stored held && Cell.compare(held.cell(), cell) == 0;
+            check();
+        }
+
+        void onLaterRead(ReadOutcome outcome) {
+            if (outcome instanceof ReadOutcome.Found found && isMissing(found.cell())) {
+                staleResult = String.valueOf(found.cell());
+                check();
+            }
+        }
+
+        /** Returns whether a read missed this write. A tombstone or an expiring value may have been purged since. */
+        private boolean isMissing(@Nullable Cell found) {
+            return found == null
+                    ? cell instanceof Cell.Live live && live.expiresAtMillis() == Cell.NEVER
+                    : Cell.compare(found, cell) < 0;
+        }
+
+        private void check() {
+            if (isDurable && staleResult != null) {
+                throw new AssertionError("a read overtook an earlier write: " + key + " was written as " + cell
+                        + ", then was read as " + staleResult);
+            }
+        }
+    }
+
+    @Override
+    public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+        Write write = new Write(key, cell);
+        inFlightWrites.computeIfAbsent(key, ignored -> new ArrayList<>()).add(write);
+        storage.write(key, cell, durability, outcome -> {
+            untrack(write);
+            write.onComplete(outcome);
+            callback.accept(outcome);
+        });
+    }
+
+    private void untrack(Write write) {
+        List<Write> all = inFlightWrites.get(write.key);
+        if (all != null && all.remove(write) && all.isEmpty()) {
+            inFlightWrites.remove(write.key);
+        }
+    }
+
+    @Override
+    public void read(Key key, Consumer<ReadOutcome> callback) {
+        List<Write> before = List.copyOf(inFlightWrites.getOrDefault(key, List.of()));
+        storage.read(key, outcome -> {
+            before.forEach(write -> write.onLaterRead(outcome));
+            callback.accept(outcome);
+        });
+    }
+
+    @Override
+    public ReadOutcome.@Nullable Found readFromMemory(Key key) {
+        ReadOutcome.Found found = storage.readFromMemory(key);
+        if (found != null) {
+            inFlightWrites.getOrDefault(key, List.of()).forEach(write -> write.onLaterRead(found));
+        }
+        return found;
+    }
+
+    @Override
+    public void prefetch(List<Key> keys) {
+        storage.prefetch(keys);
+    }
+
+    @Override
+    public AccessCounters uses() {
+        return storage.uses();
+    }
+
+    @Override
+    public void afterPendingWrites(Runnable callback) {
+        storage.afterPendingWrites(callback);
+    }
+
+    @Override
+    public void promise(long timestamp, Consumer<PromiseOutcome> callback) {
+        storage.promise(timestamp, callback);
+    }
+
+    @Override
+    public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+        storage.scan(firstSlot, lastSlot, after, limit, callback);
+    }
+}

@@ -1,0 +1,1469 @@
+package io.murmur.scenarios;
+
+import io.murmur.cluster.AccessCounters;
+import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.Hints;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.RingSource;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.message.ClockMessage.Reading;
+import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.PeerCalls;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.TrackingMessage.AsOf;
+import io.murmur.cluster.message.WritesStored;
+import io.murmur.membership.IdentityVerifier;
+import io.murmur.membership.PartitionSyncs;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Clock;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterId;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.Transition;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Origin;
+import io.murmur.simulation.ClusterScenario;
+import io.murmur.simulation.NodeEnvironment;
+import io.murmur.simulation.SeedRunner;
+import io.murmur.simulation.SimulatedProcess;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.BinaryOperator;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deliberate protocol and storage bugs for mutation testing. The simulator must detect each one, because a passing run
+ * says nothing about bugs that it cannot detect.
+ *
+ * <p>Each mutant overrides hooks that wrap the engine's interfaces, so the production code runs unmodified.
+ */
+enum Mutant {
+    NONE,
+
+    /** A node ignores the reconnection of a peer that it considers dead, and waits for gossip to revive the peer. */
+    IGNORE_RECONNECTION(Scenario.CUTS) {
+        @Override
+        boolean noticesReconnection(NodeId connected) {
+            return false;
+        }
+    },
+
+    /** Versions, expiry and purging use the system clock instead of the cluster time. */
+    USE_THE_SYSTEM_CLOCK {
+        @Override
+        Clock mutateClock(Clock cluster, Clock system) {
+            return system;
+        }
+    },
+
+    /** A node finds that every peer's system clock agrees with its own. */
+    AGREE_WITH_EVERY_CLOCK {
+        @Override
+        Reading mutateClockReading(Reading reading, Clock system) {
+            return new Reading(
+                    reading.id(),
+                    system.wallMillis(),
+                    reading.offsetMillis(),
+                    reading.highWaterMillis(),
+                    reading.isSynchronized());
+        }
+    },
+
+    /** The cluster time stays behind the versions that a peer has stored. */
+    IGNORE_HIGH_WATER_MARKS {
+        @Override
+        Reading mutateClockReading(Reading reading, Clock system) {
+            return new Reading(
+                    reading.id(), reading.systemMillis(), reading.offsetMillis(), 0, reading.isSynchronized());
+        }
+    },
+
+    /**
+     * A node invalidates a key as soon as one replica reports the change, while others may still serve the old value.
+     */
+    INVALIDATE_ON_FIRST_REPORT(Scenario.KEPT) {
+        @Override
+        TrackingMessage.Changes mutateReport(
+                TrackingMessage.@Nullable Changes previous, TrackingMessage.Changes report) {
+            return renumbered(previous, report, report.changes());
+        }
+
+        @Override
+        boolean trustsSingleReport() {
+            return true;
+        }
+    },
+
+    /** Most change reports are lost, and the node does not invalidate client-side caches in response. */
+    IGNORE_LOST_INVALIDATIONS(Scenario.KEPT) {
+        @Override
+        TrackingMessage.Changes mutateReport(
+                TrackingMessage.@Nullable Changes previous, TrackingMessage.Changes report) {
+            boolean isLost = previous != null && previous.number() % 3 != 0;
+            return renumbered(previous, report, isLost ? List.of() : report.changes());
+        }
+    },
+
+    /** A node hides from consumers that its change journal has restarted and is incomplete. */
+    HIDE_JOURNAL_RESTART(Scenario.FOLLOWED) {
+        @Override
+        ClientReply mutateClientReply(ClientReply reply) {
+            return reply instanceof ClientReply.One one
+                            && one.result() instanceof ClientReply.ChangedKeys changed
+                            && changed.journal() != 0
+                    ? new ClientReply.One(
+                            one.id(),
+                            one.epoch(),
+                            new ClientReply.ChangedKeys(
+                                    changed.journal(),
+                                    changed.number(),
+                                    changed.watermarkMillis(),
+                                    true,
+                                    changed.keys(),
+                                    changed.values()))
+                    : reply;
+        }
+    },
+
+    /** A node continues its change journal although change reports were lost. */
+    IGNORE_CHANGE_FEED_GAPS(Scenario.FOLLOWED) {
+        @Override
+        TrackingMessage.Changes mutateReport(
+                TrackingMessage.@Nullable Changes previous, TrackingMessage.Changes report) {
+            boolean isLost = previous != null && previous.number() % 3 != 0;
+            return renumbered(previous, report, isLost ? List.of() : report.changes());
+        }
+    },
+
+    /** Reports that predate a consumer's request count as a quorum read, although replicas may hold newer values. */
+    READ_FROM_STALE_REPORTS(Scenario.FOLLOWED) {
+        @Override
+        TrackingMessage.Changes mutateReport(
+                TrackingMessage.@Nullable Changes previous, TrackingMessage.Changes report) {
+            AsOf asOf = report.asOf();
+            return asOf(report, new AsOf(Long.MAX_VALUE, asOf.epoch(), asOf.staleSlots()));
+        }
+    },
+
+    /** Reported values count as a quorum read even if they have since been cleared or evicted. */
+    DELIVER_CLEARED_VALUES(Scenario.FOLLOWED) {
+        @Override
+        TrackingMessage.Changes mutateReport(
+                TrackingMessage.@Nullable Changes previous, TrackingMessage.Changes report) {
+            AsOf asOf = report.asOf();
+            return asOf(report, new AsOf(asOf.sequence(), asOf.epoch(), List.of()));
+        }
+    },
+
+    /** A replica acknowledges a write before the commit log is synced. */
+    ACKNOWLEDGE_BEFORE_DURABLE {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            return new AlteredStorage(storage) {
+                @Override
+                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                    storage.read(key, outcome -> {
+                        Cell held = outcome instanceof ReadOutcome.Found found ? found.cell() : null;
+                        callback.accept(new WriteOutcome.Stored(held == null ? cell : Cell.mergePresent(held, cell)));
+                    });
+                    storage.write(key, cell, durability, ignored -> {});
+                }
+            };
+        }
+    },
+
+    /** A read does not wait for pending writes of its key, and returns the previous value. */
+    READ_IGNORES_PENDING_WRITES {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            Map<Key, Storage.ReadOutcome> before = new HashMap<>();
+            return new AlteredStorage(storage) {
+                @Override
+                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                    ReadOutcome now = storage.readFromMemory(key);
+                    if (now != null) {
+                        before.put(key, now);
+                    }
+                    storage.write(key, cell, durability, outcome -> {
+                        before.remove(key);
+                        callback.accept(outcome);
+                    });
+                }
+
+                @Override
+                public void read(Key key, Consumer<ReadOutcome> callback) {
+                    ReadOutcome old = before.get(key);
+                    if (old == null) {
+                        super.read(key, callback);
+                    } else {
+                        callback.accept(old);
+                    }
+                }
+            };
+        }
+    },
+
+    /** The commit log skips every fsync. */
+    SKIP_FSYNC {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withDisk(new UnsyncedDisk(environment.disk(), "log/"));
+        }
+    },
+
+    /** A write completes with one acknowledgement fewer than its consistency level requires. */
+    ONE_ACKNOWLEDGEMENT_SHORT {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return switch (request) {
+                case ClientRequest.Put put ->
+                    new ClientRequest.Put(
+                            put.id(),
+                            put.epoch(),
+                            put.deadlineNanos(),
+                            put.key(),
+                            put.value(),
+                            put.timeToLiveMillis(),
+                            oneLess(put.level(), put.key(), environment),
+                            put.sloppy(),
+                            put.traced(),
+                            put.origin());
+                case ClientRequest.Delete delete ->
+                    new ClientRequest.Delete(
+                            delete.id(),
+                            delete.epoch(),
+                            delete.deadlineNanos(),
+                            delete.key(),
+                            oneLess(delete.level(), delete.key(), environment),
+                            delete.sloppy(),
+                            delete.traced(),
+                            delete.origin());
+                default -> request;
+            };
+        }
+    },
+
+    /** Read repair treats stale replicas as repaired without writing to them. */
+    SKIP_READ_REPAIR {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> {
+                if (message instanceof PeerRequest.Write write && write.origin() == null) {
+                    environment
+                            .shard()
+                            .execute(() ->
+                                    process.receive(to, new PeerReply.WriteReply(write.id(), write.epoch(), null)));
+                } else {
+                    environment.network().send(to, message);
+                }
+            });
+        }
+    },
+
+    /** A replica reports that all digests of a batched read match. */
+    IGNORE_DIGEST_MISMATCH {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> environment
+                    .network()
+                    .send(
+                            to,
+                            message instanceof DigestsCompared compared
+                                    ? new DigestsCompared(
+                                            compared.id(), compared.epoch(), compared.matching() | compared.others(), 0)
+                                    : message));
+        }
+    },
+
+    /** A write batch counts as acknowledged as soon as it is sent. */
+    ACKNOWLEDGE_BATCH_ON_SEND {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> {
+                environment.network().send(to, message);
+                if (message instanceof StoreWrites batch) {
+                    environment
+                            .shard()
+                            .execute(() -> process.receive(to, new WritesStored(batch.id(), batch.epoch(), -1L)));
+                }
+            });
+        }
+    },
+
+    /** A batched write is acknowledged normally even if the replica holds a newer cell. */
+    SKIP_RESTAMP_IN_BATCH {
+        @Override
+        void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
+            boolean isPart = PeerCalls.partId(reply.id(), PeerCalls.partOf(reply.id())) == reply.id();
+            callback.accept(
+                    isPart && reply instanceof PeerReply.WriteReply
+                            ? new PeerReply.WriteReply(reply.id(), reply.epoch(), null)
+                            : reply);
+        }
+    },
+
+    /** A replica stores the cell that arrived last instead of the cell with the highest version. */
+    LAST_ARRIVAL_WINS {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            return new AlteredStorage(storage) {
+                @Override
+                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                    storage.read(key, outcome -> {
+                        Cell held = outcome instanceof ReadOutcome.Found found ? found.cell() : null;
+                        Cell winner = held != null && held.version().isAfter(cell.version()) ? above(held, cell) : cell;
+                        storage.write(
+                                key,
+                                winner,
+                                durability,
+                                written -> callback.accept(
+                                        written instanceof WriteOutcome.Stored
+                                                ? new WriteOutcome.Stored(cell)
+                                                : written));
+                    });
+                }
+            };
+        }
+
+        // Restamps the arriving cell so that it wins against the stored one.
+        private Cell above(Cell held, Cell arriving) {
+            Version version =
+                    new Version(held.version().timestamp() + 1, held.version().node());
+            return switch (arriving) {
+                case Cell.Live live -> new Cell.Live(version, live.expiresAtMillis(), live.value());
+                case Cell.Tombstone tombstone -> new Cell.Tombstone(version);
+            };
+        }
+    },
+
+    /** A write that finds a higher version on a replica succeeds without being restamped. */
+    SKIP_RESTAMP {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            return new AlteredStorage(storage) {
+                @Override
+                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                    storage.write(
+                            key,
+                            cell,
+                            durability,
+                            written -> callback.accept(
+                                    written instanceof WriteOutcome.Stored ? new WriteOutcome.Stored(cell) : written));
+                }
+            };
+        }
+    },
+
+    /** Recovery skips the last commit log segment. */
+    SKIP_LAST_LOG_SEGMENT {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) throws IOException {
+            List<String> segments = environment.disk().list("log");
+            if (!segments.isEmpty()) {
+                environment.disk().delete(segments.get(segments.size() - 1));
+            }
+            return environment;
+        }
+    },
+
+    /** Reads of a moving partition go to its next owners, which have not caught up yet. */
+    READ_FROM_NEXT_OWNERS(Scenario.CHANGES) {
+        @Override
+        RingSource mutateRings(RingSource rings, Supplier<@Nullable ClientRequest> currentRequest) {
+            return new PrematureRingSource(
+                    rings,
+                    (next, previous) -> next,
+                    () -> currentRequest.get() instanceof ClientRequest.Get
+                            || currentRequest.get() instanceof ClientRequest.GetAll);
+        }
+    },
+
+    /** Writes to a moving partition go only to a majority of its next owners. */
+    WRITE_ONLY_TO_NEXT_OWNERS(Scenario.CHANGES) {
+        @Override
+        RingSource mutateRings(RingSource rings, Supplier<@Nullable ClientRequest> currentRequest) {
+            return new PrematureRingSource(
+                    rings,
+                    (next, previous) -> majority(next, previous),
+                    () -> currentRequest.get() instanceof ClientRequest.Put
+                            || currentRequest.get() instanceof ClientRequest.PutAll
+                            || currentRequest.get() instanceof ClientRequest.Delete);
+        }
+
+        // Omits one node that is both a current and a next owner.
+        private static List<NodeId> majority(List<NodeId> next, List<NodeId> previous) {
+            Optional<NodeId> staying = next.size() < 3
+                    ? Optional.empty()
+                    : next.stream().filter(previous::contains).findFirst();
+            return next.stream()
+                    .filter(owner -> !staying.equals(Optional.of(owner)))
+                    .toList();
+        }
+    },
+
+    /** A new owner reports that it has caught up without copying any data. */
+    SKIP_CATCH_UP(Scenario.CHANGES) {
+        @Override
+        PartitionSyncs mutateSyncs(PartitionSyncs syncs, NodeEnvironment environment) {
+            return (partition, callback) -> {
+                environment.shard().execute(() -> callback.accept(null));
+                return () -> {};
+            };
+        }
+    },
+
+    /** A replica accepts requests routed by an outdated ring, as long as it owns the key in its current ring. */
+    ACCEPT_A_STALE_EPOCH(Scenario.CHANGES) {
+        @Override
+        PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
+            Ring ring = rings.current();
+            long since = ring.ownershipEpoch(ring.partitionOf(request.key().slot()));
+            return request.epoch() < since ? withEpoch(since, request) : request;
+        }
+    },
+
+    /** Tombstones are purged by age alone, even if some replicas have not received them. */
+    PURGE_BY_AGE_ALONE {
+        @Override
+        void onStart(PurgeBoundaries purgeBoundaries, Duration purgeAfter, NodeEnvironment environment) {
+            environment.timers().after(Duration.ofSeconds(2), () -> {
+                long purgeBoundaryMillis = environment.clock().wallMillis() - purgeAfter.toMillis();
+                purgeBoundaries.raise(0, Slots.COUNT - 1, purgeBoundaryMillis, () -> {});
+                onStart(purgeBoundaries, purgeAfter, environment);
+            });
+        }
+    },
+
+    /** A replica acknowledges cells pushed by anti-entropy without storing them. */
+    DROP_REPAIR_WRITES {
+        @Override
+        @Nullable
+        SyncRequest mutateSyncRequest(SyncRequest request, NodeId from, NodeEnvironment environment) {
+            if (request instanceof SyncRequest.Push push) {
+                environment.network().send(from, new SyncReply.PushAck(push.id(), push.epoch()));
+                return null;
+            }
+            return request;
+        }
+    },
+
+    /** Key listings query only one replica. */
+    LIST_KEYS_FROM_ONE_REPLICA {
+        @Override
+        Level mutateListingLevel(Level level) {
+            return Level.ONE;
+        }
+    },
+
+    /** Replicas report a transaction's lock to a key listing as if it were a value. */
+    LIST_LOCKS_AS_VALUES {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> environment
+                    .network()
+                    .send(to, message instanceof SyncReply.HeadsReply page ? unlocked(page) : message));
+        }
+
+        private SyncReply unlocked(SyncReply.HeadsReply page) {
+            List<SyncReply.Head> heads = page.heads().stream()
+                    .map(head -> new SyncReply.Head(head.key(), head.version(), head.liveUntilMillis(), false))
+                    .toList();
+            return new SyncReply.HeadsReply(page.id(), page.epoch(), page.cleared(), heads, page.more());
+        }
+    },
+
+    /** The digest of a slot is not updated when one of its cells is overwritten. */
+    SKIP_DIGEST_UPDATE {
+        @Override
+        CellObserver mutateObserver(CellObserver observer) {
+            return new CellObserver() {
+                @Override
+                public void changed(Key key, @Nullable Cell previous, Cell now) {
+                    if (previous == null) {
+                        observer.changed(key, null, now);
+                    }
+                }
+
+                @Override
+                public void overwritten(Key key, Cell written, boolean isRead) {}
+
+                @Override
+                public void changed(int firstSlot, int lastSlot) {
+                    observer.changed(firstSlot, lastSlot);
+                }
+            };
+        }
+
+        // Hints would repair the differences that the stale digests hide.
+        @Override
+        Hints mutateHints(Hints hints) {
+            return Hints.NONE;
+        }
+    },
+
+    /** A hint is acknowledged without an fsync. */
+    SKIP_HINT_FSYNC(Scenario.HEALING) {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withDisk(new UnsyncedDisk(environment.disk(), "hints/"));
+        }
+    },
+
+    /** A hint is deleted as soon as it is sent, without waiting for the acknowledgement. */
+    DROP_UNACKNOWLEDGED_HINT(Scenario.HEALING) {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> {
+                environment.network().send(to, message);
+                if (message instanceof PeerRequest.Write write && isOld(write.cell(), environment.clock())) {
+                    environment
+                            .shard()
+                            .execute(() ->
+                                    process.receive(to, new PeerReply.WriteReply(write.id(), write.epoch(), null)));
+                }
+            });
+        }
+
+        // The scenario has no read repair, so a write with an old version must be a hint.
+        private static boolean isOld(Cell cell, Clock clock) {
+            return clock.wallMillis() - cell.version().wallMillis() > 1000;
+        }
+    },
+
+    /** Hints are delivered past the hint window, and replicas accept cells older than their purge boundary. */
+    ACCEPT_EXPIRED_HINT {
+        @Override
+        Duration mutateHintWindow(Duration window) {
+            return SimulationProfile.LONG.hintWindow();
+        }
+
+        @Override
+        Storage mutateStorage(Storage storage) {
+            return new AlteredStorage(storage) {
+                @Override
+                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                    storage.write(key, cell, durability, outcome -> {
+                        boolean isTooLate = outcome instanceof WriteOutcome.Stored held
+                                && held.cell().version().isSynthetic();
+                        if (isTooLate && cell instanceof Cell.Live live) {
+                            Version restamped = new Version(
+                                    ((WriteOutcome.Stored) outcome)
+                                                    .cell()
+                                                    .version()
+                                                    .timestamp()
+                                            + 1,
+                                    cell.version().node());
+                            storage.write(
+                                    key,
+                                    new Cell.Live(restamped, live.expiresAtMillis(), live.value()),
+                                    durability,
+                                    ignored -> callback.accept(new WriteOutcome.Stored(cell)));
+                        } else {
+                            callback.accept(outcome);
+                        }
+                    });
+                }
+            };
+        }
+    },
+
+    /** An acceptor promises a ballot immediately, before the promise is durable and earlier writes are applied. */
+    BALLOT_NOT_DURABLE(Scenario.ATOMIC) {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            return new AlteredStorage(storage) {
+                @Override
+                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                    storage.write(key, cell, durability, callback);
+                }
+
+                @Override
+                public void promise(long timestamp, Consumer<PromiseOutcome> callback) {
+                    callback.accept(new PromiseOutcome.Recorded());
+                }
+            };
+        }
+    },
+
+    /** Cells do not record their last change, so that {@code WATCH} compares only values. */
+    WATCH_COMPARES_VALUES(Scenario.ATOMIC) {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            return withLastChange(storage, version -> Version.ZERO);
+        }
+    },
+
+    /** Every new version counts as a change, so that reads abort the transactions that watch the key. */
+    REWRITE_COUNTS_AS_CHANGE(Scenario.ATOMIC) {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            return withLastChange(storage, version -> version);
+        }
+    },
+
+    /** An acceptor accepts a cell even though it has promised a higher ballot. */
+    ACCEPT_WITHOUT_THE_PROMISE_CHECK(Scenario.ATOMIC) {
+        @Override
+        void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
+            if (request instanceof PeerRequest.Accept accept && reply instanceof PeerReply.BallotRejected rejection) {
+                storage.write(
+                        accept.key(),
+                        accept.cell(),
+                        Durability.FSYNC,
+                        written -> callback.accept(
+                                written instanceof Storage.WriteOutcome.Stored held
+                                                && Cell.compare(held.cell(), accept.cell()) == 0
+                                        ? new PeerReply.Accepted(reply.id(), reply.epoch())
+                                        : rejection));
+            } else {
+                callback.accept(reply);
+            }
+        }
+    },
+
+    /** An acceptor serves prepare and accept requests that were routed by an outdated ring. */
+    PREPARE_FROM_A_STALE_EPOCH(Scenario.ATOMIC_CHANGES) {
+        @Override
+        PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
+            Ring ring = rings.current();
+            long since = ring.ownershipEpoch(ring.partitionOf(request.key().slot()));
+            boolean isPaxosRequest = request instanceof PeerRequest.Prepare || request instanceof PeerRequest.Accept;
+            return isPaxosRequest && request.epoch() < since ? withEpoch(since, request) : request;
+        }
+    },
+
+    /** A replica acknowledges a plain write even though it has promised a higher ballot. */
+    ACKNOWLEDGE_PREEMPTED_WRITE(Scenario.ATOMIC) {
+        @Override
+        void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
+            callback.accept(
+                    request instanceof PeerRequest.Write && reply instanceof PeerReply.BallotRejected
+                            ? new PeerReply.WriteReply(reply.id(), reply.epoch(), null)
+                            : reply);
+        }
+    },
+
+    /** A replica acknowledges a clear even though it has already seen a write or ballot with a higher version. */
+    ACKNOWLEDGE_SUPERSEDED_CLEAR(Scenario.ATOMIC) {
+        @Override
+        void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
+            callback.accept(
+                    ClearMark.isKey(request.key()) && reply instanceof PeerReply.BallotRejected
+                            ? new PeerReply.WriteReply(reply.id(), reply.epoch(), null)
+                            : reply);
+        }
+    },
+
+    /** Clear marks are stored only in memory. */
+    CLEAR_NOT_DURABLE {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            Map<Key, Cell> clears = new HashMap<>();
+            return new AlteredStorage(storage) {
+                @Override
+                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                    if (ClearMark.isKey(key)) {
+                        callback.accept(new WriteOutcome.Stored(clears.merge(key, cell, Cell::mergePresent)));
+                    } else {
+                        storage.write(key, cell, durability, callback);
+                    }
+                }
+
+                @Override
+                public void read(Key key, Consumer<ReadOutcome> callback) {
+                    super.read(
+                            key,
+                            outcome -> callback.accept(
+                                    outcome instanceof ReadOutcome.Found found
+                                            ? new ReadOutcome.Found(Cell.merge(found.cell(), cleared(key)))
+                                            : outcome));
+                }
+
+                private @Nullable Cell cleared(Key key) {
+                    return clears.entrySet().stream()
+                            .filter(clear ->
+                                    ClearMark.cacheOf(clear.getKey().cache()).equals(key.cache()))
+                            .filter(clear -> clear.getKey().slot() <= key.slot()
+                                    && key.slot() <= ClearMark.lastSlot(clear.getKey()))
+                            .map(clear -> new Cell.Tombstone(clear.getValue().version()))
+                            .findAny()
+                            .orElse(null);
+                }
+            };
+        }
+    },
+
+    /** Anti-entropy does not transfer clear marks. */
+    REPAIR_WITHOUT_CLEAR_MARKS {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return withoutClears(environment);
+        }
+
+        // Hints would deliver the missing clear marks.
+        @Override
+        Hints mutateHints(Hints hints) {
+            return Hints.NONE;
+        }
+    },
+
+    /** A node that joins or takes over slots does not receive their clear marks. */
+    CATCH_UP_WITHOUT_CLEAR_MARKS(Scenario.CHANGES) {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return withoutClears(environment);
+        }
+    },
+
+    /** A replica reports a key evicted by age as absent, without the version of the eviction mark. */
+    HIDE_EVICTION_MARKS(Scenario.BOUNDED) {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            return hidingCells(storage, (key, cell) -> isEvictedByAge(cell));
+        }
+    },
+
+    /** A replica stops reporting an eviction mark once the purge boundary has passed the mark's version. */
+    PURGE_EVICTION_MARKS(Scenario.ATOMIC_BOUNDED) {
+        @Override
+        Storage mutateStorage(Storage storage, IntToLongFunction purgeBoundaries) {
+            return hidingCells(
+                    storage,
+                    (key, cell) -> isEvictedByAge(cell)
+                            && PurgeBoundaries.isPurgeable(cell, purgeBoundaries.applyAsLong(key.slot())));
+        }
+    },
+
+    /** An eviction mark bypasses the Paxos acceptor, so it counts as settled even if a higher ballot was promised. */
+    EVICTION_BYPASSES_ACCEPTOR(Scenario.ATOMIC_BOUNDED) {
+        @Override
+        boolean intercepts(PeerRequest request, Storage storage) {
+            if (request instanceof PeerRequest.Write write
+                    && ClearMark.isEviction(write.key(), write.cell().version())) {
+                storage.write(write.key(), write.cell(), Durability.FSYNC, ignored -> {});
+                return true;
+            }
+            return false;
+        }
+    },
+
+    /** A replica reports a key with a ghost entry as absent, without the ghost's version. */
+    HIDE_GHOST_ENTRIES(Scenario.BOUNDED) {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            return hidingCells(storage, (key, cell) -> Cell.isGhost(cell));
+        }
+    },
+
+    /** A cache that may evict only values with a TTL also evicts other values. */
+    EVICT_VALUES_WITHOUT_TTL(Scenario.ATOMIC_BOUNDED) {
+        @Override
+        CacheSizeLimit mutateSizeLimit(CacheSizeLimit budget) {
+            return new CacheSizeLimit(budget.maxBytes(), budget.maxEntries(), CacheSizeLimit.Eviction.LFU);
+        }
+    },
+
+    /** A replica restamps recently used values locally, although other replicas may hold newer ones. */
+    RENEW_WITHOUT_QUORUM(Scenario.BOUNDED) {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            return new AlteredStorage(storage) {
+                @Override
+                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                    storage.write(key, cell, durability, callback);
+                }
+
+                @Override
+                public AccessCounters uses() {
+                    return new AlteredUses(storage.uses()) {
+                        @Override
+                        public void find(
+                                String cache, long upToTimestamp, int limit, Consumer<List<AccessCount>> callback) {
+                            storage.uses().find(cache, upToTimestamp, limit, used -> {
+                                used.forEach(one -> renew(one.key()));
+                                callback.accept(List.of());
+                            });
+                        }
+                    };
+                }
+
+                private void renew(Key key) {
+                    storage.read(key, outcome -> {
+                        if (outcome instanceof ReadOutcome.Found found && found.cell() instanceof Cell.Live live) {
+                            Version restamped = live.version().later(10_000);
+                            storage.write(
+                                    key,
+                                    new Cell.Live(restamped, live.expiresAtMillis(), live.value()),
+                                    Durability.FSYNC,
+                                    ignored -> {});
+                        }
+                    });
+                }
+            };
+        }
+    },
+
+    /** An eviction skips the renewal of used values if many values have arrived since the previous eviction. */
+    SKIP_RENEWALS_WHEN_BEHIND(Scenario.BOUNDED) {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            return new AlteredStorage(storage) {
+                private static final int MAX_BACKLOG = 150;
+                private boolean hasEvicted;
+                private int backlog;
+
+                @Override
+                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                    backlog += hasEvicted && !ClearMark.isKey(key) ? 1 : 0;
+                    storage.write(key, cell, durability, callback);
+                }
+
+                @Override
+                public AccessCounters uses() {
+                    return new AlteredUses(storage.uses()) {
+                        @Override
+                        public void find(
+                                String cache, long upToTimestamp, int limit, Consumer<List<AccessCount>> callback) {
+                            AccessCounters known = backlog > MAX_BACKLOG ? AccessCounters.NONE : storage.uses();
+                            hasEvicted = true;
+                            backlog = 0;
+                            known.find(cache, upToTimestamp, limit, callback);
+                        }
+                    };
+                }
+            };
+        }
+    },
+
+    /** A write that is older than a clear but arrives after it becomes visible. */
+    ACCEPT_WRITE_OLDER_THAN_CLEAR {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            Set<Version> clears = new HashSet<>();
+            return new AlteredStorage(storage) {
+                @Override
+                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                    if (ClearMark.isKey(key)) {
+                        clears.add(cell.version());
+                    }
+                    storage.write(key, cell, durability, outcome -> {
+                        if (cell instanceof Cell.Live live
+                                && outcome instanceof WriteOutcome.Stored held
+                                && clears.contains(held.cell().version())
+                                && !ClearMark.isKey(key)) {
+                            Version above = new Version(
+                                    held.cell().version().timestamp() + 1,
+                                    cell.version().node());
+                            storage.write(
+                                    key,
+                                    new Cell.Live(above, live.expiresAtMillis(), live.value()),
+                                    durability,
+                                    ignored -> callback.accept(new WriteOutcome.Stored(cell)));
+                        } else {
+                            callback.accept(outcome);
+                        }
+                    });
+                }
+            };
+        }
+    },
+
+    /** Coordinators and replicas use the cache definitions of the node's configuration instead of the ring's. */
+    USE_CONFIGURED_CACHES(Scenario.CHANGES) {
+        @Override
+        Caches mutateCaches(Caches caches) {
+            return Caches.of(caches.all().stream().collect(Collectors.toMap(CacheSettings::name, cache -> cache)));
+        }
+    },
+
+    /** The first ring does not record the settings that all nodes must share. */
+    OMIT_FIXED_SETTINGS(Scenario.CHANGES) {
+        @Override
+        Map<String, String> mutateFixedSettings(Map<String, String> settings) {
+            return Map.of();
+        }
+    },
+
+    /** A node accepts handshakes and rings from other clusters. */
+    ACCEPT_FOREIGN_CLUSTER(Scenario.IDENTITY) {
+        @Override
+        boolean acceptsAnyCluster() {
+            return true;
+        }
+
+        @Override
+        RingMessage mutateRingMessage(RingMessage message, @Nullable ClusterId localCluster) {
+            return message instanceof RingMessage.Decided decided && localCluster != null
+                    ? new RingMessage.Decided(decided.id(), decided.ring().withCluster(localCluster))
+                    : message;
+        }
+    },
+
+    /** A node accepts every identity claim, including one from a copied data directory. */
+    ACCEPT_COPIED_NODE(Scenario.IDENTITY) {
+        @Override
+        IdentityVerifier.Verdict mutateVerdict(IdentityVerifier.Verdict verdict) {
+            return IdentityVerifier.Verdict.HOLDER;
+        }
+    },
+
+    /** A retry of an atomic operation is treated as a new operation. */
+    TREAT_RETRY_AS_NEW_OPERATION(Scenario.ATOMIC) {
+        @Override
+        Origin mutateOrigin(Origin origin) {
+            Version version = origin.version();
+            return origin.isRetry()
+                    ? new Origin(new Version(version.timestamp() + 1, version.node()), origin.sinceNanos(), false)
+                    : origin;
+        }
+    },
+
+    /** Replicas give no evidence about the cells that preceded the last plain write. */
+    OMIT_KEY_HISTORY(Scenario.ATOMIC) {
+        @Override
+        void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
+            callback.accept(reply instanceof PeerReply.Promised promised ? withEvidence(promised, List.of()) : reply);
+        }
+    },
+
+    /** Replicas state that a retried operation was not applied, even if a plain write has replaced its result. */
+    IGNORE_OVERWRITTEN_RESULTS(Scenario.ATOMIC) {
+        @Override
+        void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
+            if (request instanceof PeerRequest.Prepare prepare && reply instanceof PeerReply.Promised promised) {
+                List<PeerReply.NotApplied> evidence = prepare.operations().stream()
+                        .map(operation -> new PeerReply.NotApplied(operation.version(), prepare.ballot()))
+                        .toList();
+                callback.accept(withEvidence(promised, evidence));
+            } else {
+                callback.accept(reply);
+            }
+        }
+    },
+
+    /** Operations that start within the same 16 ms get the same ID, even if they come from different clients. */
+    COLLIDING_OPERATION_IDS(Scenario.ATOMIC) {
+        @Override
+        Origin mutateOrigin(Origin origin) {
+            Version name = new Version(origin.version().timestamp() >>> 20 << 20, new NodeId(0, 0));
+            return new Origin(name, origin.sinceNanos(), origin.isRetry());
+        }
+    },
+
+    /** Each retry of a write gets a new version, as if it were a first attempt. */
+    RESTAMP_ON_EVERY_RETRY {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.Put put
+                            && put.origin() != null
+                            && put.origin().isRetry()
+                    ? new ClientRequest.Put(
+                            put.id(),
+                            put.epoch(),
+                            put.deadlineNanos(),
+                            put.key(),
+                            put.value(),
+                            put.timeToLiveMillis(),
+                            put.level(),
+                            put.sloppy(),
+                            put.traced(),
+                            null)
+                    : request;
+        }
+    };
+
+    /** The scenario that detects a mutant. */
+    enum Scenario {
+        /** {@link io.murmur.simulation.ClusterScenario}. */
+        CLUSTER,
+        /** {@link io.murmur.simulation.ChangeScenario}. */
+        CHANGES,
+        /** {@link io.murmur.simulation.HealingScenario} with hinted handoff only. */
+        HEALING,
+        /** {@link io.murmur.simulation.AtomicScenario}. */
+        ATOMIC,
+        /** {@link #ATOMIC} with size-limited caches. */
+        ATOMIC_BOUNDED,
+        /** {@link #ATOMIC} with ring changes. */
+        ATOMIC_CHANGES,
+        /** {@link io.murmur.simulation.CutsScenario}. */
+        CUTS,
+        /** {@link IdentityScenario}. */
+        IDENTITY,
+        /** {@link #CLUSTER} with size-limited caches. */
+        BOUNDED,
+        /** {@link #CLUSTER} with client-side caching. */
+        KEPT,
+        /** {@link #CLUSTER} with change-feed consumers. */
+        FOLLOWED;
+
+        SeedRunner.Scenario with(Mutant mutant) {
+            return switch (this) {
+                case CLUSTER -> SimulationProfile.cluster(mutant);
+                case CHANGES -> SimulationProfile.changes(mutant);
+                case HEALING -> SimulationProfile.HINTS_ALONE.healing(mutant);
+                case ATOMIC -> SimulationProfile.atomic(mutant);
+                case ATOMIC_CHANGES -> SimulationProfile.atomicChanges(mutant);
+                case CUTS -> SimulationProfile.cuts(mutant);
+                case BOUNDED -> SimulationProfile.bounded(mutant);
+                case ATOMIC_BOUNDED -> SimulationProfile.atomicBounded(mutant);
+                case KEPT -> SimulationProfile.clientCaching(mutant);
+                case FOLLOWED -> SimulationProfile.changeFeed(mutant, false, false);
+                case IDENTITY -> (seed, transcript) -> IdentityScenario.run(seed, mutant, transcript);
+            };
+        }
+    }
+
+    private final Scenario scenario;
+
+    Mutant() {
+        this(Scenario.CLUSTER);
+    }
+
+    Mutant(Scenario scenario) {
+        this.scenario = scenario;
+    }
+
+    /** Returns the scenario that detects this mutant, with the mutant applied. */
+    SeedRunner.Scenario applied() {
+        return scenario.with(this);
+    }
+
+    /** Returns the same scenario without the mutant. */
+    SeedRunner.Scenario baseline() {
+        return scenario.with(NONE);
+    }
+
+    /**
+     * Returns the ring source that coordinators use.
+     *
+     * @param currentRequest supplies the client request being dispatched, or null
+     */
+    RingSource mutateRings(RingSource rings, Supplier<@Nullable ClientRequest> currentRequest) {
+        return rings;
+    }
+
+    /** Returns the component that copies partition data to a new owner. */
+    PartitionSyncs mutateSyncs(PartitionSyncs syncs, NodeEnvironment environment) {
+        return syncs;
+    }
+
+    /**
+     * A ring source that switches moving partitions to their next owners too early.
+     *
+     * @param choice selects the owners to use, given the next and the current owners
+     */
+    private record PrematureRingSource(RingSource rings, BinaryOperator<List<NodeId>> choice, BooleanSupplier now)
+            implements RingSource {
+        @Override
+        public Ring current() {
+            Ring ring = rings.current();
+            Transition transition = ring.transition();
+            if (transition == null || !now.getAsBoolean()) {
+                return ring;
+            }
+            List<Long> since = IntStream.range(0, ring.partitions())
+                    .mapToObj(ring::ownershipEpoch)
+                    .toList();
+            List<List<NodeId>> owners = IntStream.range(0, ring.partitions())
+                    .mapToObj(partition -> ring.isMoving(partition)
+                            ? choice.apply(ring.nextOwners(partition), ring.owners(partition))
+                            : ring.owners(partition))
+                    .toList();
+            return new Ring(
+                    ring.epoch(),
+                    ring.partitions(),
+                    ring.replicas(),
+                    transition.members(),
+                    owners,
+                    List.of(),
+                    since,
+                    null);
+        }
+
+        @Override
+        public void fetchNewerFrom(NodeId node) {
+            rings.fetchNewerFrom(node);
+        }
+    }
+
+    /** Returns whether the node accepts handshakes from other clusters. */
+    boolean acceptsAnyCluster() {
+        return false;
+    }
+
+    /**
+     * Returns the ring message as the node receives it.
+     *
+     * @param localCluster the ID of the local cluster, or null if the node has no ring yet
+     */
+    RingMessage mutateRingMessage(RingMessage message, @Nullable ClusterId localCluster) {
+        return message;
+    }
+
+    /** Returns the verdict that the node applies to the identity claim in a peer's handshake. */
+    IdentityVerifier.Verdict mutateVerdict(IdentityVerifier.Verdict verdict) {
+        return verdict;
+    }
+
+    /** Returns the hint store that the node uses. */
+    Hints mutateHints(Hints hints) {
+        return hints;
+    }
+
+    /** Returns the clock that the node uses for the cluster time. */
+    Clock mutateClock(Clock cluster, Clock system) {
+        return cluster;
+    }
+
+    /** Returns the reading of a peer's clock as the node receives it. */
+    Reading mutateClockReading(Reading reading, Clock system) {
+        return reading;
+    }
+
+    /** Returns the hint window that the node uses. */
+    Duration mutateHintWindow(Duration window) {
+        return window;
+    }
+
+    /** Returns the observer that the storage notifies of cell changes. */
+    CellObserver mutateObserver(CellObserver observer) {
+        return observer;
+    }
+
+    /** Returns the anti-entropy request to serve, or null if the mutant has already replied to it. */
+    @Nullable
+    SyncRequest mutateSyncRequest(SyncRequest request, NodeId from, NodeEnvironment environment) {
+        return request;
+    }
+
+    /** Runs once per shard when the node gets its first ring. */
+    void onStart(PurgeBoundaries purgeBoundaries, Duration purgeAfter, NodeEnvironment environment) {}
+
+    /** Returns the environment that the process runs in. */
+    NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) throws IOException {
+        return environment;
+    }
+
+    /** Returns the storage that the shard uses. */
+    Storage mutateStorage(Storage storage) {
+        return storage;
+    }
+
+    /** Returns the storage that the shard uses, for mutants that need the purge boundary of each slot. */
+    Storage mutateStorage(Storage storage, IntToLongFunction purgeBoundaries) {
+        return mutateStorage(storage);
+    }
+
+    /** Returns whether the mutant has handled a peer's request, so that the replica must not receive it. */
+    boolean intercepts(PeerRequest request, Storage storage) {
+        return false;
+    }
+
+    private static boolean isEvictedByAge(Cell cell) {
+        return cell instanceof Cell.Tombstone && cell.version().isSynthetic();
+    }
+
+    /** Returns a storage that reports the matching cells as absent. */
+    private static Storage hidingCells(Storage storage, BiPredicate<Key, Cell> isHidden) {
+        return new AlteredStorage(storage) {
+            @Override
+            public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                storage.write(key, cell, durability, callback);
+            }
+
+            @Override
+            public void read(Key key, Consumer<ReadOutcome> callback) {
+                storage.read(
+                        key,
+                        outcome -> callback.accept(
+                                outcome instanceof ReadOutcome.Found found
+                                                && found.cell() != null
+                                                && isHidden.test(key, found.cell())
+                                        ? ReadOutcome.Found.NOTHING
+                                        : outcome));
+            }
+        };
+    }
+
+    /** Returns the size limit and eviction policy of the node's caches. */
+    CacheSizeLimit mutateSizeLimit(CacheSizeLimit budget) {
+        return budget;
+    }
+
+    /** Returns the caches for coordinators and replicas. Called before {@code caches} has adopted a ring. */
+    Caches mutateCaches(Caches caches) {
+        return caches;
+    }
+
+    /** Returns the node's values for {@link Ring#fixedSettings}. */
+    Map<String, String> mutateFixedSettings(Map<String, String> settings) {
+        return settings;
+    }
+
+    /** Returns the consistency level of key listings. */
+    Level mutateListingLevel(Level level) {
+        return level;
+    }
+
+    /** Returns the origin of a client operation as the coordinator receives it. */
+    Origin mutateOrigin(Origin origin) {
+        return origin;
+    }
+
+    /** Returns the client request as the coordinator receives it. */
+    ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+        return request;
+    }
+
+    /**
+     * Returns a remote coordinator's request as the replica receives it.
+     *
+     * @param rings the replica's view of the ring
+     */
+    PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
+        return request;
+    }
+
+    /** Returns a copy of {@code request} with the given ring epoch. */
+    private static PeerRequest withEpoch(long epoch, PeerRequest request) {
+        return switch (request) {
+            case PeerRequest.Write write ->
+                new PeerRequest.Write(
+                        write.id(), epoch, write.deadlineNanos(), write.key(), write.cell(), write.origin());
+            case PeerRequest.Hint hint ->
+                new PeerRequest.Hint(hint.id(), epoch, hint.deadlineNanos(), hint.target(), hint.key(), hint.cell());
+            case PeerRequest.Read read -> new PeerRequest.Read(read.id(), epoch, read.deadlineNanos(), read.key());
+            case PeerRequest.ReadDigest read ->
+                new PeerRequest.ReadDigest(read.id(), epoch, read.deadlineNanos(), read.key());
+            case PeerRequest.Prepare prepare ->
+                new PeerRequest.Prepare(
+                        prepare.id(),
+                        epoch,
+                        prepare.deadlineNanos(),
+                        prepare.key(),
+                        prepare.ballot(),
+                        prepare.since(),
+                        prepare.operations());
+            case PeerRequest.Accept accept ->
+                new PeerRequest.Accept(
+                        accept.id(),
+                        epoch,
+                        accept.deadlineNanos(),
+                        accept.key(),
+                        accept.cell(),
+                        accept.links(),
+                        accept.next());
+        };
+    }
+
+    /** Returns an environment whose network removes clear marks from anti-entropy and catch-up messages. */
+    private static NodeEnvironment withoutClears(NodeEnvironment environment) {
+        return environment.withNetwork((to, message) -> environment
+                .network()
+                .send(
+                        to,
+                        switch (message) {
+                            case SyncReply.Entries page ->
+                                new SyncReply.Entries(
+                                        page.id(), page.epoch(), withoutClears(page.entries()), page.more());
+                            case SyncRequest.Push push
+                            when !withoutClears(push.entries()).isEmpty() ->
+                                new SyncRequest.Push(
+                                        push.id(),
+                                        push.epoch(),
+                                        push.deadlineNanos(),
+                                        push.partition(),
+                                        withoutClears(push.entries()));
+                            default -> message;
+                        }));
+    }
+
+    private static List<Storage.Entry> withoutClears(List<Storage.Entry> entries) {
+        return entries.stream().filter(entry -> !ClearMark.isKey(entry.key())).toList();
+    }
+
+    /** Returns whether the node treats one replica's change report as coming from all replicas. */
+    boolean trustsSingleReport() {
+        return false;
+    }
+
+    /**
+     * Returns a replica's change report as the node receives it.
+     *
+     * @param previous the previous result of this method for that replica, or null
+     */
+    TrackingMessage.Changes mutateReport(TrackingMessage.@Nullable Changes previous, TrackingMessage.Changes report) {
+        return report;
+    }
+
+    private static TrackingMessage.Changes asOf(TrackingMessage.Changes report, AsOf asOf) {
+        return new TrackingMessage.Changes(
+                report.id(),
+                report.stream(),
+                report.shard(),
+                report.shards(),
+                report.number(),
+                report.changes(),
+                report.expired(),
+                asOf);
+    }
+
+    /** Renumbers a report to directly follow the previous one, which hides lost reports. Assumes a single shard. */
+    private static TrackingMessage.Changes renumbered(
+            TrackingMessage.@Nullable Changes previous,
+            TrackingMessage.Changes report,
+            List<TrackingMessage.Change> changes) {
+        long next = previous == null || previous.id() != report.id() ? 0 : previous.number() + 1;
+        return new TrackingMessage.Changes(report.id(), 0, 0, 1, next, changes, report.expired(), report.asOf());
+    }
+
+    /** Returns whether the node reacts to a re-established connection. */
+    boolean noticesReconnection(NodeId connected) {
+        return true;
+    }
+
+    /** Returns the reply to send to a client. */
+    ClientReply mutateClientReply(ClientReply reply) {
+        return reply;
+    }
+
+    /** Passes the reply that the replica sends to a remote coordinator to the callback. */
+    void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
+        callback.accept(reply);
+    }
+
+    private static PeerReply withEvidence(PeerReply.Promised promised, List<PeerReply.NotApplied> evidence) {
+        return new PeerReply.Promised(
+                promised.id(),
+                promised.epoch(),
+                promised.cell(),
+                promised.settled(),
+                promised.links(),
+                promised.applied(),
+                promised.forgotten(),
+                new PeerReply.History(promised.history().lastPlainWrite(), evidence));
+    }
+
+    private static @Nullable Level oneLess(@Nullable Level requested, Key key, NodeEnvironment environment) {
+        Level level = requested == null ? ClusterScenario.CACHE.writeLevel() : requested;
+        int owners = environment
+                .ring()
+                .get()
+                .owners(environment.ring().get().partitionOf(key.slot()), ClusterScenario.replicasOf(key))
+                .size();
+        return switch (level) {
+            case Level.Count count -> count(count.replicas() - 1);
+            case Level.Named named ->
+                switch (named) {
+                    case ANY, ONE, LOCAL_ONE -> named;
+                    case TWO -> count(1);
+                    case THREE -> count(2);
+                    case QUORUM, EACH_QUORUM, SERIAL -> count(owners / 2);
+                    case ALL -> count(owners - 1);
+                    case LOCAL_QUORUM -> Level.LOCAL_ONE;
+                };
+        };
+    }
+
+    private static Level count(int owners) {
+        return new Level.Count(Math.max(1, owners));
+    }
+
+    /** Delegates all methods except {@link #find}. */
+    private abstract static class AlteredUses implements AccessCounters {
+        private final AccessCounters uses;
+
+        AlteredUses(AccessCounters uses) {
+            this.uses = uses;
+        }
+
+        @Override
+        public AccessCount of(Key key) {
+            return uses.of(key);
+        }
+
+        @Override
+        public void set(AccessCount used) {
+            uses.set(used);
+        }
+    }
+
+    /** Forwards to another storage. Subclasses implement {@code write}. */
+    private abstract static class AlteredStorage implements Storage {
+        private final Storage storage;
+
+        AlteredStorage(Storage storage) {
+            this.storage = storage;
+        }
+
+        @Override
+        public void read(Key key, Consumer<ReadOutcome> callback) {
+            storage.read(key, callback);
+        }
+
+        @Override
+        public AccessCounters uses() {
+            return storage.uses();
+        }
+
+        @Override
+        public void promise(long timestamp, Consumer<PromiseOutcome> callback) {
+            storage.promise(timestamp, callback);
+        }
+
+        @Override
+        public void afterPendingWrites(Runnable callback) {
+            storage.afterPendingWrites(callback);
+        }
+
+        @Override
+        public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+            storage.scan(firstSlot, lastSlot, after, limit, callback);
+        }
+    }
+
+    /** Returns a storage that derives the last change of each cell from its version. */
+    private static Storage withLastChange(Storage storage, UnaryOperator<Version> lastChange) {
+        return new AlteredStorage(storage) {
+            @Override
+            public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                Version change = lastChange.apply(cell.version());
+                Cell altered = cell instanceof Cell.Live live
+                        ? new Cell.Live(live.version(), live.expiresAtMillis(), live.value(), change)
+                        : new Cell.Tombstone(cell.version(), change);
+                storage.write(key, altered, durability, callback);
+            }
+        };
+    }
+}

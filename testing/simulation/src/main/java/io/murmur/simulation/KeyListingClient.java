@@ -1,0 +1,65 @@
+package io.murmur.simulation;
+
+import io.murmur.model.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * A simulated client that lists the keys of a cache at random intervals, like SCAN or KEYS, and records the results.
+ */
+final class KeyListingClient {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final long MAX_PAUSE_MILLIS = 3_000;
+
+    private final World world;
+    private final List<String> caches;
+    private final Supplier<List<NodeId>> coordinators;
+    private final RandomGenerator random;
+    private final List<Listing> listings = new ArrayList<>();
+    private boolean isStopped;
+
+    /** @param coordinators supplies the nodes that may currently receive requests */
+    KeyListingClient(World world, List<String> caches, Supplier<List<NodeId>> coordinators, RandomGenerator random) {
+        this.world = world;
+        this.caches = caches;
+        this.coordinators = coordinators;
+        this.random = random;
+    }
+
+    void start() {
+        world.after(Duration.ofMillis(random.nextLong(MAX_PAUSE_MILLIS)), () -> {
+            if (!isStopped) {
+                list();
+                start();
+            }
+        });
+    }
+
+    private void list() {
+        List<NodeId> candidates = coordinators.get();
+        NodeId node = candidates.get(random.nextInt(candidates.size()));
+        String cache = caches.get(random.nextInt(caches.size()));
+        long invokedNanos = world.nowNanos();
+        world.runInProcess(
+                node,
+                process -> process.list(cache, TIMEOUT, keys -> {
+                    world.count(keys == null ? "listings failed" : "listings done");
+                    if (keys != null) {
+                        listings.add(new Listing(node, cache, Set.copyOf(keys), invokedNanos, world.nowNanos()));
+                    }
+                }));
+    }
+
+    void stop() {
+        isStopped = true;
+    }
+
+    List<Listing> listings() {
+        return List.copyOf(listings);
+    }
+}

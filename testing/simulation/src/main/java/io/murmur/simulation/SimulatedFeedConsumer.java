@@ -1,0 +1,270 @@
+package io.murmur.simulation;
+
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.ChangePosition;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Message;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A simulated change-feed consumer of one cache, which fails over to another node when a request fails. It must never
+ * receive an older version of a key after a newer one, and its final view must match the cluster's data.
+ *
+ * <p>In a {@link PlainLoad}, each value delivered in the feed is also recorded and checked as a QUORUM read.
+ */
+final class SimulatedFeedConsumer {
+
+    private static final Duration TIMEOUT = Duration.ofMillis(1_500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    /** Small, so that node failures often interrupt a sequence of pages. */
+    private static final int MAX_KEYS_PER_PAGE = 5;
+
+    /** Long enough for all TTLs to elapse and be reported, even if the responsible replica has died. */
+    private static final Duration EXPIRY_WAIT = Duration.ofSeconds(30);
+
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(5);
+
+    private final World world;
+    private final ClientEnvironment environment;
+    private final String cache;
+    private final List<Key> keys;
+    private final Supplier<List<NodeId>> nodes;
+    private final RandomGenerator random;
+    private final boolean areValuesEvicted;
+    private final Consumer<Operation> reads;
+    private final Map<Key, ClientReply.Value> received = new HashMap<>();
+    private final List<Violation> violations = new ArrayList<>();
+    private ChangePosition position;
+
+    /** Changed keys whose values must be read before the position advances. */
+    private List<Key> unread = List.of();
+
+    private @Nullable ChangePosition next;
+    private @Nullable NodeId node;
+    private @Nullable Timer timeoutTimer;
+    private long lastId;
+    private long requestNanos;
+    private boolean isCaughtUp;
+    private boolean isComparing;
+    private boolean isStopped;
+
+    private SimulatedFeedConsumer(
+            World world,
+            Supplier<List<NodeId>> nodes,
+            boolean areValuesEvicted,
+            NodeId id,
+            String cache,
+            List<Key> keys,
+            Consumer<Operation> reads) {
+        this.world = world;
+        this.reads = reads;
+        this.random = world.newRandom();
+        this.environment = world.addClient(id, "consumer of " + cache, this::receive);
+        this.cache = cache;
+        this.keys = keys.stream().filter(key -> key.cache().equals(cache)).toList();
+        this.nodes = nodes;
+        this.areValuesEvicted = areValuesEvicted;
+        this.position = ChangePosition.START;
+    }
+
+    /** Starts one consumer per cache if the scenario enables the change feed. */
+    static List<SimulatedFeedConsumer> startAll(Load.Context context, List<Key> keys, Consumer<Operation> reads) {
+        return context.settings().hasConsumers()
+                ? startAll(
+                        context.world(),
+                        context.coordinators(),
+                        context.settings().areValuesEvicted(),
+                        keys,
+                        reads)
+                : List.of();
+    }
+
+    /** Starts one consumer per cache. */
+    static List<SimulatedFeedConsumer> startAll(World world, List<NodeId> nodes, List<Key> keys) {
+        return startAll(world, () -> nodes, false, keys, read -> {});
+    }
+
+    private static List<SimulatedFeedConsumer> startAll(
+            World world,
+            Supplier<List<NodeId>> nodes,
+            boolean areValuesEvicted,
+            List<Key> keys,
+            Consumer<Operation> reads) {
+        List<SimulatedFeedConsumer> all = new ArrayList<>();
+        for (String cache : new TreeSet<>(ClusterScenario.CACHES.keySet())) {
+            NodeId id = Topology.idOf("=", all.size() + 1);
+            SimulatedFeedConsumer consumer =
+                    new SimulatedFeedConsumer(world, nodes, areValuesEvicted, id, cache, keys, reads);
+            consumer.environment.timers().after(POLL_INTERVAL, consumer::poll);
+            all.add(consumer);
+        }
+        return all;
+    }
+
+    private void poll() {
+        if (isStopped) {
+            return;
+        }
+        List<NodeId> all = nodes.get();
+        NodeId target = node == null || !all.contains(node) ? all.get(random.nextInt(all.size())) : node;
+        node = target;
+        requestNanos = world.nowNanos();
+        lastId++;
+        long deadlineNanos = environment.clock().monotonicNanos() + TIMEOUT.toNanos();
+        environment
+                .network()
+                .send(
+                        target,
+                        unread.isEmpty()
+                                ? position.request(
+                                        lastId,
+                                        world.ringEpoch(),
+                                        deadlineNanos,
+                                        cache,
+                                        MAX_KEYS_PER_PAGE,
+                                        ClientRequest.GetChanges.ALL_SHARES)
+                                : new ClientRequest.GetAll(
+                                        lastId, world.ringEpoch(), deadlineNanos, unread, Level.QUORUM, false));
+        timeoutTimer = environment.timers().after(TIMEOUT, this::failOver);
+    }
+
+    private void failOver() {
+        node = null;
+        poll();
+    }
+
+    private void receive(NodeId from, Message message) {
+        if (message.id() != lastId || isStopped) {
+            return;
+        }
+        Objects.requireNonNull(timeoutTimer).cancel();
+        lastId++;
+        if (message instanceof ClientReply.Many many) {
+            handle(many.results());
+        } else if (((ClientReply.One) message).result() instanceof ClientReply.Failed) {
+            node = null;
+        } else if (!isComparing) {
+            handle(from, ((ClientReply.One) message).result());
+        }
+        environment.timers().after(unread.isEmpty() && isCaughtUp ? POLL_INTERVAL : Duration.ZERO, this::poll);
+    }
+
+    private void handle(NodeId from, ClientReply.Result result) {
+        ChangePosition.Step step = position.advance(result);
+        if (step.isRestart()) {
+            world.count("consumers restarted from a snapshot");
+            received.clear();
+        }
+        world.count(step.next().isScanning() ? "change-feed scan pages" : "change-feed journal polls");
+        isCaughtUp = result instanceof ClientReply.ChangedKeys changed
+                && changed.journal() != 0
+                && changed.isContiguous()
+                && changed.keys().isEmpty();
+        unread = new ArrayList<>();
+        for (Key key : step.keys().stream().distinct().toList()) {
+            ClientReply.Value value = step.values().get(key);
+            if (value == null) {
+                unread.add(key);
+            } else {
+                world.count("changes delivered with their values");
+                handle(key, value);
+                reads.accept(new Operation(
+                        "consumer",
+                        from,
+                        key,
+                        Level.QUORUM,
+                        false,
+                        new Operation.Get(),
+                        requestNanos,
+                        world.nowNanos(),
+                        SimulatedClient.read(value)));
+            }
+        }
+        next = step.next();
+        advanceIfAllRead();
+    }
+
+    private void advanceIfAllRead() {
+        if (unread.isEmpty() && next != null) {
+            position = next;
+            next = null;
+        }
+    }
+
+    private void handle(List<ClientReply.Result> results) {
+        List<Key> failed = new ArrayList<>();
+        for (int i = 0; i < unread.size(); i++) {
+            if (results.get(i) instanceof ClientReply.Value value) {
+                handle(unread.get(i), value);
+            } else {
+                failed.add(unread.get(i));
+            }
+        }
+        if (!failed.isEmpty()) {
+            node = null;
+        }
+        unread = failed;
+        advanceIfAllRead();
+        isStopped = isComparing && failed.isEmpty();
+    }
+
+    private void handle(Key key, ClientReply.Value value) {
+        ClientReply.Value previous = received.get(key);
+        if (isComparing) {
+            compare(key, previous, value);
+            return;
+        }
+        world.count("changes delivered");
+        Version before = previous == null ? null : previous.seen();
+        if (before != null && (value.seen() == null || before.isAfter(value.seen()))) {
+            violations.add(new Violation(
+                    "a consumer never receives an older version after a newer one",
+                    key + ": " + value + " after " + previous));
+        }
+        received.put(key, value);
+    }
+
+    private void compare(Key key, ClientReply.@Nullable Value known, ClientReply.Value stored) {
+        Object consumerValue = known == null || known.cell() == null ? "nothing" : known.cell();
+        Object clusterValue = stored.cell() == null ? "nothing" : stored.cell();
+        boolean mayBeEvicted = areValuesEvicted && stored.cell() == null;
+        if (!consumerValue.equals(clusterValue) && !mayBeEvicted) {
+            violations.add(new Violation(
+                    "a consumer receives every change",
+                    key + " holds " + clusterValue + ", but the consumer has " + consumerValue));
+        }
+    }
+
+    /**
+     * Waits until the consumer has caught up, and compares its view with the cluster. Call after all faults have ended.
+     */
+    List<Violation> finishAndCheck() {
+        world.run(EXPIRY_WAIT);
+        boolean hasCaughtUp = world.runUntil(() -> isCaughtUp && unread.isEmpty(), CATCH_UP_TIMEOUT);
+        isComparing = true;
+        isStopped = keys.isEmpty();
+        unread = keys;
+        next = null;
+        if (!hasCaughtUp || !world.runUntil(() -> isStopped, CATCH_UP_TIMEOUT)) {
+            violations.add(new Violation("a consumer catches up", "at " + position));
+        }
+        isStopped = true;
+        return violations;
+    }
+}
