@@ -107,7 +107,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- What the launcher puts on the class path: target/lib. -->
+        <!-- Copies the dependencies to target/lib, the launcher's class path. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

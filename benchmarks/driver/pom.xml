@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>murmur-benchmarks-driver</artifactId>
-  <description>The load that every cache of a comparison gets, whatever its client library</description>
+  <description>The load generator for all compared caches, independent of their client libraries</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

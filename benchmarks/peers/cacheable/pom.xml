@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>murmur-benchmarks-cacheable</artifactId>
-  <description>A method that is cached by one cache after the other</description>
+  <description>Compares the cost of @Cacheable hits across caches</description>
 
   <dependencyManagement>
     <dependencies>
@@ -58,7 +58,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- What the process is started with: target/lib, and this module's own jar. -->
+        <!-- Copies the runtime dependencies to target/lib, for the process's class path. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>murmur-benchmarks-hazelcast</artifactId>
-  <description>Hazelcast's members and client for a comparison</description>
+  <description>The Hazelcast member and client for the comparison benchmark</description>
 
   <properties>
     <hazelcast.version>5.7.0</hazelcast.version>
@@ -38,7 +38,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- What the process is started with: target/lib, and this module's own jar. -->
+        <!-- Copies the runtime dependencies to target/lib, for the process's class path. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

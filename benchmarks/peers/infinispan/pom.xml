@@ -12,12 +12,12 @@
   </parent>
 
   <artifactId>murmur-benchmarks-infinispan</artifactId>
-  <description>Infinispan's members and client for a comparison</description>
+  <description>The Infinispan member and client for the comparison benchmark</description>
 
   <properties>
-    <!-- The newest all of whose parts are on Maven Central. -->
+    <!-- The newest version with all of its artifacts on Maven Central. -->
     <infinispan.version>16.1.4</infinispan.version>
-    <!-- Those of its own release, instead of those Murmur is built with. -->
+    <!-- Uses the library versions of this product's release instead of Murmur's. -->
     <caffeine.version>3.2.3</caffeine.version>
     <jackson.version>2.21.3</jackson.version>
   </properties>
@@ -37,7 +37,7 @@
       <artifactId>infinispan-core</artifactId>
       <version>${infinispan.version}</version>
     </dependency>
-    <!-- The compiler wants to see the annotations of Infinispan's classes; not published for each of its versions. -->
+    <!-- Needed to compile against Infinispan's annotated classes. Not published for every Infinispan version. -->
     <dependency>
       <groupId>org.infinispan</groupId>
       <artifactId>infinispan-component-annotations</artifactId>
@@ -49,7 +49,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Its own libraries ask for different versions of one another: what Maven makes of that is what its users get. -->
+        <!-- Infinispan's dependency versions do not converge. Maven resolves them as it does for its users. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
@@ -60,7 +60,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- What the process is started with: target/lib, and this module's own jar. -->
+        <!-- Copies the runtime dependencies to target/lib, for the process's class path. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -12,10 +12,10 @@
   </parent>
 
   <artifactId>murmur-benchmarks-peer-server</artifactId>
-  <description>How the servers of a comparison end</description>
+  <description>Lifecycle helpers for the server processes of the comparison benchmark</description>
 
   <properties>
-    <!-- Cassandra runs on 17 at most. -->
+    <!-- Cassandra supports no Java version newer than 17. -->
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
 

@@ -12,11 +12,11 @@
   </parent>
 
   <artifactId>murmur-benchmarks-cassandra-client</artifactId>
-  <description>Cassandra's client under the load of a comparison</description>
+  <description>The Cassandra client for the comparison benchmark</description>
 
   <properties>
     <cassandra-driver.version>4.19.4</cassandra-driver.version>
-    <!-- Those of its own release, instead of those Murmur is built with. -->
+    <!-- Uses the library versions of this product's release instead of Murmur's. -->
     <jackson.version>2.20.1</jackson.version>
     <netty.version>4.1.138.Final</netty.version>
   </properties>
@@ -42,7 +42,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- What the process is started with: target/lib, and this module's own jar. -->
+        <!-- Copies the runtime dependencies to target/lib, for the process's class path. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -12,13 +12,13 @@
   </parent>
 
   <artifactId>murmur-benchmarks-cassandra-server</artifactId>
-  <description>Cassandra as a process of a comparison</description>
+  <description>The Cassandra node for the comparison benchmark</description>
 
   <properties>
-    <!-- Cassandra runs on 17 at most. -->
+    <!-- Cassandra supports no Java version newer than 17. -->
     <maven.compiler.release>17</maven.compiler.release>
     <cassandra.version>5.0.9</cassandra.version>
-    <!-- Those of its own release, instead of those Murmur is built with. -->
+    <!-- Uses the library versions of this product's release instead of Murmur's. -->
     <caffeine.version>3.1.8</caffeine.version>
     <guava.version>32.0.1-jre</guava.version>
     <hdrhistogram.version>2.1.12</hdrhistogram.version>
@@ -44,7 +44,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Its own libraries ask for different versions of one another: what it names itself is what its release has. -->
+        <!-- Cassandra's dependency versions do not converge. Its direct dependencies match its release. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
@@ -55,7 +55,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- What the process is started with: target/lib, and this module's own jar. -->
+        <!-- Copies the runtime dependencies to target/lib, for the process's class path. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

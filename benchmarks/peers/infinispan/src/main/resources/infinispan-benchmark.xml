@@ -1,6 +1,6 @@
 <infinispan xmlns="urn:infinispan:config:16.1">
   <jgroups>
-    <!-- Infinispan's own stack for TCP; only who the others are is known beforehand, instead of being asked for by multicast. -->
+    <!-- Infinispan's default TCP stack, with a static member list instead of multicast discovery. -->
     <stack name="known" extends="tcp">
       <TCPPING xmlns="urn:org:jgroups" initial_hosts="${benchmark.members}" port_range="0" stack.combine="REPLACE" stack.position="MPING"/>
     </stack>

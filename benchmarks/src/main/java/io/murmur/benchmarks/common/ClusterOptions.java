@@ -14,17 +14,17 @@ import picocli.CommandLine.Option;
 /** Command-line options that configure and start the node processes of a benchmark. */
 public final class ClusterOptions {
 
-    @Option(names = "--nodes", defaultValue = "3", description = "processes to start (default: ${DEFAULT-VALUE})")
+    @Option(names = "--nodes", defaultValue = "3", description = "number of nodes (default: ${DEFAULT-VALUE})")
     private int nodes;
 
-    @Option(names = "--shards", defaultValue = "1", description = "event loops of each (default: ${DEFAULT-VALUE})")
+    @Option(names = "--shards", defaultValue = "1", description = "event loops per node (default: ${DEFAULT-VALUE})")
     private int shards;
 
     @Option(
             names = "--durability",
             paramLabel = "fsync|interval",
             defaultValue = "fsync",
-            description = "when a node acknowledges (default: ${DEFAULT-VALUE})")
+            description = "fsync before each acknowledgement, or periodically (default: ${DEFAULT-VALUE})")
     private String durability = "fsync";
 
     @Option(
@@ -37,7 +37,7 @@ public final class ClusterOptions {
             names = "--data",
             paramLabel = "FOLDER",
             defaultValue = ".murmur/bench",
-            description = "where the nodes keep their data; emptied first (default: ${DEFAULT-VALUE})")
+            description = "data directory of the nodes; emptied first (default: ${DEFAULT-VALUE})")
     private Path data = Path.of(".murmur", "bench");
 
     @Option(
@@ -60,7 +60,7 @@ public final class ClusterOptions {
     /**
      * Starts the same number of nodes with the launcher of another checkout.
      *
-     * @param folder the name of their data folder, inside {@link #data()}
+     * @param folder the name of their data directory, inside {@link #data()}
      * @param portOffset the distance of their ports from {@code --base-port}
      */
     public LocalCluster startBuild(Path home, String folder, int portOffset) throws IOException, InterruptedException {
@@ -100,7 +100,7 @@ public final class ClusterOptions {
     }
 
     /** Describes the cluster for a result page. */
-    public String words() {
+    public String description() {
         return String.format(
                 Locale.ROOT,
                 "%d nodes with %d shard(s), durability %s%s",
@@ -110,7 +110,7 @@ public final class ClusterOptions {
                 settings.isEmpty() ? "" : ", " + String.join(", ", settings));
     }
 
-    /** Returns the data folder, which {@link #start()} empties. Other servers may use subfolders of it. */
+    /** Returns the data directory, which {@link #start()} empties. Other servers may use its subdirectories. */
     public Path data() {
         return data;
     }

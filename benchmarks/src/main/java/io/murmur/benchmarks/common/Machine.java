@@ -4,11 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Machine that a measurement was made on: no figure means anything without it. */
+/** Describes the machine on which a benchmark runs. */
 public record Machine(int cores, String processor, String kernel, String jdk) {
 
-    /** This one. */
-    public static Machine here() {
+    public static Machine current() {
         return new Machine(
                 Runtime.getRuntime().availableProcessors(),
                 processorModel(),

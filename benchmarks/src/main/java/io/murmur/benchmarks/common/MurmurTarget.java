@@ -9,7 +9,7 @@ import io.murmur.client.MurmurException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Murmur by its own client. */
+/** Sends the benchmark load to Murmur through the Java client. */
 public final class MurmurTarget implements Target {
 
     private final MurmurClient client;
@@ -18,7 +18,7 @@ public final class MurmurTarget implements Target {
     private final CallOptions writes;
     private volatile int valueBytes;
 
-    /** Closes the client when it is closed. */
+    /** Takes ownership of {@code client}, and closes it in {@link #close}. */
     public MurmurTarget(MurmurClient client, CallOptions reads, CallOptions writes) {
         this.client = client;
         this.cache = client.cache("default", Codec.bytes(), Codec.bytes());
@@ -39,6 +39,11 @@ public final class MurmurTarget implements Target {
     @Override
     public CompletionStage<?> put(byte[] key, byte[] value) {
         return cache.put(key, value, writes);
+    }
+
+    @Override
+    public CompletionStage<?> increment(byte[] key) {
+        return cache.increment(key, 1);
     }
 
     @Override

@@ -12,14 +12,14 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** Redis servers on this machine. They end with this process. */
+/** Runs local Redis servers, which stop when this process exits. */
 public final class RedisProcesses implements AutoCloseable {
 
-    private static final int CLUSTERED = 6;
+    private static final int CLUSTER_SIZE = 6;
     private static final int AWAIT_SECONDS = 180;
-    private static final int LOOK_EVERY_MILLIS = 50;
+    private static final int POLL_MILLIS = 50;
 
-    /** When a server writes what it was told to its disk. */
+    /** The persistence mode: no append-only file, or its {@code appendfsync} policy. */
     public enum Appending {
         NO,
         EVERYSEC,
@@ -31,8 +31,8 @@ public final class RedisProcesses implements AutoCloseable {
                     : List.of("--appendonly", "yes", "--appendfsync", name().toLowerCase(Locale.ROOT));
         }
 
-        /** As its configuration says it. */
-        public String words() {
+        /** Returns the corresponding {@code redis.conf} directive. */
+        public String directive() {
             return this == NO ? "appendonly no" : "appendfsync " + name().toLowerCase(Locale.ROOT);
         }
     }
@@ -48,7 +48,6 @@ public final class RedisProcesses implements AutoCloseable {
         this.port = port;
     }
 
-    /** Whether the programs are on the path. */
     public static boolean areInstalled() {
         return List.of("redis-server", "redis-cli").stream().allMatch(RedisProcesses::isOnPath);
     }
@@ -59,13 +58,13 @@ public final class RedisProcesses implements AutoCloseable {
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
 
-    /** One alone. */
+    /** Starts a standalone Redis server. */
     public static RedisProcesses one(Path folder, int port, Appending appending)
             throws IOException, InterruptedException {
         return one("redis-server", folder, port, appending);
     }
 
-    /** One alone, of a program on the path that takes the options of Redis, as {@code valkey-server}. */
+    /** Starts a standalone server from a Redis-compatible executable, such as {@code valkey-server}. */
     public static RedisProcesses one(String program, Path folder, int port, Appending appending)
             throws IOException, InterruptedException {
         RedisProcesses redis = new RedisProcesses(program, folder, port);
@@ -79,12 +78,12 @@ public final class RedisProcesses implements AutoCloseable {
         return redis;
     }
 
-    /** Three masters, each with a replica. */
+    /** Starts a Redis Cluster of three masters with one replica each. */
     public static RedisProcesses cluster(Path folder, int port, Appending appending)
             throws IOException, InterruptedException {
         RedisProcesses redis = new RedisProcesses("redis-server", folder, port);
         try {
-            redis.makeCluster(appending);
+            redis.createCluster(appending);
         } catch (IOException | InterruptedException e) {
             redis.close();
             throw e;
@@ -92,32 +91,32 @@ public final class RedisProcesses implements AutoCloseable {
         return redis;
     }
 
-    private void makeCluster(Appending appending) throws IOException, InterruptedException {
+    private void createCluster(Appending appending) throws IOException, InterruptedException {
         List<String> create = new ArrayList<>(List.of("redis-cli", "--cluster", "create"));
-        for (int server = 0; server < CLUSTERED; server++) {
+        for (int server = 0; server < CLUSTER_SIZE; server++) {
             List<String> flags = new ArrayList<>(appending.flags());
             flags.addAll(List.of("--cluster-enabled", "yes"));
             start(server, flags);
             create.add("127.0.0.1:" + (port + server));
         }
-        for (int server = 0; server < CLUSTERED; server++) {
+        for (int server = 0; server < CLUSTER_SIZE; server++) {
             await(server, "ping", "PONG");
         }
         create.addAll(List.of("--cluster-replicas", "1", "--cluster-yes"));
-        String made = output(create);
-        for (int server = 0; server < CLUSTERED; server++) {
+        String createOutput = output(create);
+        for (int server = 0; server < CLUSTER_SIZE; server++) {
             await(server, "cluster info", "cluster_state:ok");
         }
-        if (!made.contains("All 16384 slots covered")) {
-            throw new IOException("redis-cli could not make a cluster: " + made.strip());
+        if (!createOutput.contains("All 16384 slots covered")) {
+            throw new IOException("redis-cli could not create the cluster: " + createOutput.strip());
         }
-        for (int server = CLUSTERED / 2; server < CLUSTERED; server++) {
+        for (int server = CLUSTER_SIZE / 2; server < CLUSTER_SIZE; server++) {
             await(server, "info replication", "master_link_status:up");
         }
     }
 
     private void start(int server, List<String> flags) throws IOException {
-        Path own = Files.createDirectories(folder.resolve(String.valueOf(server)));
+        Path directory = Files.createDirectories(folder.resolve(String.valueOf(server)));
         List<String> command = new ArrayList<>(List.of(
                 program,
                 "--bind",
@@ -127,24 +126,24 @@ public final class RedisProcesses implements AutoCloseable {
                 "--port",
                 String.valueOf(port + server),
                 "--dir",
-                own.toString()));
+                directory.toString()));
         command.addAll(flags);
-        Process process = launch(
-                new ProcessBuilder(command).redirectOutput(own.resolve("log").toFile()));
+        Process process = launch(new ProcessBuilder(command)
+                .redirectOutput(directory.resolve("log").toFile()));
         servers.add(process);
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly, "stop-redis"));
     }
 
-    private void await(int server, String question, String answer) throws IOException, InterruptedException {
+    private void await(int server, String request, String expected) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("redis-cli", "-p", String.valueOf(port + server)));
-        command.addAll(List.of(question.split(" ")));
+        command.addAll(List.of(request.split(" ")));
         long start = System.nanoTime();
-        while (!output(command).contains(answer)) {
+        while (!output(command).contains(expected)) {
             if (!servers.get(server).isAlive() || System.nanoTime() - start > TimeUnit.SECONDS.toNanos(AWAIT_SECONDS)) {
-                throw new IOException("the Redis on port " + (port + server) + " does not say " + answer
-                        + "; its log is below " + folder);
+                throw new IOException("Redis on port " + (port + server) + " did not report " + expected
+                        + "; see its log in " + folder);
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 
@@ -165,7 +164,7 @@ public final class RedisProcesses implements AutoCloseable {
         return printed;
     }
 
-    /** Of the first. */
+    /** Returns the port of the first server. */
     public int port() {
         return port;
     }

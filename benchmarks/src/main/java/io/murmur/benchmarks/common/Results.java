@@ -11,34 +11,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Results of a benchmark, on the screen and as two files: {@code NAME.md} for people, and {@code NAME.jsonl} with one line a measurement. */
+/** Prints benchmark results, and saves them as {@code NAME.md} and {@code NAME.jsonl} (one line per measurement). */
 public final class Results {
 
     private final PrintWriter out;
     private final List<String> markdown = new ArrayList<>();
     private final List<String> json = new ArrayList<>();
 
-    /**
-     * @param command what was typed
-     */
     public Results(PrintWriter out, String title, String command, String versions) {
         this.out = out;
         markdown.add("# " + title);
         markdown.add("");
         line("    ./murmur bench " + command);
         markdown.add("");
-        line(Instant.now().truncatedTo(ChronoUnit.SECONDS) + "; " + Revision.here() + "; " + Machine.here() + "; "
+        line(Instant.now().truncatedTo(ChronoUnit.SECONDS) + "; " + Revision.current() + "; " + Machine.current() + "; "
                 + versions + ".");
     }
 
-    /** A line of text; one that is empty ends a paragraph. */
     public void line(String text) {
         markdown.add(text);
         out.println(text);
         out.flush();
     }
 
-    /** Begins a table. */
+    /** Starts a Markdown table. */
     public void header(String... columns) {
         line("");
         row((Object[]) columns);

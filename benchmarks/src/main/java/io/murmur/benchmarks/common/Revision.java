@@ -9,7 +9,7 @@ public final class Revision {
     private Revision() {}
 
     /** Returns the checked-out commit, marked if the working tree has changes. */
-    public static String here() {
+    public static String current() {
         String home = System.getProperty("murmur.home", ".");
         try {
             String described = RedisProcesses.output(

@@ -5,8 +5,8 @@ import io.murmur.benchmarks.common.RedisProcesses;
 import io.murmur.benchmarks.common.RedisProcesses.Appending;
 import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
+import io.murmur.benchmarks.cost.RedisLoads.Sample;
 import io.murmur.benchmarks.cost.RedisLoads.Server;
-import io.murmur.benchmarks.cost.RedisLoads.Turn;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,18 +34,18 @@ import picocli.CommandLine.Spec;
             "Measure the CPU time of SET and GET, compared with Valkey and with another build.",
             "Runs redis-benchmark against three nodes: single commands, pipelines of 16, a bulk load, and the first"
                     + " SETs after a start. Alternates with one Valkey that fsyncs each write and one that keeps"
-                    + " nothing on disk. Each figure is the median of its turns.",
+                    + " nothing on disk. Each figure is the median of several measurements.",
             "Needs valkey-server, redis-cli and redis-benchmark on the path."
         },
         footer = {"", "Example: ./murmur bench cost --former ../murmur-before"})
 public final class CostCommand implements Callable<Integer> {
-    private static final String OWN = "Murmur";
-    private static final String FORMER = "former build";
+    private static final String CURRENT = "Murmur";
+    private static final String BASELINE = "previous build";
     private static final int COLD_SETS = 40_000;
     private static final Duration WARMUP_TURN = Duration.ofSeconds(2);
     private static final int MAX_LONG_TURNS = 3;
     private static final int PIPELINED = 16;
-    private static final int FORMER_OFFSET = 100;
+    private static final int BASELINE_OFFSET = 100;
     private static final int PEER_OFFSET = 4000;
 
     @Spec
@@ -55,35 +55,35 @@ public final class CostCommand implements Callable<Integer> {
             names = "--clients",
             split = ",",
             defaultValue = "64",
-            description = "connections; several give rows for each (default: ${DEFAULT-VALUE})")
+            description = "connection counts to measure (default: ${DEFAULT-VALUE})")
     private List<Integer> clients = List.of();
 
-    @Option(names = "--value-bytes", defaultValue = "100", description = "of each value (default: ${DEFAULT-VALUE})")
+    @Option(names = "--value-bytes", defaultValue = "100", description = "value size (default: ${DEFAULT-VALUE})")
     private int valueBytes;
 
-    @Option(names = "--keys", defaultValue = "100000", description = "different keys (default: ${DEFAULT-VALUE})")
+    @Option(names = "--keys", defaultValue = "100000", description = "number of keys (default: ${DEFAULT-VALUE})")
     private int keys;
 
     @Option(
             names = "--bulk",
             defaultValue = "1000000",
-            description = "new keys in each turn of the bulk load; 0 leaves it out (default: ${DEFAULT-VALUE})")
+            description = "new keys per bulk load; 0 skips the bulk load (default: ${DEFAULT-VALUE})")
     private int bulk;
 
     @Option(
             names = "--warmup",
             paramLabel = "SECONDS",
             defaultValue = "40",
-            description = "of all loads for each build, before the warm rows (default: ${DEFAULT-VALUE})")
+            description = "warm-up time per build (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
-    @Option(names = "--seconds", defaultValue = "1", description = "of a turn, about (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", defaultValue = "1", description = "time per measurement (default: ${DEFAULT-VALUE})")
     private double seconds;
 
     @Option(
             names = "--turns",
             defaultValue = "7",
-            description = "of each row; of the first SETs and the bulk load " + MAX_LONG_TURNS
+            description = "measurements per row; cold starts and bulk loads use " + MAX_LONG_TURNS
                     + " at most (default: ${DEFAULT-VALUE})")
     private int turns;
 
@@ -91,11 +91,11 @@ public final class CostCommand implements Callable<Integer> {
             names = "--server",
             paramLabel = "PROGRAM",
             defaultValue = "valkey-server",
-            description = "the peer; redis-server does as well (default: ${DEFAULT-VALUE})")
+            description = "the server to compare with, such as redis-server (default: ${DEFAULT-VALUE})")
     private String program = "valkey-server";
 
-    @Option(names = "--former", paramLabel = "FOLDER", description = "of another build of Murmur, to be measured too")
-    private @Nullable Path former;
+    @Option(names = "--former", paramLabel = "FOLDER", description = "another built checkout of Murmur to measure")
+    private @Nullable Path baseline;
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
@@ -103,9 +103,9 @@ public final class CostCommand implements Callable<Integer> {
     @Mixin
     private ResultOptions results = new ResultOptions();
 
-    /** One turn of a row. */
+    /** Takes one measurement of a server. */
     private interface Load {
-        Turn on(Server server) throws IOException, InterruptedException;
+        Sample on(Server server) throws IOException, InterruptedException;
     }
 
     @Override
@@ -113,20 +113,20 @@ public final class CostCommand implements Callable<Integer> {
         check();
         Results page = new Results(
                 spec.commandLine().getOut(),
-                "The cost of a call",
+                "CPU time per command",
                 String.join(" ", spec.commandLine().getParseResult().originalArgs()),
                 RedisProcesses.output(List.of(program, "--version")).strip().replaceAll(" sha=.*", "") + "; "
-                        + cluster.words());
-        page.header("load", "server", "calls a second", "p99, ms", "µs of all servers a call");
-        measureStarts(page);
+                        + cluster.description());
+        page.header("load", "server", "commands/s", "p99, ms", "total server CPU, µs/command");
+        measureColdStarts(page);
         try (LocalCluster nodes = cluster.start();
-                LocalCluster before = startFormer();
+                LocalCluster before = startBaseline();
                 RedisProcesses synced = peer(nodes.port(0) + PEER_OFFSET, Appending.ALWAYS);
                 RedisProcesses memory = peer(nodes.port(0) + PEER_OFFSET + 1, Appending.NO)) {
             RedisLoads loads = new RedisLoads(clients.get(0), valueBytes, keys);
-            List<Server> servers = new ArrayList<>(List.of(Server.of(OWN, nodes)));
+            List<Server> servers = new ArrayList<>(List.of(Server.of(CURRENT, nodes)));
             if (before != null) {
-                servers.add(Server.of(FORMER, before));
+                servers.add(Server.of(BASELINE, before));
             }
             for (Server build : servers) {
                 loads.fill(build);
@@ -150,8 +150,8 @@ public final class CostCommand implements Callable<Integer> {
         if (!(seconds > 0) || bulk < 0 || warmupSeconds < 0) {
             throw new IOException("--seconds must be more than 0, and --bulk and --warmup must not be negative");
         }
-        if (former != null && !Files.isExecutable(former.resolve("murmur"))) {
-            throw new IOException("there is no launcher 'murmur' in " + former + "; give --former a built checkout");
+        if (baseline != null && !Files.isExecutable(baseline.resolve("murmur"))) {
+            throw new IOException("there is no launcher 'murmur' in " + baseline + "; give --former a built checkout");
         }
     }
 
@@ -159,16 +159,19 @@ public final class CostCommand implements Callable<Integer> {
         return RedisProcesses.one(program, cluster.data().resolve("peer-" + port), port, appending);
     }
 
-    private @Nullable LocalCluster startFormer() throws IOException, InterruptedException {
-        return former == null ? null : cluster.startBuild(former, "former", FORMER_OFFSET);
+    private @Nullable LocalCluster startBaseline() throws IOException, InterruptedException {
+        return baseline == null ? null : cluster.startBuild(baseline, "former", BASELINE_OFFSET);
     }
 
-    /** Measures new nodes. The number of requests is fixed, not the time, because the cost falls steeply as they warm up. */
-    private void measureStarts(Results page) throws IOException, InterruptedException {
-        Map<String, List<Turn>> all = new LinkedHashMap<>();
+    /**
+     * Measures new nodes. The number of requests is fixed, not the time, because the cost falls steeply as they warm
+     * up.
+     */
+    private void measureColdStarts(Results page) throws IOException, InterruptedException {
+        Map<String, List<Sample>> all = new LinkedHashMap<>();
         for (int turn = 0; turn < Math.min(turns, MAX_LONG_TURNS); turn++) {
-            for (String build : List.of(OWN, FORMER)) {
-                try (LocalCluster nodes = build.equals(OWN) ? cluster.start() : startFormer()) {
+            for (String build : List.of(CURRENT, BASELINE)) {
+                try (LocalCluster nodes = build.equals(CURRENT) ? cluster.start() : startBaseline()) {
                     if (nodes != null) {
                         RedisLoads loads = new RedisLoads(clients.get(0), valueBytes, keys);
                         all.computeIfAbsent(build, ignored -> new ArrayList<>())
@@ -177,17 +180,17 @@ public final class CostCommand implements Callable<Integer> {
                 }
             }
         }
-        all.forEach((build, own) -> show(text("first %,d SETs", COLD_SETS), build, Turn.median(own), page));
+        all.forEach((build, samples) -> show(text("first %,d SETs", COLD_SETS), build, Sample.median(samples), page));
     }
 
-    /** Lets the JVMs compile all that is measured. */
+    /** Runs every workload, so that the JIT compiles the measured code. */
     private void warmUp(Server nodes, RedisLoads loads) throws IOException, InterruptedException {
-        // In rounds: each load makes the JVMs throw away some of what they have compiled for the others.
+        // Cycles through the workloads, because each one deoptimizes code that was compiled for the others.
         long endNanos = System.nanoTime() + Duration.ofSeconds(warmupSeconds).toNanos();
         while (System.nanoTime() - endNanos < 0) {
             for (String command : List.of("get", "set")) {
-                loads.during(WARMUP_TURN, nodes, command, PIPELINED);
-                loads.during(WARMUP_TURN, nodes, command, 1);
+                loads.runFor(WARMUP_TURN, nodes, command, PIPELINED);
+                loads.runFor(WARMUP_TURN, nodes, command, 1);
             }
         }
     }
@@ -196,16 +199,16 @@ public final class CostCommand implements Callable<Integer> {
         Duration turn = Duration.ofMillis((long) (seconds * 1000));
         for (int connections : clients) {
             RedisLoads loads = new RedisLoads(connections, valueBytes, keys);
-            // Does not count: while others warmed up, a node may have given back its heap.
+            // Unmeasured warm-up: an idle node may have shrunk its heap while the others warmed up.
             for (Server server : servers) {
-                loads.during(WARMUP_TURN, server, "set", PIPELINED);
+                loads.runFor(WARMUP_TURN, server, "set", PIPELINED);
             }
             for (int pipelined : List.of(1, PIPELINED)) {
                 for (String command : List.of("set", "get")) {
                     String title = command.toUpperCase(Locale.ROOT)
                             + (pipelined > 1 ? ", " + pipelined + " in a pipeline" : "")
                             + (clients.size() > 1 ? ", " + connections + " connections" : "");
-                    row(title, turns, servers, server -> loads.during(turn, server, command, pipelined), page);
+                    row(title, turns, servers, server -> loads.runFor(turn, server, command, pipelined), page);
                 }
             }
         }
@@ -225,30 +228,30 @@ public final class CostCommand implements Callable<Integer> {
 
     private static void row(String title, int turns, List<Server> servers, Load load, Results page)
             throws IOException, InterruptedException {
-        Map<Server, List<Turn>> all = new LinkedHashMap<>();
+        Map<Server, List<Sample>> all = new LinkedHashMap<>();
         for (int turn = 0; turn < turns; turn++) {
             for (Server server : servers) {
                 all.computeIfAbsent(server, ignored -> new ArrayList<>()).add(load.on(server));
             }
         }
-        all.forEach((server, own) -> show(title, server.name(), Turn.median(own), page));
+        all.forEach((server, samples) -> show(title, server.name(), Sample.median(samples), page));
     }
 
-    private static void show(String load, String server, Turn turn, Results page) {
+    private static void show(String load, String server, Sample turn, Results page) {
         page.row(
                 load,
                 server,
                 text("%,.0f", turn.callsPerSecond()),
                 turn.p99Millis() > 0 ? text("%.1f", turn.p99Millis()) : "",
                 text("%.1f", turn.cpuMicros()));
-        Map<String, Object> facts = new LinkedHashMap<>();
-        facts.put("benchmark", "cost");
-        facts.put("load", load);
-        facts.put("server", server);
-        facts.put("callsPerSecond", turn.callsPerSecond());
-        facts.put("p99Millis", turn.p99Millis());
-        facts.put("cpuMicros", turn.cpuMicros());
-        page.fact(facts);
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("benchmark", "cost");
+        fields.put("load", load);
+        fields.put("server", server);
+        fields.put("callsPerSecond", turn.callsPerSecond());
+        fields.put("p99Millis", turn.p99Millis());
+        fields.put("cpuMicros", turn.cpuMicros());
+        page.fact(fields);
     }
 
     private static String text(String format, Object... values) {

@@ -18,12 +18,12 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
-/** Loads that Redis' own tools put on a server, and the processor time that its processes take for them. */
+/** Generates load with {@code redis-benchmark} and {@code redis-cli}, and measures the server's CPU time. */
 final class RedisLoads {
-    /** Of a run of the benchmark by which the rate is found. */
+    /** Minimum number of requests per run. The first run uses it to estimate the throughput. */
     private static final int TRIAL_CALLS = 20_000;
 
-    /** The benchmark's keys are this and 12 digits. */
+    /** The keys of {@code redis-benchmark} consist of this prefix and 12 digits. */
     private static final String KEY_PREFIX = "key:";
 
     private final int clients;
@@ -34,7 +34,7 @@ final class RedisLoads {
 
     /** A port to send commands to, and the processes whose CPU time is counted. */
     record Server(String name, int port, List<ProcessHandle> processes) {
-        /** Returns the nodes, of which the first is called. */
+        /** Sends commands to the first node, and counts the CPU time of all nodes. */
         static Server of(String name, LocalCluster nodes) {
             List<ProcessHandle> processes = IntStream.range(0, nodes.size())
                     .mapToObj(node -> nodes.process(node).toHandle())
@@ -56,23 +56,18 @@ final class RedisLoads {
         }
     }
 
-    /**
-     * Outcome of a load.
-     *
-     * @param p99Millis 0 if it was not measured
-     * @param cpuMicros of all of a server's processes, for one call
-     */
-    record Turn(double callsPerSecond, double p99Millis, double cpuMicros) {
-        /** Returns the median of each figure by itself: a flush that falls into one turn spoils its p99 more than its cost. */
-        static Turn median(List<Turn> turns) {
-            return new Turn(
-                    median(turns, Turn::callsPerSecond),
-                    median(turns, Turn::p99Millis),
-                    median(turns, Turn::cpuMicros));
+    /** One measurement. The p99 is 0 if not measured. The CPU time is per command, summed over all processes. */
+    record Sample(double callsPerSecond, double p99Millis, double cpuMicros) {
+        /** Takes the median of each metric separately, because a flush distorts the p99 more than the CPU time. */
+        static Sample median(List<Sample> turns) {
+            return new Sample(
+                    median(turns, Sample::callsPerSecond),
+                    median(turns, Sample::p99Millis),
+                    median(turns, Sample::cpuMicros));
         }
 
-        private static double median(List<Turn> turns, ToDoubleFunction<Turn> figure) {
-            return Quantiles.median().compute(turns.stream().mapToDouble(figure).toArray());
+        private static double median(List<Sample> turns, ToDoubleFunction<Sample> metric) {
+            return Quantiles.median().compute(turns.stream().mapToDouble(metric).toArray());
         }
     }
 
@@ -83,7 +78,7 @@ final class RedisLoads {
     }
 
     /** Sends a command {@code count} times with redis-benchmark, in pipelines of {@code pipelined} commands. */
-    Turn calls(long count, Server server, String command, int pipelined) throws IOException, InterruptedException {
+    Sample calls(long count, Server server, String command, int pipelined) throws IOException, InterruptedException {
         List<String> line = new ArrayList<>(List.of("redis-benchmark", "--csv", "-t", command));
         Map.of("-p", server.port, "-c", clients, "-d", valueBytes, "-r", keys, "-n", count, "-P", pipelined)
                 .forEach((option, number) -> line.addAll(List.of(option, String.valueOf(number))));
@@ -95,33 +90,34 @@ final class RedisLoads {
         if (columns.length != 8) {
             throw new IOException("expected 8 columns from redis-benchmark, but got: " + output.strip());
         }
-        return new Turn(Double.parseDouble(columns[1]), Double.parseDouble(columns[6]), cpuMicros);
+        return new Sample(Double.parseDouble(columns[1]), Double.parseDouble(columns[6]), cpuMicros);
     }
 
-    /** The same for about so long. The benchmark only counts, so it may take several runs; latencies are those of the longest. */
-    Turn during(Duration time, Server server, String command, int pipelined) throws IOException, InterruptedException {
+    /** Repeats {@code redis-benchmark}, which has no time limit, for about {@code time}. Uses the longest run's p99. */
+    Sample runFor(Duration time, Server server, String command, int pipelined)
+            throws IOException, InterruptedException {
         List<Object> load = List.of(server, command, pipelined);
         double wanted = time.toMillis() / 1000.0;
         double seconds = 0;
         double micros = 0;
         long calls = 0;
-        long most = 0;
-        Turn longest = new Turn(0, 0, 0);
+        long maxCount = 0;
+        Sample longest = new Sample(0, 0, 0);
         while (seconds < 0.9 * wanted) {
             long count = (long) Math.max(TRIAL_CALLS, rates.getOrDefault(load, 0.0) * (wanted - seconds));
-            // Whole pipelines on all connections: the benchmark sends them even where it counts fewer.
+            // Rounds up, because redis-benchmark always sends full pipelines on all connections.
             count = Math.ceilDiv(count, (long) clients * pipelined) * clients * pipelined;
-            Turn run = calls(count, server, command, pipelined);
+            Sample run = calls(count, server, command, pipelined);
             rates.put(load, run.callsPerSecond);
             seconds += count / run.callsPerSecond;
             micros += count * run.cpuMicros;
             calls += count;
-            if (count > most) {
-                most = count;
+            if (count > maxCount) {
+                maxCount = count;
                 longest = run;
             }
         }
-        return new Turn(calls / seconds, longest.p99Millis, micros / calls);
+        return new Sample(calls / seconds, longest.p99Millis, micros / calls);
     }
 
     /** Writes each key that the benchmark reads. */
@@ -129,19 +125,20 @@ final class RedisLoads {
         pipe(server, KEY_PREFIX, keys);
     }
 
-    /** Writes so many new keys over one connection, by {@code redis-cli --pipe}. */
-    Turn bulk(Server server, int count) throws IOException, InterruptedException {
+    /** Writes {@code count} new keys over one connection with {@code redis-cli --pipe}. */
+    Sample bulk(Server server, int count) throws IOException, InterruptedException {
         return pipe(server, "bulk" + bulkLoads++ + ":", count);
     }
 
-    private Turn pipe(Server server, String prefix, int count) throws IOException, InterruptedException {
+    private Sample pipe(Server server, String prefix, int count) throws IOException, InterruptedException {
         Path commands = Files.createTempFile("murmur-bulk", ".resp");
         try {
             String value = "x".repeat(valueBytes);
             try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(commands))) {
                 for (int number = 0; number < count; number++) {
                     String key = String.format(Locale.ROOT, "%s%012d", prefix, number);
-                    out.write(("*3\r\n$3\r\nSET\r\n" + word(key) + word(value)).getBytes(StandardCharsets.US_ASCII));
+                    out.write(("*3\r\n$3\r\nSET\r\n" + bulkString(key) + bulkString(value))
+                            .getBytes(StandardCharsets.US_ASCII));
                 }
             }
             long before = server.cpuNanos();
@@ -149,17 +146,17 @@ final class RedisLoads {
             run(new ProcessBuilder("redis-cli", "-p", String.valueOf(server.port), "--pipe")
                     .redirectInput(commands.toFile()));
             double seconds = (System.nanoTime() - start) / 1e9;
-            return new Turn(count / seconds, 0, (server.cpuNanos() - before) / 1000.0 / count);
+            return new Sample(count / seconds, 0, (server.cpuNanos() - before) / 1000.0 / count);
         } finally {
             Files.delete(commands);
         }
     }
 
-    private static String word(String text) {
+    private static String bulkString(String text) {
         return "$" + text.length() + "\r\n" + text + "\r\n";
     }
 
-    /** Both tools fail when a server has answered with an error. */
+    /** Runs a Redis tool and returns its output. Throws if the tool fails, as it does after an error reply. */
     private static String run(ProcessBuilder tool) throws IOException, InterruptedException {
         Process process = tool.redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -4,8 +4,8 @@ import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
-import io.murmur.benchmarks.failover.Probe.Gap;
 import io.murmur.benchmarks.failover.Worker.Finding;
+import io.murmur.benchmarks.failover.WriteGapProbe.Gap;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ public final class FailoverCommand implements Callable<Integer> {
     @Option(
             names = "--calls",
             defaultValue = "10000000",
-            description = "the faults come again until so many were made (default: ${DEFAULT-VALUE})")
+            description = "repeat the faults until this many requests were sent (default: ${DEFAULT-VALUE})")
     private long calls;
 
     @Option(
@@ -59,25 +59,25 @@ public final class FailoverCommand implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             defaultValue = "murmur,lettuce,jedis",
-            description = "(default: ${DEFAULT-VALUE})")
+            description = "clients to test (default: ${DEFAULT-VALUE})")
     private List<String> names = List.of();
 
     @Option(
             names = "--rate",
             defaultValue = "6000",
-            description = "calls a second, of all callers (default: ${DEFAULT-VALUE})")
+            description = "total requests per second (default: ${DEFAULT-VALUE})")
     private double rate;
 
     @Option(
             names = "--threads",
             defaultValue = "8",
-            description = "of each caller, as many as Jedis has connections to a node (default: ${DEFAULT-VALUE})")
+            description = "threads per client (default: ${DEFAULT-VALUE}, the size of a Jedis pool)")
     private int threads;
 
     @Option(
             names = "--keys",
             defaultValue = "1000",
-            description = "of plain values, of each thread (default: ${DEFAULT-VALUE})")
+            description = "keys per thread for reads and plain writes (default: ${DEFAULT-VALUE})")
     private int keys;
 
     @Mixin
@@ -86,25 +86,25 @@ public final class FailoverCommand implements Callable<Integer> {
     @Mixin
     private ResultOptions results = new ResultOptions();
 
-    /** One client and those who call by it. */
+    /** One client, with its worker threads and their results. */
     private record Load(
             String name,
-            Caller caller,
-            Map<String, Tally> tallies,
+            FailoverClient caller,
+            Map<String, PhaseStats> statsByPhase,
             Multiset<Finding> findings,
             List<Worker> workers,
             List<Thread> threads) {
 
-        Tally tally(String act) {
-            return tallies.computeIfAbsent(act, ignored -> new Tally());
+        PhaseStats stats(String phase) {
+            return statsByPhase.computeIfAbsent(phase, ignored -> new PhaseStats());
         }
 
         long calls() {
-            return tallies.values().stream().mapToLong(Tally::calls).sum();
+            return statsByPhase.values().stream().mapToLong(PhaseStats::calls).sum();
         }
 
         long failed() {
-            return tallies.entrySet().stream()
+            return statsByPhase.entrySet().stream()
                     .filter(entry -> !entry.getKey().equals(FaultyNodes.WARM_UP))
                     .mapToLong(entry -> entry.getValue().failed())
                     .sum();
@@ -121,12 +121,12 @@ public final class FailoverCommand implements Callable<Integer> {
             for (String name : names) {
                 loads.add(load(name, caller(name, nodes), nodes));
             }
-            Probe probe = new Probe(nodes.names(), nodes::act, faults.data());
+            WriteGapProbe probe = new WriteGapProbe(nodes.names(), nodes::phase, faults.data());
             try {
-                nodes.play(
+                nodes.injectFaults(
                         () -> sum(loads, Load::calls),
                         calls,
-                        () -> text("%,d calls so far, %,d failed", sum(loads, Load::calls), sum(loads, Load::failed)));
+                        () -> text("%,d requests sent, %,d failed", sum(loads, Load::calls), sum(loads, Load::failed)));
                 probe.stop();
                 stop(loads);
                 readBack(nodes, loads);
@@ -141,16 +141,16 @@ public final class FailoverCommand implements Callable<Integer> {
         return loads.stream().mapToLong(part).sum();
     }
 
-    private static Caller caller(String name, FaultyNodes nodes) throws IOException {
+    private static FailoverClient caller(String name, FaultyNodes nodes) throws IOException {
         return switch (name) {
-            case MURMUR -> new MurmurCaller(nodes.names());
-            case "lettuce" -> new LettuceCaller(nodes.redisNames());
-            case "jedis" -> new JedisCaller(nodes.redisNames());
-            default -> throw new IOException("there is no caller '" + name + "'; there are murmur, lettuce and jedis");
+            case MURMUR -> new MurmurFailoverClient(nodes.names());
+            case "lettuce" -> new LettuceFailoverClient(nodes.redisNames());
+            case "jedis" -> new JedisFailoverClient(nodes.redisNames());
+            default -> throw new IOException("unknown client '" + name + "'; use murmur, lettuce or jedis");
         };
     }
 
-    private Load load(String name, Caller caller, FaultyNodes nodes) {
+    private Load load(String name, FailoverClient caller, FaultyNodes nodes) {
         Load load = new Load(
                 name,
                 caller,
@@ -164,7 +164,7 @@ public final class FailoverCommand implements Callable<Integer> {
                     caller,
                     keys,
                     rate / names.size() / threads,
-                    () -> load.tally(nodes.actTitle()),
+                    () -> load.stats(nodes.phaseName()),
                     load.findings());
             load.workers().add(worker);
             load.threads().add(new Thread(worker, name + "-" + number));
@@ -184,10 +184,10 @@ public final class FailoverCommand implements Callable<Integer> {
 
     private void readBack(FaultyNodes nodes, List<Load> loads) {
         PrintWriter out = spec.commandLine().getOut();
-        out.println("all that was written is read back");
+        out.println("verifying all written keys");
         out.flush();
         // Connects by address, because the JVM may still have the old addresses of the names in its DNS cache.
-        try (Caller reader = new MurmurCaller(nodes.addresses());
+        try (FailoverClient reader = new MurmurFailoverClient(nodes.addresses());
                 ExecutorService pool = Executors.newFixedThreadPool(threads)) {
             loads.stream()
                     .flatMap(load -> load.workers().stream())
@@ -197,49 +197,41 @@ public final class FailoverCommand implements Callable<Integer> {
         }
     }
 
-    // ---- the report
-
-    private boolean report(List<Load> loads, Probe probe) throws IOException {
+    private boolean report(List<Load> loads, WriteGapProbe probe) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         Results page = new Results(
                 out,
-                "What callers notice",
+                "Failover behaviour",
                 String.join(" ", spec.commandLine().getParseResult().originalArgs()),
                 "Murmur's Java client, Lettuce and Jedis with their default settings");
         page.header(
-                "while",
-                "caller",
-                "calls",
+                "fault",
+                "client",
+                "requests",
                 "failed",
-                "longest call, ms",
-                "longest time without a write of one key, ms",
-                "the same without standstills of the disk");
-        List<String> acts = faults.acts();
-        boolean held = true;
-        for (String each : acts) {
+                "max latency, ms",
+                "max write gap per key, ms",
+                "excluding disk stalls");
+        List<String> phases = faults.phases();
+        boolean passed = true;
+        for (String each : phases) {
             for (Load load : loads) {
-                Tally tally = load.tally(each);
+                PhaseStats stats = load.stats(each);
                 Gap gap = probe.longest(each);
                 page.row(
                         each,
                         load.name(),
-                        text("%,d", tally.calls()),
-                        text("%,d", tally.failed()),
-                        text("%,d", TimeUnit.NANOSECONDS.toMillis(tally.longestNanos())),
-                        text("%,d (until %.1f s after it began)", gap.millis(), gap.endedAfterMillis() / 1000.0),
-                        text("%,d", probe.longestBesideTheDisk(each).millis()));
-                page.fact(facts(each, load, tally, gap));
+                        text("%,d", stats.calls()),
+                        text("%,d", stats.failed()),
+                        text("%,d", TimeUnit.NANOSECONDS.toMillis(stats.longestNanos())),
+                        text("%,d (ended %.1f s into the phase)", gap.millis(), gap.endedAfterMillis() / 1000.0),
+                        text("%,d", probe.longestWithoutStalls(each).millis()));
+                page.fact(fields(each, load, stats, gap));
             }
-            held &= each.equals(FaultyNodes.WARM_UP) || probe.longest(each).millis() <= MAX_MILLIS_WITHOUT_WRITE;
+            passed &= each.equals(FaultyNodes.WARM_UP) || probe.longest(each).millis() <= MAX_MILLIS_WITHOUT_WRITE;
         }
         page.header(
-                "caller",
-                "keys read back",
-                "lost",
-                "undercounted",
-                "counted twice",
-                "told of its own write",
-                "took what was taken");
+                "client", "keys verified", "lost", "undercounted", "counted twice", "false conflicts", "double locks");
         for (Load load : loads) {
             Multiset<Finding> findings = load.findings();
             page.row(
@@ -248,41 +240,41 @@ public final class FailoverCommand implements Callable<Integer> {
                     findings.count(Finding.LOST),
                     findings.count(Finding.UNDERCOUNTED),
                     findings.count(Finding.COUNTED_TWICE),
-                    findings.count(Finding.MET_ITSELF),
-                    findings.count(Finding.TOOK_TAKEN));
-            held &= load.failed() == 0
+                    findings.count(Finding.FALSE_CONFLICT),
+                    findings.count(Finding.DOUBLE_LOCK));
+            passed &= load.failed() == 0
                     && findings.count(Finding.LOST) == 0
                     && findings.count(Finding.UNDERCOUNTED) == 0
-                    && findings.count(Finding.TOOK_TAKEN) == 0;
-            // Clients of Redis send a command again when its connection broke before the answer.
-            held &= !load.name().equals(MURMUR)
-                    || findings.count(Finding.COUNTED_TWICE) + findings.count(Finding.MET_ITSELF) == 0;
+                    && findings.count(Finding.DOUBLE_LOCK) == 0;
+            // Duplicates are tolerated for Redis clients, which resend a command if the connection breaks.
+            passed &= !load.name().equals(MURMUR)
+                    || findings.count(Finding.COUNTED_TWICE) + findings.count(Finding.FALSE_CONFLICT) == 0;
         }
         page.line("");
         for (Load load : loads) {
-            for (String each : acts) {
-                load.tally(each)
+            for (String each : phases) {
+                load.stats(each)
                         .failures()
                         .forEach(
                                 (kind, times) -> page.line(text("- %s, %s: %,d x %s", load.name(), each, times, kind)));
             }
         }
         page.write(results.folder(), "failover");
-        return held;
+        return passed;
     }
 
-    private static Map<String, Object> facts(String act, Load load, Tally tally, Gap gap) {
-        Map<String, Object> facts = new LinkedHashMap<>();
-        facts.put("benchmark", "failover");
-        facts.put("while", act);
-        facts.put("caller", load.name());
-        facts.put("calls", tally.calls());
-        facts.put("failed", tally.failed());
-        facts.put("failures", tally.failures());
-        facts.put("longestCallMillis", TimeUnit.NANOSECONDS.toMillis(tally.longestNanos()));
-        facts.put("longestMillisWithoutWrite", gap.millis());
-        facts.put("thatEndedAfterMillis", gap.endedAfterMillis());
-        return facts;
+    private static Map<String, Object> fields(String phase, Load load, PhaseStats stats, Gap gap) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("benchmark", "failover");
+        fields.put("while", phase);
+        fields.put("caller", load.name());
+        fields.put("calls", stats.calls());
+        fields.put("failed", stats.failed());
+        fields.put("failures", stats.failures());
+        fields.put("longestCallMillis", TimeUnit.NANOSECONDS.toMillis(stats.longestNanos()));
+        fields.put("longestMillisWithoutWrite", gap.millis());
+        fields.put("thatEndedAfterMillis", gap.endedAfterMillis());
+        return fields;
     }
 
     private static String text(String format, Object... values) {

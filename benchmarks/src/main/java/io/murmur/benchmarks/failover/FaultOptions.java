@@ -9,37 +9,37 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** Options of the nodes that are called, and of what happens to them meanwhile. */
+/** Command-line options for the cluster and the fault schedule of {@code bench failover}. */
 final class FaultOptions {
 
     @Option(
             names = "--minutes",
             defaultValue = "600",
-            description = "no more faults after so long, however few calls were made (default: ${DEFAULT-VALUE})")
+            description = "time limit, even if --calls is not reached (default: ${DEFAULT-VALUE})")
     private int minutes;
 
-    @Option(names = "--quick", description = "each fault once, which takes two minutes, however few calls that makes")
+    @Option(names = "--quick", description = "inject each fault once, ignoring --calls; takes two minutes")
     private boolean quick;
 
     @Option(
             names = "--faults",
             paramLabel = "NAME",
             split = ",",
-            description = "of kill, freeze, cut and move (default: ${DEFAULT-VALUE})")
+            description = "faults to inject: kill, freeze, cut, move (default: ${DEFAULT-VALUE})")
     private List<Fault> faults = List.of(Fault.values());
 
     @Option(
             names = "--rest",
             paramLabel = "SECONDS",
             defaultValue = "10",
-            description = "after each fault, when all nodes are ready (default: ${DEFAULT-VALUE})")
+            description = "time between recovery and the next fault (default: ${DEFAULT-VALUE})")
     private int restSeconds;
 
     @Option(
             names = "--warmup",
             paramLabel = "SECONDS",
             defaultValue = "20",
-            description = "of calls that are not judged (default: ${DEFAULT-VALUE})")
+            description = "warm-up time, in which errors and delays are tolerated (default: ${DEFAULT-VALUE})")
     private int warmUpSeconds;
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "a setting for every node; repeatable")
@@ -49,14 +49,10 @@ final class FaultOptions {
             names = "--data",
             paramLabel = "FOLDER",
             defaultValue = ".murmur/failover",
-            description = "where the nodes keep their data; emptied first (default: ${DEFAULT-VALUE})")
+            description = "data directory of the nodes; emptied first (default: ${DEFAULT-VALUE})")
     private Path data = Path.of(".murmur", "failover");
 
-    /**
-     * Starts the nodes.
-     *
-     * @param out where it is told what happens to them
-     */
+    /** Starts the nodes. Progress messages go to {@code out}. */
     FaultyNodes start(PrintWriter out) throws IOException, InterruptedException {
         if (restSeconds < 0 || warmUpSeconds < 0) {
             throw new IOException("--rest and --warmup must not be negative");
@@ -74,7 +70,7 @@ final class FaultOptions {
         return faults;
     }
 
-    long nanos() {
+    long timeLimitNanos() {
         return TimeUnit.MINUTES.toNanos(minutes);
     }
 
@@ -86,13 +82,12 @@ final class FaultOptions {
         TimeUnit.SECONDS.sleep(warmUpSeconds);
     }
 
-    /** Returns whether each fault happens once. */
     boolean isQuick() {
         return quick;
     }
 
-    /** Returns what there is to tell of: the time before the first fault, and the faults. */
-    List<String> acts() {
+    /** Returns the names of the reported phases: warm-up, no fault, and each fault. */
+    List<String> phases() {
         return Stream.concat(
                         Stream.of(FaultyNodes.WARM_UP, FaultyNodes.REST),
                         faults.stream().map(Fault::title))

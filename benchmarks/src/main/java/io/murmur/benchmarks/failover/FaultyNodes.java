@@ -1,6 +1,6 @@
 package io.murmur.benchmarks.failover;
 
-import io.murmur.benchmarks.failover.Probe.Act;
+import io.murmur.benchmarks.failover.WriteGapProbe.Phase;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -11,10 +11,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Three nodes, each with a name and a network of its own, to which one fault after the other happens. */
+/** Runs three nodes, each with its own host name and network namespace, and injects faults into them. */
 final class FaultyNodes implements AutoCloseable {
 
-    /** Is not judged: nodes and callers compile what they run, on the processors that they share. */
+    /** The phase in which errors and delays are tolerated, because JIT compilation competes for the CPU. */
     static final String WARM_UP = "warm-up";
 
     static final String REST = "nothing";
@@ -24,15 +24,15 @@ final class FaultyNodes implements AutoCloseable {
 
     private final FaultOptions options;
     private final PrintWriter out;
-    private final Networks networks;
+    private final NetworkNamespaces networks;
     private final LocalCluster cluster;
-    private volatile Act act = Act.now(WARM_UP);
+    private volatile Phase phase = Phase.now(WARM_UP);
 
     FaultyNodes(FaultOptions options, Path data, List<String> flags, PrintWriter out)
             throws IOException, InterruptedException {
         this.options = options;
         this.out = out;
-        networks = new Networks(NODES);
+        networks = new NetworkNamespaces(NODES);
         cluster = new LocalCluster(data, PORT, NODES, NODES, flags, List.of(networks.jvmFlag()), networks);
         try {
             cluster.prepareFolder();
@@ -48,12 +48,12 @@ final class FaultyNodes implements AutoCloseable {
         }
     }
 
-    /** Returns the names of the nodes with the ports for Murmur's own clients. */
+    /** Returns each node's host name and native port. */
     List<String> names() {
         return names(cluster::port);
     }
 
-    /** Returns the names of the nodes with the ports for Redis clients. */
+    /** Returns each node's host name and Redis port. */
     List<String> redisNames() {
         return names(cluster::respPort);
     }
@@ -64,55 +64,55 @@ final class FaultyNodes implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the addresses of the nodes as they are now, with the ports for Murmur's own clients. */
+    /** Returns each node's current IP address and native port. */
     List<String> addresses() {
         return IntStream.range(0, NODES).mapToObj(cluster::address).toList();
     }
 
-    Act act() {
-        return act;
+    Phase phase() {
+        return phase;
     }
 
-    /** Returns what happens to the nodes now: one of {@link FaultOptions#acts()}. */
-    String actTitle() {
-        return act.title();
+    String phaseName() {
+        return phase.title();
     }
 
     /**
-     * Lets the faults happen, again and again, and returns when enough calls were made and each fault has happened.
+     * Injects each fault once, and repeats them until the request count or the time limit is reached.
      *
-     * @param calls counts those that were made
-     * @param progress says after each fault how it goes
+     * @param calls supplies the number of requests sent so far
+     * @param progress supplies the line to print after each fault
      */
-    void play(LongSupplier calls, long enough, Supplier<String> progress) throws IOException, InterruptedException {
+    void injectFaults(LongSupplier calls, long targetCalls, Supplier<String> progress)
+            throws IOException, InterruptedException {
         options.warmUp();
-        act = Act.now(REST);
+        phase = Phase.now(REST);
         options.rest();
-        long endNanos = System.nanoTime() + options.nanos();
+        long endNanos = System.nanoTime() + options.timeLimitNanos();
         List<Fault> faults = options.faults();
-        int turn = 0;
+        int injected = 0;
         do {
             for (Fault fault : faults) {
-                if (turn >= faults.size() && isEnough(calls, enough, endNanos)) {
+                if (injected >= faults.size() && isFinished(calls, targetCalls, endNanos)) {
                     return;
                 }
-                // What a fault does to callers may come later than its end: all is its own until the next.
-                act = Act.now(fault.title());
-                say(fault.description());
-                // Each fault comes to another node each time, however many faults there are.
-                fault.happen(cluster, networks, (turn + turn / faults.size()) % NODES);
-                turn++;
+                // A fault can affect clients after it ends, so its phase lasts until the next fault.
+                phase = Phase.now(fault.title());
+                print(fault.description());
+                // Rotates the faults over the nodes.
+                fault.inject(cluster, networks, (injected + injected / faults.size()) % NODES);
+                injected++;
                 options.rest();
-                say(progress.get());
+                print(progress.get());
             }
-        } while (!options.isQuick() && !isEnough(calls, enough, endNanos));
+        } while (!options.isQuick() && !isFinished(calls, targetCalls, endNanos));
     }
 
-    private static boolean isEnough(LongSupplier calls, long enough, long endNanos) {
-        return calls.getAsLong() >= enough || System.nanoTime() - endNanos >= 0;
+    private static boolean isFinished(LongSupplier calls, long targetCalls, long endNanos) {
+        return calls.getAsLong() >= targetCalls || System.nanoTime() - endNanos >= 0;
     }
 
-    private void say(String line) {
+    private void print(String line) {
         out.println(line);
         out.flush();
     }

@@ -9,14 +9,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * The names of this process' nodes, as Docker's and Kubernetes' name servers have them: a name stays while its node's address changes. All
- * that Java looks up comes here first, and is then remembered by Java for 30 s, as everywhere. Safe from any thread.
+ * Resolves the nodes' host names in this JVM. As in Docker and Kubernetes, a name stays the same when its address
+ * changes. The JVM's DNS cache still applies. Thread-safe.
  */
 public final class Names extends InetAddressResolverProvider {
 
     private static final Map<String, String> ADDRESSES = new ConcurrentHashMap<>();
 
-    /** Gives a name an address in place of its former one. */
     static void put(String name, String address) {
         ADDRESSES.put(name, address);
     }

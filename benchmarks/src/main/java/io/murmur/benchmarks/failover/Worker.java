@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One thread of an application, which makes one call after another on keys that are its own: half reads, the rest plain writes, counters and
- * conditional writes. Since nobody else writes these keys and it does not write before it has its answer, it knows what each of them holds.
+ * Simulates an application thread that sends reads, writes, increments and conditional writes, and checks the replies.
+ * It is the only writer of its keys and sends one request at a time, so it knows the expected values.
  *
- * <p>Values are the numbers of their writes. A write that failed may have happened, or happen yet; so its number may be found at any time.
+ * <p>Each value is the sequence number of its write. A failed write may still be applied at any later time.
  */
 final class Worker implements Runnable {
 
@@ -30,21 +30,21 @@ final class Worker implements Runnable {
     private static final String PADDING = " ".repeat(90);
 
     private final String name;
-    private final Caller caller;
+    private final FailoverClient caller;
     private final long intervalNanos;
-    private final Supplier<Tally> tally;
+    private final Supplier<PhaseStats> stats;
     private final Random random;
-    private final int[] begun;
+    private final int[] attempted;
     private final int[] acknowledged;
-    private final Map<Integer, Set<Integer>> unknown = new TreeMap<>();
+    private final Map<Integer, Set<Integer>> failedWrites = new TreeMap<>();
     private final long[] counted = new long[COUNTERS];
-    private final long[] perhapsCounted = new long[COUNTERS];
+    private final long[] failedIncrements = new long[COUNTERS];
     private final Set<Integer> unknownLocks = new HashSet<>();
     private int locks;
     private final Multiset<Finding> findings;
     private volatile boolean stopped;
 
-    /** What the checks count. All but {@link #READ_BACK} are anomalies. */
+    /** The events that the checks count. All but {@link #READ_BACK} are anomalies. */
     enum Finding {
         /** A key that was read at the end of the run. */
         READ_BACK,
@@ -55,24 +55,30 @@ final class Worker implements Runnable {
         /** An increment that was applied more than once. */
         COUNTED_TWICE,
         /** A conditional write that was retried and then rejected because of its own first attempt. */
-        MET_ITSELF,
+        FALSE_CONFLICT,
         /** A conditional write that succeeded although the key had a value. */
-        TOOK_TAKEN
+        DOUBLE_LOCK
     }
 
     /**
-     * @param name a part of its keys, and of no other worker's
-     * @param keys of plain values, at least 1
-     * @param perSecond calls that it makes at most
-     * @param tally where what became of a call is counted that begins now
+     * @param name the unique prefix of this worker's keys
+     * @param keys the number of keys for plain writes, at least 1
+     * @param perSecond the maximum request rate
+     * @param stats supplies the statistics of the current phase
      */
-    Worker(String name, Caller caller, int keys, double perSecond, Supplier<Tally> tally, Multiset<Finding> findings) {
+    Worker(
+            String name,
+            FailoverClient caller,
+            int keys,
+            double perSecond,
+            Supplier<PhaseStats> stats,
+            Multiset<Finding> findings) {
         this.name = name;
         this.caller = caller;
-        this.begun = new int[keys];
+        this.attempted = new int[keys];
         this.acknowledged = new int[keys];
         this.intervalNanos = Math.round(1e9 / perSecond);
-        this.tally = tally;
+        this.stats = stats;
         this.findings = findings;
         this.random = new Random(name.hashCode());
     }
@@ -86,7 +92,7 @@ final class Worker implements Runnable {
                 LockSupport.parkNanos(due - now);
             } else {
                 call();
-                // What a slow answer has kept it from is not made up for: the load stays even.
+                // Does not catch up after a slow reply, so that the load has no bursts.
                 due = Math.max(due + intervalNanos, System.nanoTime() - intervalNanos);
             }
         }
@@ -96,10 +102,10 @@ final class Worker implements Runnable {
         stopped = true;
     }
 
-    /** Makes one call, and returns when it is answered. */
+    /** Sends one random request and waits for its reply. */
     void call() {
         int choice = random.nextInt(PERCENT);
-        int key = random.nextInt(begun.length);
+        int key = random.nextInt(attempted.length);
         if (choice < READS) {
             read(key);
         } else if (choice < PLAIN_WRITES) {
@@ -114,17 +120,17 @@ final class Worker implements Runnable {
     }
 
     private interface Call<T> {
-        T make();
+        T execute();
     }
 
-    /** Returns the answer, or null when the call failed. */
+    /** Runs and times a request. Returns its result, or null if it failed. */
     private <T> @Nullable T timed(String operation, Call<T> call) {
-        Tally now = tally.get();
+        PhaseStats now = stats.get();
         long start = System.nanoTime();
         try {
-            T answer = call.make();
-            now.answered(System.nanoTime() - start);
-            return answer;
+            T result = call.execute();
+            now.recordRequest(System.nanoTime() - start);
+            return result;
         } catch (RuntimeException e) {
             now.failed(System.nanoTime() - start, operation, e);
             return null;
@@ -140,11 +146,12 @@ final class Worker implements Runnable {
 
     private void check(int key, int found) {
         if (!mayHold(key, found)) {
-            lost(plainKey(key) + " holds write " + found + " where write " + acknowledged[key] + " was acknowledged");
+            reportLoss(plainKey(key) + " holds write " + found + " where write " + acknowledged[key]
+                    + " was acknowledged");
         }
     }
 
-    private void lost(String what) {
+    private void reportLoss(String what) {
         findings.add(Finding.LOST);
         LOG.error("lost: {}", what);
     }
@@ -154,17 +161,18 @@ final class Worker implements Runnable {
     }
 
     private boolean mayHold(int key, int found) {
-        return found == acknowledged[key] || unknown.getOrDefault(key, Set.of()).contains(found);
+        return found == acknowledged[key]
+                || failedWrites.getOrDefault(key, Set.of()).contains(found);
     }
 
     private void write(int key) {
-        int number = ++begun[key];
+        int number = ++attempted[key];
         Boolean done = timed("write", () -> {
             caller.put(plainKey(key), number + PADDING);
             return true;
         });
         if (done == null) {
-            unknown.computeIfAbsent(key, ignored -> new HashSet<>()).add(number);
+            failedWrites.computeIfAbsent(key, ignored -> new HashSet<>()).add(number);
         } else {
             acknowledged[key] = number;
         }
@@ -173,29 +181,29 @@ final class Worker implements Runnable {
     private void increment(int counter) {
         Long sum = timed("increment", () -> caller.increment(counterKey(counter)));
         if (sum == null) {
-            perhapsCounted[counter]++;
+            failedIncrements[counter]++;
         } else if (sum < ++counted[counter]) {
             findings.add(Finding.UNDERCOUNTED);
         }
     }
 
-    /** Takes a lock that nobody has had. */
+    /** Acquires a new lock, which must succeed. */
     private void lock(int lock) {
         Boolean taken = timed("conditional write", () -> caller.putIfAbsent(lockKey(lock), name));
         if (taken == null) {
             unknownLocks.add(lock);
         } else if (!taken) {
-            findings.add(Finding.MET_ITSELF);
+            findings.add(Finding.FALSE_CONFLICT);
         }
     }
 
-    /** Takes a lock that is taken. */
+    /** Tries to acquire a lock that is already held, which must fail. */
     private void lockAgain(int lock) {
         Boolean taken = timed("conditional write", () -> caller.putIfAbsent(lockKey(lock), name));
         if (taken == null || unknownLocks.contains(lock)) {
             unknownLocks.add(lock);
         } else if (taken) {
-            findings.add(Finding.TOOK_TAKEN);
+            findings.add(Finding.DOUBLE_LOCK);
         }
     }
 
@@ -211,9 +219,9 @@ final class Worker implements Runnable {
         return name + "-lock-" + lock;
     }
 
-    /** Reads all that it has written, when it has stopped. */
-    void readBack(Caller reader) {
-        for (int key = 0; key < begun.length; key++) {
+    /** Verifies all keys of this worker. Call it after the worker has stopped. */
+    void readBack(FailoverClient reader) {
+        for (int key = 0; key < attempted.length; key++) {
             check(key, number(reader.get(plainKey(key))));
         }
         for (int counter = 0; counter < COUNTERS; counter++) {
@@ -221,13 +229,13 @@ final class Worker implements Runnable {
             if (sum < counted[counter]) {
                 findings.add(Finding.UNDERCOUNTED);
             }
-            findings.add(Finding.COUNTED_TWICE, (int) Math.max(0, sum - counted[counter] - perhapsCounted[counter]));
+            findings.add(Finding.COUNTED_TWICE, (int) Math.max(0, sum - counted[counter] - failedIncrements[counter]));
         }
         for (int lock = 0; lock < locks; lock++) {
             if (!unknownLocks.contains(lock) && !name.equals(reader.get(lockKey(lock)))) {
-                lost(lockKey(lock) + " is not held");
+                reportLoss(lockKey(lock) + " is not held");
             }
         }
-        findings.add(Finding.READ_BACK, begun.length + COUNTERS + locks);
+        findings.add(Finding.READ_BACK, attempted.length + COUNTERS + locks);
     }
 }

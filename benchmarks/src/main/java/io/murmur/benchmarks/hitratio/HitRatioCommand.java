@@ -54,8 +54,8 @@ public final class HitRatioCommand implements Callable<Integer> {
     private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
     private static final int REDIS_PORT_OFFSET = 500;
 
-    /** Requests between two looks at how much is held. */
-    private static final int LOOK_EVERY = 1000;
+    /** Number of requests between two samples of the cache size. */
+    private static final int SAMPLE_INTERVAL = 1000;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -70,14 +70,14 @@ public final class HitRatioCommand implements Callable<Integer> {
     @Option(
             names = "--requests",
             defaultValue = "100000",
-            description = "of each trace at most (default: ${DEFAULT-VALUE})")
-    private int most;
+            description = "maximum number of requests per trace (default: ${DEFAULT-VALUE})")
+    private int maxRequests;
 
     @Option(
             names = "--percent",
             split = ",",
             defaultValue = "5,10,25",
-            description = "budgets, of all objects of a trace (default: ${DEFAULT-VALUE})")
+            description = "size limits, in percent of a trace's distinct keys (default: ${DEFAULT-VALUE})")
     private List<Integer> percents = List.of();
 
     @Option(names = "--eviction", defaultValue = "LFU", description = "LFU or LRU (default: ${DEFAULT-VALUE})")
@@ -87,8 +87,7 @@ public final class HitRatioCommand implements Callable<Integer> {
             names = "--turnover",
             paramLabel = "SECONDS",
             defaultValue = "8",
-            description =
-                    "least time in which as many values are put as a cache has room for: nodes evict a moment late (default: ${DEFAULT-VALUE})")
+            description = "minimum time to fill a cache, so that eviction keeps up (default: ${DEFAULT-VALUE})")
     private double turnoverSeconds;
 
     @Mixin
@@ -97,7 +96,7 @@ public final class HitRatioCommand implements Callable<Integer> {
     @Mixin
     private ResultOptions results = new ResultOptions();
 
-    /** A trace with a budget of so many entries. */
+    /** A trace, with a size limit as a percentage of its distinct keys. */
     private record Run(String trace, Requests requests, int percent) {
 
         int entries() {
@@ -117,12 +116,12 @@ public final class HitRatioCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException, ExecutionException {
         Results page = new Results(
                 spec.commandLine().getOut(),
-                "Hit ratios of caches with a budget",
+                "Hit ratios of size-limited caches",
                 String.join(" ", spec.commandLine().getParseResult().originalArgs()),
-                cluster.words() + "; "
+                cluster.description() + "; "
                         + RedisProcesses.output(List.of("redis-server", "--version"))
-                                .strip() + "; percent of the requests, and of the budget that was held");
-        page.header("trace", "budget, entries", "Murmur", "held", "Caffeine", "Redis", "held");
+                                .strip() + "; hits in percent of requests, size in percent of the limit");
+        page.header("trace", "limit, entries", "Murmur", "size", "Caffeine", "Redis", "size");
         boolean isMet = true;
         try (LocalCluster nodes = cluster.start();
                 MurmurClient client = ClusterOptions.connect(ClusterOptions.addresses(nodes));
@@ -130,7 +129,7 @@ public final class HitRatioCommand implements Callable<Integer> {
             for (int percent : percents) {
                 Map<Run, Future<Replay>> replays = new LinkedHashMap<>();
                 for (Path file : files) {
-                    AccessTrace trace = AccessTrace.read(file, most);
+                    AccessTrace trace = AccessTrace.read(file, maxRequests);
                     Run run = new Run(trace.name(), new Requests(trace.ids()), percent);
                     String name = "trace-" + replays.size() + "-" + percent;
                     client.createCache(
@@ -141,8 +140,8 @@ public final class HitRatioCommand implements Callable<Integer> {
                             .get();
                     replays.put(run, threads.submit(() -> replay(run, name, client, nodes)));
                 }
-                for (Map.Entry<Run, Future<Replay>> one : replays.entrySet()) {
-                    isMet &= compare(one.getKey(), one.getValue().get(), nodes.port(0) + REDIS_PORT_OFFSET, page);
+                for (Map.Entry<Run, Future<Replay>> entry : replays.entrySet()) {
+                    isMet &= compare(entry.getKey(), entry.getValue().get(), nodes.port(0) + REDIS_PORT_OFFSET, page);
                 }
             }
         }
@@ -150,7 +149,7 @@ public final class HitRatioCommand implements Callable<Integer> {
         return isMet ? 0 : 1;
     }
 
-    /** What is held is the mean of what the first node has found since the cache was first full, which is just before it evicts. */
+    /** Replays a trace against Murmur. The reported size is the first node's mean once the cache has filled up. */
     private Replay replay(Run run, String name, MurmurClient client, LocalCluster nodes)
             throws IOException, InterruptedException {
         BlockingCache<byte[], byte[]> cache =
@@ -159,7 +158,7 @@ public final class HitRatioCommand implements Callable<Integer> {
         long nanosPerPut = (long) (turnoverSeconds * 1e9 / entries);
         LongSummaryStatistics held = new LongSummaryStatistics();
         long dueNanos = System.nanoTime();
-        int asked = 0;
+        int requested = 0;
         int hits = 0;
         for (int id : run.requests.ids()) {
             if (cache.get(Requests.key(id), QUORUM).isPresent()) {
@@ -169,15 +168,15 @@ public final class HitRatioCommand implements Callable<Integer> {
                 dueNanos = Math.max(dueNanos + nanosPerPut, System.nanoTime() - nanosPerPut * entries / 100);
                 cache.put(Requests.key(id), new byte[Requests.VALUE_BYTES], QUORUM);
             }
-            if (++asked % LOOK_EVERY == 0 && asked - hits > entries) {
-                noteHeld(nodes.page(0, "/caches"), name, held);
+            if (++requested % SAMPLE_INTERVAL == 0 && requested - hits > entries) {
+                sampleSize(nodes.getJson(0, "/caches"), name, held);
             }
         }
         client.dropCache(name).join();
         return new Replay(hits, entries, Math.round(held.getAverage() * Requests.RECORD_BYTES));
     }
 
-    private static void noteHeld(@Nullable JsonNode page, String name, LongSummaryStatistics held) {
+    private static void sampleSize(@Nullable JsonNode page, String name, LongSummaryStatistics held) {
         if (page != null) {
             page.path("caches")
                     .valueStream()
@@ -186,13 +185,14 @@ public final class HitRatioCommand implements Callable<Integer> {
         }
     }
 
-    private boolean compare(Run run, Replay own, int redisPort, Results page) throws IOException, InterruptedException {
+    private boolean compare(Run run, Replay replay, int redisPort, Results page)
+            throws IOException, InterruptedException {
         Replay peer = RedisCache.replayHolding(
                 run.bytes(), run.requests, cluster.data().resolve("redis"), redisPort);
-        double murmur = run.percentOfRequests(own.hits());
+        double murmur = run.percentOfRequests(replay.hits());
         double caffeine = run.percentOfRequests(caffeineHits(run));
         double redis = run.percentOfRequests(peer.hits());
-        double held = 100.0 * own.heldBytes() / run.bytes();
+        double held = 100.0 * replay.heldBytes() / run.bytes();
         page.row(
                 run.trace,
                 run.percent + " %, " + run.entries(),

@@ -14,7 +14,7 @@ final class RedisCache implements AutoCloseable {
 
     private static final Pattern USED = Pattern.compile("used_memory:(\\d+)");
 
-    /** Calls at once where order does not matter: few, because their bytes count against the bound while they wait. */
+    /** Pipeline depth for filling. It is small because buffered commands count against {@code maxmemory}. */
     private static final int PIPELINE = 16;
 
     private final RedisProcesses server;
@@ -25,7 +25,7 @@ final class RedisCache implements AutoCloseable {
         this.server = RedisProcesses.one(folder, port, RedisProcesses.Appending.NO);
         this.redis = new Jedis("127.0.0.1", port);
         redis.configSet("maxmemory-policy", "allkeys-lfu");
-        // A connection that has been used holds buffers, which count.
+        // Allocates the connection's buffers first, so that the baseline includes them.
         fill(requests.distinct());
         redis.flushAll();
         this.emptyBytes = usedBytes();
@@ -37,15 +37,15 @@ final class RedisCache implements AutoCloseable {
         Replay estimate;
         try (RedisCache redis = new RedisCache(requests, folder, port)) {
             // Filling is much faster than replaying, and gives a good first estimate.
-            estimate = Bound.search(payloadBytes, 2 * payloadBytes, Replay::heldBytes, bound -> {
-                redis.restart(bound);
+            estimate = SizeLimitSearch.search(payloadBytes, 2 * payloadBytes, Replay::heldBytes, bound -> {
+                redis.reset(bound);
                 redis.fill(requests.distinct());
                 return new Replay(0, bound, redis.heldBytes());
             });
         }
-        return Bound.search(payloadBytes, estimate.bound(), Replay::heldBytes, bound -> {
+        return SizeLimitSearch.search(payloadBytes, estimate.bound(), Replay::heldBytes, bound -> {
             try (RedisCache redis = new RedisCache(requests, folder, port)) {
-                redis.restart(bound);
+                redis.reset(bound);
                 int hits = 0;
                 for (int id : requests.ids()) {
                     hits += redis.request(id) ? 1 : 0;
@@ -55,22 +55,20 @@ final class RedisCache implements AutoCloseable {
         });
     }
 
-    /** What Redis counts against its bound. */
     private long usedBytes() {
         Matcher used = USED.matcher(redis.info("memory"));
         if (!used.find()) {
-            throw new IllegalStateException("Redis does not tell used_memory");
+            throw new IllegalStateException("Redis' INFO reply has no used_memory");
         }
         return Long.parseLong(used.group(1));
     }
 
-    /** Forgets everything; from now on as much memory as this beyond that of an empty server. */
-    private void restart(long bytesBeyondEmpty) {
+    /** Deletes all keys, and sets {@code maxmemory} relative to the memory of an empty server. */
+    private void reset(long bytesBeyondEmpty) {
         redis.flushAll();
         redis.configSet("maxmemory", String.valueOf(emptyBytes + bytesBeyondEmpty));
     }
 
-    /** Puts each of these, without getting any. */
     private void fill(int[] ids) {
         for (int first = 0; first < ids.length; first += PIPELINE) {
             Pipeline pipeline = redis.pipelined();
@@ -92,7 +90,7 @@ final class RedisCache implements AutoCloseable {
             if (!String.valueOf(e.getMessage()).startsWith("OOM")) {
                 throw e;
             }
-            // With the least bounds its own buffers leave no room at times: the application goes on without.
+            // With a very low limit, Redis' buffers can use all memory. The value then stays uncached.
         }
         return false;
     }

@@ -28,7 +28,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** The messages of a put and a get as whole frames: 24-byte keys, 100-byte values, checksums included. */
+/** Measures encoding and decoding of put and get frames, including checksums, with 100-byte values. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -37,7 +37,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 2)
 public class CodecBenchmark {
 
-    /** Which message. */
+    /** The message type to measure. */
     public enum Kind {
         GET,
         PUT,
@@ -54,7 +54,6 @@ public class CodecBenchmark {
     private Message message = new PeerReply.WriteReply(1, 1, null);
     private byte[] frame = new byte[0];
 
-    /** Makes the message, and its frame. */
     @Setup
     public void prepare() {
         Key key = Key.of("default", "user:00000000000000000042");
@@ -65,7 +64,8 @@ public class CodecBenchmark {
         message = switch (kind) {
             case GET -> new ClientRequest.Get(123_456, 1, deadlineNanos, key, Level.QUORUM);
             case PUT ->
-                new ClientRequest.Put(123_456, 1, deadlineNanos, key, value, ClientRequest.TTL_OF_CACHE, Level.QUORUM);
+                new ClientRequest.Put(
+                        123_456, 1, deadlineNanos, key, value, ClientRequest.TTL_CACHE_DEFAULT, Level.QUORUM);
             case WRITE ->
                 new PeerRequest.Write(123_456, 1, deadlineNanos, key, new Cell.Live(version, Cell.NEVER, value));
             case WRITTEN -> new PeerReply.WriteReply(123_456, 1, null);
@@ -74,7 +74,6 @@ public class CodecBenchmark {
         frame = out.toByteArray();
     }
 
-    /** From the message to bytes in a buffer that is used again. */
     @Benchmark
     public int encode() {
         out.clear();
@@ -82,7 +81,6 @@ public class CodecBenchmark {
         return out.size();
     }
 
-    /** From bytes to the message. */
     @Benchmark
     public Message decode() {
         return codec.read(frame);

@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Reads of one shard, by where the cell is. The pages of the tables are in the operating system's memory. */
+/** Measures one shard's reads from the row cache, the memtable, and SSTables that are in the page cache. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -31,7 +31,7 @@ public class ReadBenchmark {
     private static final int KEYS = 200_000;
     private static final int IN_FLIGHT = 64;
 
-    /** Where the cells are. */
+    /** The source of the reads: row cache, memtable or SSTables. */
     public enum Place {
         HOT,
         MEMORY_TABLE,
@@ -41,21 +41,19 @@ public class ReadBenchmark {
     @Param
     private Place place = Place.HOT;
 
-    private @Nullable OpenStore store;
+    private @Nullable BenchmarkStore store;
     private int next;
 
-    /** Fills a store so that the cells are in that place. */
     @Setup
     public void open() throws IOException {
         store = switch (place) {
-            case HOT -> new OpenStore(KEYS, 1L << 30, 1L << 30);
-            case MEMORY_TABLE -> new OpenStore(KEYS, 1L << 30, 0);
-            case TABLES -> new OpenStore(KEYS, 4L << 20, 0);
+            case HOT -> new BenchmarkStore(KEYS, 1L << 30, 1L << 30);
+            case MEMORY_TABLE -> new BenchmarkStore(KEYS, 1L << 30, 0);
+            case TABLES -> new BenchmarkStore(KEYS, 4L << 20, 0);
         };
         store.write(0, KEYS, IN_FLIGHT, Durability.FSYNC);
     }
 
-    /** Deletes it. */
     @TearDown
     public void close() throws Exception {
         if (store != null) {
@@ -63,7 +61,6 @@ public class ReadBenchmark {
         }
     }
 
-    /** So many reads, each of another key. */
     @Benchmark
     @OperationsPerInvocation(BURST)
     public void read() {

@@ -18,10 +18,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/**
- * Writes of one shard until they are acknowledged: commit log, group commit, memtable, flushes and compaction behind it. The more are
- * on their way, the more share one sync.
- */
+/** Measures one shard's write throughput, including group commit, flushes and compaction. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
@@ -39,16 +36,14 @@ public class WriteBenchmark {
     @Param({"FSYNC", "INTERVAL"})
     private Durability durability = Durability.FSYNC;
 
-    private @Nullable OpenStore store;
+    private @Nullable BenchmarkStore store;
     private int next;
 
-    /** Begins with an empty store of the default settings. */
     @Setup
     public void open() throws IOException {
-        store = new OpenStore(KEYS, 64L << 20, 256L << 20);
+        store = new BenchmarkStore(KEYS, 64L << 20, 256L << 20);
     }
 
-    /** Deletes it. */
     @TearDown
     public void close() throws Exception {
         if (store != null) {
@@ -56,7 +51,6 @@ public class WriteBenchmark {
         }
     }
 
-    /** So many writes, one after the other has been acknowledged. */
     @Benchmark
     @OperationsPerInvocation(BURST)
     public void write() {

@@ -55,8 +55,8 @@ public final class MemoryCommand implements Callable<Integer> {
     private static final int PEER_OFFSET = 500;
     private static final int PROBES = 2000;
 
-    /** What the store counts for a cached cell beyond its bytes, and a little more: the cells of a shard are not exactly its share. */
-    private static final int ROW_CACHE_BYTES_BESIDE = 80;
+    /** The row cache's overhead per entry, plus a margin for uneven distribution over the shards. */
+    private static final int ROW_OVERHEAD_BYTES = 80;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -65,23 +65,23 @@ public final class MemoryCommand implements Callable<Integer> {
             names = "--peer",
             paramLabel = "redis|valkey",
             defaultValue = "redis",
-            description = "what is measured beside it (default: ${DEFAULT-VALUE})")
+            description = "the server to compare with (default: ${DEFAULT-VALUE})")
     private String peer = "redis";
 
-    @Option(names = "--keys", defaultValue = "1000000", description = "records (default: ${DEFAULT-VALUE})")
+    @Option(names = "--keys", defaultValue = "1000000", description = "number of records (default: ${DEFAULT-VALUE})")
     private int keys;
 
-    @Option(names = "--key-bytes", defaultValue = "24", description = "of each key (default: ${DEFAULT-VALUE})")
+    @Option(names = "--key-bytes", defaultValue = "24", description = "key size (default: ${DEFAULT-VALUE})")
     private int keyBytes;
 
-    @Option(names = "--value-bytes", defaultValue = "100", description = "of each value (default: ${DEFAULT-VALUE})")
+    @Option(names = "--value-bytes", defaultValue = "100", description = "value size (default: ${DEFAULT-VALUE})")
     private int valueBytes;
 
     @Option(
             names = "--settle",
             paramLabel = "SECONDS",
             defaultValue = "15",
-            description = "after the last write, before memory is measured (default: ${DEFAULT-VALUE})")
+            description = "delay between the last write and the measurement (default: ${DEFAULT-VALUE})")
     private int settleSeconds;
 
     @Mixin
@@ -90,8 +90,8 @@ public final class MemoryCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
-    /** A process with nothing in it, and with all records. */
-    private record Measured(String who, ProcessMemory empty, ProcessMemory full) {
+    /** The memory of a process before and after the records are loaded. */
+    private record Measured(String name, ProcessMemory empty, ProcessMemory full) {
 
         double perRecord(int records) {
             return full.residentBytes() / (double) records;
@@ -101,27 +101,27 @@ public final class MemoryCommand implements Callable<Integer> {
             return (full.residentBytes() - empty.residentBytes()) / (double) records;
         }
 
-        void addTo(Map<String, Object> facts, String prefix, int records) {
-            facts.put(prefix + ".emptyBytes", empty.residentBytes());
-            facts.put(prefix + ".residentBytes", full.residentBytes());
-            facts.put(prefix + ".anonymousBytes", full.anonymousBytes());
-            facts.put(prefix + ".bytesPerRecord", perRecord(records));
+        void addTo(Map<String, Object> fields, String prefix, int records) {
+            fields.put(prefix + ".emptyBytes", empty.residentBytes());
+            fields.put(prefix + ".residentBytes", full.residentBytes());
+            fields.put(prefix + ".anonymousBytes", full.anonymousBytes());
+            fields.put(prefix + ".bytesPerRecord", perRecord(records));
         }
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!peer.equals("redis") && !peer.equals("valkey")) {
-            throw new IOException("--peer is redis or valkey, not '" + peer + "'");
+            throw new IOException("--peer must be redis or valkey, not '" + peer + "'");
         }
         cluster.addDefaults(
-                "storage.row-cache-bytes=" + (long) keys * (ROW_CACHE_BYTES_BESIDE + keyBytes + valueBytes) + "B",
-                // Filling is not what is measured, and a machine that is busy with it may take its time.
+                "storage.row-cache-bytes=" + (long) keys * (ROW_OVERHEAD_BYTES + keyBytes + valueBytes) + "B",
+                // Loading is not measured, and may be slow on a busy machine.
                 "timeouts.write=30s");
         Workload workload = new Workload(keys, keyBytes, valueBytes, 0, Workload.Distribution.UNIFORM, 1);
         Results report = new Results(
                 spec.commandLine().getOut(),
-                "Memory of a record",
+                "Memory per record",
                 String.join(" ", spec.commandLine().getParseResult().originalArgs()),
                 RedisProcesses.output(List.of(peer + "-server", "--version")).strip());
         report.line("");
@@ -131,7 +131,7 @@ public final class MemoryCommand implements Callable<Integer> {
                 keys,
                 keyBytes,
                 valueBytes,
-                cluster.words(),
+                cluster.description(),
                 jvmFlags()));
         int peerPort;
         Measured node;
@@ -145,14 +145,14 @@ public final class MemoryCommand implements Callable<Integer> {
             TimeUnit.SECONDS.sleep(settleSeconds);
             collectGarbage(process);
             node = new Measured("Murmur, one node", empty, ProcessMemory.of(process));
-            missing = notInMemory(nodes, workload);
+            missing = countRowCacheMisses(nodes, workload);
         }
         Measured redis = measureRedis(workload, peerPort);
         report(report, node, redis);
         report.write(results.folder(), "memory");
         if (missing > 0) {
             report.line(missing + " of " + PROBES
-                    + " reads were not answered by the row cache: raise storage.row-cache-bytes by --set.");
+                    + " reads missed the row cache; raise storage.row-cache-bytes with --set.");
             return 1;
         }
         return 0;
@@ -169,8 +169,8 @@ public final class MemoryCommand implements Callable<Integer> {
         }
     }
 
-    /** Reads keys from the first to the last at all owners, and returns how many of them the first node had not in its row cache. */
-    private long notInMemory(LocalCluster nodes, Workload workload) throws IOException, InterruptedException {
+    /** Reads a sample of the keys at ALL, and returns the number of row-cache misses on the first node. */
+    private long countRowCacheMisses(LocalCluster nodes, Workload workload) throws IOException, InterruptedException {
         long before = rowCacheHits(nodes);
         try (MurmurClient client = ClusterOptions.connect(ClusterOptions.addresses(nodes))) {
             BlockingCache<byte[], byte[]> cache =
@@ -183,15 +183,15 @@ public final class MemoryCommand implements Callable<Integer> {
     }
 
     private static long rowCacheHits(LocalCluster nodes) throws IOException, InterruptedException {
-        return String.valueOf(nodes.text(0, "/metrics"))
+        return String.valueOf(nodes.getText(0, "/metrics"))
                 .lines()
                 .filter(line -> line.startsWith("murmur_row_cache_hits_total"))
                 .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                 .findAny()
-                .orElseThrow(() -> new IOException("the node does not tell its metrics"));
+                .orElseThrow(() -> new IOException("cannot read the row-cache hits from the node's /metrics"));
     }
 
-    /** Those that the nodes have from this process. */
+    /** Returns the JVM flags that the nodes inherit from this process. */
     private static String jvmFlags() {
         return String.join(
                 " ",
@@ -238,10 +238,10 @@ public final class MemoryCommand implements Callable<Integer> {
 
     private void report(Results report, Measured node, Measured redis) {
         double ratio = node.full.residentBytes() / (double) redis.full.residentBytes();
-        report.header("process", "empty MiB", "full MiB", "of that anonymous", "bytes a record", "of that added");
+        report.header("process", "empty MiB", "full MiB", "anonymous MiB", "bytes/record", "added bytes/record");
         for (Measured each : List.of(node, redis)) {
             report.row(
-                    each.who,
+                    each.name,
                     mebibytes(each.empty.residentBytes()),
                     mebibytes(each.full.residentBytes()),
                     mebibytes(each.full.anonymousBytes()),
@@ -251,20 +251,20 @@ public final class MemoryCommand implements Callable<Integer> {
         report.line("");
         report.line(String.format(
                 Locale.ROOT,
-                "**%.2f times its memory, and %.2f times what the records add.**",
+                "**Murmur uses %.2f times the total memory, and %.2f times the added memory per record.**",
                 ratio,
                 node.addedPerRecord(keys) / redis.addedPerRecord(keys)));
-        Map<String, Object> facts = new LinkedHashMap<>();
-        facts.put("benchmark", "memory");
-        facts.put("records", keys);
-        facts.put("keyBytes", keyBytes);
-        facts.put("valueBytes", valueBytes);
-        facts.put("settings", cluster.words());
-        facts.put("jvm", jvmFlags());
-        node.addTo(facts, "node", keys);
-        redis.addTo(facts, peer, keys);
-        facts.put("ratio", ratio);
-        report.fact(facts);
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("benchmark", "memory");
+        fields.put("records", keys);
+        fields.put("keyBytes", keyBytes);
+        fields.put("valueBytes", valueBytes);
+        fields.put("settings", cluster.description());
+        fields.put("jvm", jvmFlags());
+        node.addTo(fields, "node", keys);
+        redis.addTo(fields, peer, keys);
+        fields.put("ratio", ratio);
+        report.fact(fields);
     }
 
     private static String mebibytes(long bytes) {

@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Memory of a process as the kernel counts it (Linux alone).
+ * The memory usage of a process, as reported by Linux.
  *
- * @param residentBytes pages in memory, files that are mapped included
- * @param anonymousBytes those of them that belong to no file: heap, stacks, buffers
+ * @param residentBytes the resident set size, including mapped files
+ * @param anonymousBytes the resident memory that is not backed by files: heap, stacks and buffers
  */
 record ProcessMemory(long residentBytes, long anonymousBytes) {
 
@@ -24,7 +24,7 @@ record ProcessMemory(long residentBytes, long anonymousBytes) {
         }
     }
 
-    /** From the lines of {@code /proc/PID/status}. */
+    /** Parses the lines of {@code /proc/PID/status}. */
     static ProcessMemory parse(List<String> status) throws IOException {
         return new ProcessMemory(bytes(status, "VmRSS:"), bytes(status, "RssAnon:"));
     }
@@ -37,6 +37,6 @@ record ProcessMemory(long residentBytes, long anonymousBytes) {
                                 .strip());
             }
         }
-        throw new IOException("there is no " + name + " in what the kernel says of the process");
+        throw new IOException("there is no " + name + " line in /proc/PID/status");
     }
 }

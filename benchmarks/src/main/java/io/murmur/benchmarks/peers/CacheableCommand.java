@@ -13,14 +13,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Hits of Spring's {@code @Cacheable} by Murmur, Hazelcast, Redisson and Caffeine, in turns. */
+/** Compares Spring {@code @Cacheable} hits with Murmur, Hazelcast, Redisson and Caffeine. */
 @Command(
         name = "cacheable",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Compare @Cacheable hits with Hazelcast, Redisson and Caffeine, with and without near caches.",
-            "Needs redis-server on the path, and what \"mvn -Ppeers -DskipTests package\" fetches."
+            "Needs redis-server on the path, and a build with \"mvn -Ppeers -DskipTests package\"."
         })
 public final class CacheableCommand implements Callable<Integer> {
 
@@ -29,14 +29,14 @@ public final class CacheableCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--seconds", defaultValue = "2", description = "of a turn (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", defaultValue = "2", description = "time per measurement (default: ${DEFAULT-VALUE})")
     private int seconds;
 
     @Option(
             names = "--warmup",
             paramLabel = "SECONDS",
             defaultValue = "30",
-            description = "of each cache, while four JVMs compile (default: ${DEFAULT-VALUE})")
+            description = "warm-up time per cache (default: ${DEFAULT-VALUE})")
     private int warmUpSeconds;
 
     @Option(
@@ -44,17 +44,17 @@ public final class CacheableCommand implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             defaultValue = "murmur,hazelcast,redisson,murmur-near,hazelcast-near,caffeine",
-            description = "also murmur-one, which reads at ONE (default: ${DEFAULT-VALUE})")
+            description = "caches to compare; murmur-one reads at ONE (default: ${DEFAULT-VALUE})")
     private List<String> caches = List.of();
 
-    @Option(names = "--keys", defaultValue = "1000", description = "that are asked for (default: ${DEFAULT-VALUE})")
+    @Option(names = "--keys", defaultValue = "1000", description = "number of keys (default: ${DEFAULT-VALUE})")
     private int keys;
 
     @Option(
             names = "--threads",
             split = ",",
             defaultValue = "8",
-            description = "that call; several give rows for each (default: ${DEFAULT-VALUE})")
+            description = "thread counts to measure (default: ${DEFAULT-VALUE})")
     private List<Integer> threads = List.of();
 
     @Option(
@@ -63,7 +63,7 @@ public final class CacheableCommand implements Callable<Integer> {
             description = "platform, or virtual as with spring.threads.virtual.enabled (default: ${DEFAULT-VALUE})")
     private String threadKind = "platform";
 
-    @Option(names = "--turns", defaultValue = "5", description = "of each row (default: ${DEFAULT-VALUE})")
+    @Option(names = "--turns", defaultValue = "5", description = "measurements per row (default: ${DEFAULT-VALUE})")
     private int turns;
 
     @Mixin
@@ -75,11 +75,11 @@ public final class CacheableCommand implements Callable<Integer> {
             throw new IOException("--seconds, --turns, --keys and --threads must be at least 1");
         }
         if (!List.of("platform", "virtual").contains(threadKind)) {
-            throw new IOException("--thread-kind is platform or virtual, not " + threadKind);
+            throw new IOException("--thread-kind must be platform or virtual, not " + threadKind);
         }
-        String absence = MODULE.absence().orElse(null);
-        if (absence != null) {
-            spec.commandLine().getErr().println("the comparison cannot be made: " + absence);
+        String problem = MODULE.setupProblem().orElse(null);
+        if (problem != null) {
+            spec.commandLine().getErr().println("cannot run the benchmark: " + problem);
             return 2;
         }
         return new ProcessBuilder(List.of(

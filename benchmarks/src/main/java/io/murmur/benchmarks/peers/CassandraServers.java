@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.zip.ZipFile;
 
-/** Three Cassandra nodes with a replica each, set up as the settings it ships for newcomers ({@code cassandra_latest.yaml}). */
+/** Three Cassandra nodes with replication factor 3 and the recommended settings of {@code cassandra_latest.yaml}. */
 record CassandraServers(CommitLog commitLog) implements Servers {
 
     private static final PeerModule SERVER = new PeerModule("cassandra/server");
@@ -23,13 +23,13 @@ record CassandraServers(CommitLog commitLog) implements Servers {
     private static final int JDK = 17;
     private static final int CLIENTS_OFFSET = 10;
 
-    /** When a node syncs its log of writes. */
+    /** Cassandra's {@code commitlog_sync} mode. */
     enum CommitLog {
         PERIODIC(
                 "commitlog_sync: periodic\ncommitlog_sync_period: 10000ms",
-                "have a write in memory, and sync what they have every 10 s"),
-        GROUP("commitlog_sync: group\ncommitlog_sync_group_window: 10ms", "have synced a write, once in 10 ms for all"),
-        BATCH("commitlog_sync: batch", "have synced a write, as soon as the sync before had ended");
+                "acknowledge from memory, and fsync every 10 s"),
+        GROUP("commitlog_sync: group\ncommitlog_sync_group_window: 10ms", "acknowledge after a 10 ms group fsync"),
+        BATCH("commitlog_sync: batch", "acknowledge after an immediate fsync");
 
         private final String settings;
         private final String acknowledged;
@@ -40,13 +40,12 @@ record CassandraServers(CommitLog commitLog) implements Servers {
         }
     }
 
-    /** Of reads and writes. */
     private enum Level {
         ONE,
         QUORUM,
         ALL;
 
-        String word() {
+        String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
@@ -60,11 +59,11 @@ record CassandraServers(CommitLog commitLog) implements Servers {
 
     private Contender contender(Level level) {
         return new Contender(
-                name() + "-" + level.word(),
-                "reads and writes at " + level + "; the nodes that answer " + commitLog.acknowledged,
-                "murmur-" + level.word(),
+                name() + "-" + level.label(),
+                "reads and writes at " + level + "; replicas " + commitLog.acknowledged,
+                "murmur-" + level.label(),
                 this,
-                (running, mostInFlight) -> new Client(
+                (running, maxInFlight) -> new Client(
                         "Cassandra's Java driver " + CLIENT.version("java-driver-core"),
                         CLIENT.classPath(),
                         List.of("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"),
@@ -78,9 +77,9 @@ record CassandraServers(CommitLog commitLog) implements Servers {
     }
 
     @Override
-    public Optional<String> absence() {
-        return SERVER.absence()
-                .or(CLIENT::absence)
+    public Optional<String> setupProblem() {
+        return SERVER.setupProblem()
+                .or(CLIENT::setupProblem)
                 .or(() -> Jdk.ofVersion(JDK).isPresent()
                         ? Optional.empty()
                         : Optional.of(
@@ -95,13 +94,13 @@ record CassandraServers(CommitLog commitLog) implements Servers {
                 PeerProcesses.loopback(basePort + CLIENTS_OFFSET),
                 "Cassandra " + SERVER.version("cassandra-all") + " on JDK " + JDK + ", three nodes, commit log "
                         + commitLog.settings.replace('\n', ' ') + ", heap of 2 GB each",
-                (server, own) -> command(jdk, server, own, basePort));
+                (server, directory) -> command(jdk, server, directory, basePort));
     }
 
-    private List<String> command(Path jdk, int server, Path own, int basePort) throws IOException {
-        Path settings = Files.writeString(own.resolve("cassandra.yaml"), settings(server, own, basePort));
-        Path logging = Files.writeString(own.resolve("logback.xml"), resource("cassandra-logback.xml"));
-        Path inlining = own.resolve("hotspot_compiler");
+    private List<String> command(Path jdk, int server, Path directory, int basePort) throws IOException {
+        Path settings = Files.writeString(directory.resolve("cassandra.yaml"), settings(server, directory, basePort));
+        Path logging = Files.writeString(directory.resolve("logback.xml"), resource("cassandra-logback.xml"));
+        Path inlining = directory.resolve("hotspot_compiler");
         try (ZipFile jar = new ZipFile(SERVER.jar("cassandra-all").toFile());
                 InputStream hints = jar.getInputStream(jar.getEntry("META-INF/hotspot_compiler"))) {
             Files.copy(hints, inlining);
@@ -117,7 +116,7 @@ record CassandraServers(CommitLog commitLog) implements Servers {
                 "-XX:CompileCommandFile=" + inlining,
                 "-XX:CompileCommand=quiet",
                 "-Dcassandra.config=" + settings.toUri(),
-                "-Dcassandra.storagedir=" + own,
+                "-Dcassandra.storagedir=" + directory,
                 "-Dlogback.configurationFile=" + logging,
                 "-cp",
                 SERVER.classPath(),
@@ -126,7 +125,7 @@ record CassandraServers(CommitLog commitLog) implements Servers {
         return command;
     }
 
-    private String settings(int server, Path own, int basePort) throws IOException {
+    private String settings(int server, Path directory, int basePort) throws IOException {
         return """
                 cluster_name: benchmark
                 listen_address: 127.0.0.1
@@ -146,7 +145,7 @@ record CassandraServers(CommitLog commitLog) implements Servers {
                 %s""".formatted(
                         basePort + server,
                         basePort + CLIENTS_OFFSET + server,
-                        own,
+                        directory,
                         basePort,
                         commitLog.settings,
                         resource("cassandra.yaml"));

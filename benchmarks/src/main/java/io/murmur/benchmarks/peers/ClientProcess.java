@@ -15,26 +15,26 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A client process, told what to do as {@link io.murmur.benchmarks.driver.DriverProcess} says. It ends with this process. */
+/** Starts and controls a {@link io.murmur.benchmarks.driver.DriverProcess}, which exits when this process does. */
 final class ClientProcess implements AutoCloseable {
 
-    /** The same for all: none is to be slow for want of memory. */
+    /** Gives every client the same heap, large enough not to limit its throughput. */
     private static final List<String> JVM_FLAGS = List.of("-Xms512m", "-Xmx2g");
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String ENDED = "";
-    private static final Duration CONNECT = Duration.ofMinutes(2);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(2);
 
     private final Process process;
     private final Path log;
     private final PrintWriter commands;
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 
-    /** What happens while a command is carried out. */
+    /** Receives the start and the end of the measurement window. */
     interface Window {
-        void begins() throws IOException;
+        void onStart() throws IOException;
 
-        void ends() throws IOException;
+        void onEnd() throws IOException;
     }
 
     private ClientProcess(Process process, Path log) {
@@ -44,7 +44,7 @@ final class ClientProcess implements AutoCloseable {
         Thread.ofPlatform().daemon().name("client-lines").start(this::read);
     }
 
-    /** Starts it and waits until it has connected. */
+    /** Starts the client process and waits until it has connected. */
     static ClientProcess start(Client client, Path log) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(PeerProcesses.java());
         command.addAll(JVM_FLAGS);
@@ -55,10 +55,10 @@ final class ClientProcess implements AutoCloseable {
                 .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
         ClientProcess started = new ClientProcess(process, log);
-        String line = started.next(CONNECT);
+        String line = started.next(CONNECT_TIMEOUT);
         if (!line.equals("ready")) {
             started.close();
-            throw new IOException("the client said " + line + " instead of ready; see " + log);
+            throw new IOException("the client printed " + line + " instead of ready; see " + log);
         }
         return started;
     }
@@ -71,38 +71,38 @@ final class ClientProcess implements AutoCloseable {
                 line = reader.readLine();
             }
         } catch (IOException e) {
-            // The process has ended, which the next line says.
+            // The process has exited, which ENDED reports below.
         }
         lines.add(ENDED);
     }
 
-    private String next(Duration longest) throws IOException, InterruptedException {
-        String line = lines.poll(longest.toMillis(), TimeUnit.MILLISECONDS);
+    private String next(Duration timeout) throws IOException, InterruptedException {
+        String line = lines.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
         if (line == null) {
-            throw new IOException("the client has not answered for " + longest.toSeconds() + " s; see " + log);
+            throw new IOException("the client did not reply within " + timeout.toSeconds() + " s; see " + log);
         }
         if (line.equals(ENDED)) {
-            throw new IOException("the client process has ended; see " + log);
+            throw new IOException("the client process has exited; see " + log);
         }
         return line;
     }
 
-    /** Has it carry out a command, and returns the answer. */
-    JsonNode ask(String command, Duration longest, Window window) throws IOException, InterruptedException {
+    /** Runs a command in the client process and returns its result. */
+    JsonNode execute(String command, Duration timeout, Window window) throws IOException, InterruptedException {
         commands.println(command);
         commands.flush();
         while (true) {
-            String line = next(longest);
+            String line = next(timeout);
             switch (line) {
-                case "measuring" -> window.begins();
-                case "measured" -> window.ends();
+                case "measuring" -> window.onStart();
+                case "measured" -> window.onEnd();
                 default -> {
-                    JsonNode answer = JSON.readTree(line);
-                    if (answer.has("failed")) {
-                        throw new IOException("the client cannot do \"" + command + "\": "
-                                + answer.path("failed").asText());
+                    JsonNode reply = JSON.readTree(line);
+                    if (reply.has("failed")) {
+                        throw new IOException("the client rejected \"" + command + "\": "
+                                + reply.path("failed").asText());
                     }
-                    return answer;
+                    return reply;
                 }
             }
         }

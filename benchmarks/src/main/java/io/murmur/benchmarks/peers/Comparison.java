@@ -1,8 +1,8 @@
 package io.murmur.benchmarks.peers;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.murmur.benchmarks.peers.Cell.DataSet;
 import io.murmur.benchmarks.peers.ClientProcess.Window;
+import io.murmur.benchmarks.peers.LoadSpec.DataSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,31 +18,30 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One round: contenders that take turns, A B A B, with one data set.
+ * Runs one round, which measures contenders alternately (A B A B) on one data set.
  *
- * <p>The servers of all of them are started once, and so are their clients; those whose turn it is not are up and idle, which costs both sides of
- * a pair the same. They are not stopped with SIGSTOP: a cluster whose members do not answer one another takes itself apart. That is why a round
- * is best a pair: on few processors, even an idle JVM costs something.
+ * <p>All servers and clients keep running while idle, because SIGSTOP would break up their clusters. Even an idle JVM
+ * uses some CPU, so by default a round has only two contenders.
  */
 final class Comparison {
 
-    private static final int PORTS_FOR_EACH = 100;
+    private static final int PORTS_PER_CLUSTER = 100;
     private static final int FILL_IN_FLIGHT = 64;
     private static final int FILL_ATTEMPTS = 3;
-    private static final Duration LONGEST_FILL = Duration.ofMinutes(30);
-    private static final Duration LONGEST_DRAIN = Duration.ofMinutes(2);
+    private static final Duration FILL_TIMEOUT = Duration.ofMinutes(30);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(2);
 
     private final Settings settings;
     private final Consumer<String> progress;
-    private final Consumer<Turn> results;
+    private final Consumer<PeerMeasurement> results;
 
     /**
-     * How long everything takes.
+     * The settings of a round.
      *
-     * @param turns of each contender and load
-     * @param firstWarmupSeconds once for each data set, so that everything is compiled
-     * @param warmupSeconds at the start of each turn, not counted
-     * @param restSeconds before each turn, for what the other side has left to do
+     * @param turns the number of measurements per contender and load
+     * @param firstWarmupSeconds the JIT warm-up per data set, repeated before increments
+     * @param warmupSeconds the unmeasured load before each measurement
+     * @param restSeconds the pause before each measurement, in which other servers finish background work
      */
     record Settings(
             Path data,
@@ -53,41 +52,43 @@ final class Comparison {
             int seconds,
             int restSeconds) {
 
-        /** What a round takes besides starting and filling. */
-        long seconds(int contenders, int cells) {
+        /** Estimates the duration of a round, excluding server startup and data loading. */
+        long seconds(int contenders, List<LoadSpec> loads) {
+            long warmups = 1 + loads.stream().filter(LoadSpec::isIncrement).count();
             long turn = (long) restSeconds + warmupSeconds + seconds;
-            return contenders * (firstWarmupSeconds + 1 + turn * turns * cells);
+            return contenders * (warmups * (firstWarmupSeconds + 1) + turn * turns * loads.size());
         }
     }
 
-    Comparison(Settings settings, Consumer<String> progress, Consumer<Turn> results) {
+    Comparison(Settings settings, Consumer<String> progress, Consumer<PeerMeasurement> results) {
         this.settings = settings;
         this.progress = progress;
         this.results = results;
     }
 
-    /** Who takes part, and what is up of theirs. */
+    /** A contender with its running servers and client. */
     private record Side(Contender contender, Servers.Running servers, ClientProcess client) {}
 
-    /** Returns what was compared, by contender. All the loads are of one data set. */
-    Map<String, String> run(int round, List<Contender> contenders, List<Cell> cells)
+    /** Measures the loads, which must share one data set. Returns the software versions by contender name. */
+    Map<String, String> run(int round, List<Contender> contenders, List<LoadSpec> loads)
             throws IOException, InterruptedException {
         Path folder = Files.createDirectories(settings.data.resolve("round-" + round));
-        Map<String, Servers.Running> up = new LinkedHashMap<>();
+        Map<String, Servers.Running> running = new LinkedHashMap<>();
         List<Side> sides = new ArrayList<>();
         Map<String, String> versions = new LinkedHashMap<>();
-        int mostInFlight = Math.max(
-                FILL_IN_FLIGHT, cells.stream().mapToInt(Cell::inFlight).max().orElse(1));
+        int maxInFlight = Math.max(
+                FILL_IN_FLIGHT,
+                loads.stream().mapToInt(LoadSpec::inFlight).max().orElse(1));
         try {
             for (Contender contender : contenders) {
                 String name = contender.servers().name();
-                boolean isNew = !up.containsKey(name);
+                boolean isNew = !running.containsKey(name);
                 if (isNew) {
-                    int port = settings.basePort + PORTS_FOR_EACH * up.size();
-                    up.put(name, contender.servers().start(Files.createDirectories(folder.resolve(name)), port));
+                    int port = settings.basePort + PORTS_PER_CLUSTER * running.size();
+                    running.put(name, contender.servers().start(Files.createDirectories(folder.resolve(name)), port));
                 }
-                Servers.Running servers = Objects.requireNonNull(up.get(name));
-                Contender.Client client = contender.maker().client(servers, mostInFlight);
+                Servers.Running servers = Objects.requireNonNull(running.get(name));
+                Contender.Client client = contender.factory().client(servers, maxInFlight);
                 versions.put(contender.name(), servers.version() + "; " + client.software());
                 Side side = new Side(
                         contender,
@@ -95,81 +96,90 @@ final class Comparison {
                         ClientProcess.start(client, folder.resolve(contender.name() + "-client.log")));
                 sides.add(side);
                 if (isNew) {
-                    fill(side, cells.get(0).data());
+                    fill(side, loads.get(0).data());
                 }
             }
             for (Side side : sides) {
-                warm(side, cells.get(0));
+                warmUp(side, loads.get(0));
             }
-            for (Cell cell : cells) {
+            for (LoadSpec load : loads) {
+                List<Side> participants = new ArrayList<>(sides);
+                if (load.isIncrement()) {
+                    participants.removeIf(side -> !side.contender.servers().supportsIncrements());
+                    for (Side side : participants) {
+                        warmUp(side, load);
+                    }
+                }
                 for (int turn = 1; turn <= settings.turns; turn++) {
-                    for (Side side : sides) {
-                        results.accept(turn(round, side, cell, turn));
+                    for (Side side : participants) {
+                        results.accept(turn(round, side, load, turn));
                     }
                 }
             }
         } finally {
             sides.forEach(side -> side.client.close());
-            up.values().forEach(Servers.Running::close);
+            running.values().forEach(Servers.Running::close);
         }
-        Folders.delete(folder);
+        BenchmarkDirectory.delete(folder);
         return versions;
     }
 
-    /** Again when a call has failed: this is not what is measured, and a machine that is busy with starting may be slow. */
+    /** Loads the data set. Retries after errors, because servers that have just started may time out. */
     private void fill(Side side, DataSet data) throws IOException, InterruptedException {
         String failures = "";
         for (int attempt = 0; attempt < FILL_ATTEMPTS; attempt++) {
-            JsonNode answer = side.client.ask(
-                    "fill " + data.settings() + " inFlight=" + FILL_IN_FLIGHT, LONGEST_FILL, new Unmeasured());
-            boolean isFull = answer.path("errors").asLong() == 0;
+            JsonNode reply = side.client.execute(
+                    "fill " + data.settings() + " inFlight=" + FILL_IN_FLIGHT, FILL_TIMEOUT, new Unmeasured());
+            boolean isFull = reply.path("errors").asLong() == 0;
             progress.accept(String.format(
                     Locale.ROOT,
                     "%s %-26s %s in %.1f s%s",
                     isFull ? "filled   " : "not full ",
                     side.contender.name(),
-                    data.words(),
-                    answer.path("seconds").asDouble(),
-                    isFull ? "" : ": " + answer.path("errorKinds")));
+                    data.label(),
+                    reply.path("seconds").asDouble(),
+                    isFull ? "" : ": " + reply.path("errorKinds")));
             if (isFull) {
                 return;
             }
-            failures = ": " + answer.path("errorKinds");
+            failures = ": " + reply.path("errorKinds");
         }
         throw new IOException(side.contender.name() + " could not be filled" + failures);
     }
 
-    /** With as many reads as writes, so that the code of both is compiled before either is measured. */
-    private void warm(Side side, Cell like) throws IOException, InterruptedException {
-        Cell mixed = new Cell(like.data(), 0.5, like.distribution(), like.inFlight());
-        side.client.ask(
-                mixed.run(0, settings.firstWarmupSeconds, 1),
-                LONGEST_DRAIN.plusSeconds(settings.firstWarmupSeconds),
+    /** Warms up the JIT with increments if the given load uses them, and otherwise with both reads and writes. */
+    private void warmUp(Side side, LoadSpec load) throws IOException, InterruptedException {
+        LoadSpec mixed =
+                load.isIncrement() ? load : new LoadSpec(load.data(), 0.5, load.distribution(), load.inFlight());
+        side.client.execute(
+                mixed.runCommand(0, settings.firstWarmupSeconds, 1),
+                DRAIN_TIMEOUT.plusSeconds(settings.firstWarmupSeconds),
                 new Unmeasured());
     }
 
-    private Turn turn(int round, Side side, Cell cell, int number) throws IOException, InterruptedException {
+    private PeerMeasurement turn(int round, Side side, LoadSpec load, int number)
+            throws IOException, InterruptedException {
         TimeUnit.SECONDS.sleep(settings.restSeconds);
         try (ServerUsage usage = new ServerUsage(side.servers.processes())) {
             Measured measured = new Measured(usage);
-            JsonNode answer = side.client.ask(
-                    cell.run(number, settings.warmupSeconds, settings.seconds),
-                    LONGEST_DRAIN.plusSeconds(settings.warmupSeconds + settings.seconds),
+            JsonNode reply = side.client.execute(
+                    load.runCommand(number, settings.warmupSeconds, settings.seconds),
+                    DRAIN_TIMEOUT.plusSeconds(settings.warmupSeconds + settings.seconds),
                     measured);
-            return new Turn(round, side.contender.name(), cell, number, answer, measured.used(), usage.residentBytes());
+            return new PeerMeasurement(
+                    round, side.contender.name(), load, number, reply, measured.used(), usage.residentBytes());
         }
     }
 
-    /** Nobody looks. */
     private record Unmeasured() implements Window {
         @Override
-        public void begins() {}
+        public void onStart() {}
 
         @Override
-        public void ends() {}
+        public void onEnd() {}
     }
 
-    /** What the servers use between both ends. */
+    /** Records the servers' resource usage during the measurement window. */
     private static final class Measured implements Window {
         private final ServerUsage usage;
         private ServerUsage.@Nullable Usage before;
@@ -180,18 +190,18 @@ final class Comparison {
         }
 
         @Override
-        public void begins() {
+        public void onStart() {
             before = usage.read();
         }
 
         @Override
-        public void ends() {
+        public void onEnd() {
             after = usage.read();
         }
 
         ServerUsage.Usage used() throws IOException {
             if (before == null || after == null) {
-                throw new IOException("the client has not said when it measured");
+                throw new IOException("the client did not report its measurement window");
             }
             return after.minus(before);
         }

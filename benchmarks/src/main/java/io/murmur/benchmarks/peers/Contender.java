@@ -3,29 +3,28 @@ package io.murmur.benchmarks.peers;
 import java.util.List;
 
 /**
- * One side of a comparison: servers, and a client process that asks them.
+ * A cache configuration to compare: its servers and its client process.
  *
- * @param name a word, as given on the command line
- * @param promise what it means that a write is acknowledged, and how reads are made
- * @param equal the contender of Murmur whose promise is nearest, with which it is compared unless asked otherwise
+ * @param name the name used on the command line
+ * @param guarantees a description of its durability and consistency guarantees
+ * @param baseline the Murmur contender with the closest guarantees, which is the default baseline
  */
-record Contender(String name, String promise, String equal, Servers servers, ClientMaker maker) {
+record Contender(String name, String guarantees, String baseline, Servers servers, ClientFactory factory) {
 
-    /** How the client of servers that have started is run. */
     @FunctionalInterface
-    interface ClientMaker {
-        Client client(Servers.Running servers, int mostInFlight);
+    interface ClientFactory {
+        Client client(Servers.Running servers, int maxInFlight);
     }
 
     /**
-     * A client process: a main class that calls {@link io.murmur.benchmarks.driver.DriverProcess}.
+     * Describes a client process, whose main class calls {@link io.murmur.benchmarks.driver.DriverProcess}.
      *
-     * @param software the client's library, with its version
-     * @param jvmFlags besides those that all clients get
+     * @param software the name and version of the client library
+     * @param jvmFlags flags in addition to the common client flags
      */
     record Client(String software, String classPath, List<String> jvmFlags, String mainClass, List<String> arguments) {
 
-        /** One whose classes and library are those of this module. */
+        /** Creates a client that runs on this module's class path. */
         static Client ofThisModule(String software, Class<?> mainClass, List<String> arguments) {
             return new Client(
                     software, System.getProperty("java.class.path"), List.of(), mainClass.getName(), arguments);

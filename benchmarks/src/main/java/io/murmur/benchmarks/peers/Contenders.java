@@ -8,10 +8,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** All that can be compared. A new one is added to {@link #CATALOGUE}. */
+/** The registry of contenders. Add new ones to {@link #CATALOGUE}. */
 final class Contenders {
 
-    /** Murmur first: it is what the others are compared with. */
+    /** Lists Murmur first, because it is the baseline. */
     private static final List<Supplier<List<Contender>>> CATALOGUE = List.of(
             MurmurServers::contenders,
             RedisServers::contenders,
@@ -29,14 +29,14 @@ final class Contenders {
         return all().stream()
                 .filter(contender -> contender.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IOException("there is no contender " + name + "; these are: "
+                .orElseThrow(() -> new IOException("unknown contender " + name + "; choose from: "
                         + all().stream().map(Contender::name).collect(Collectors.joining(", "))));
     }
 
-    /** Who runs together: the first is what the others are compared with. */
-    static List<List<Contender>> groups(List<String> asked) throws IOException {
+    /** Parses comma-separated groups of contender names. The first of each group is its baseline. */
+    static List<List<Contender>> groups(List<String> requested) throws IOException {
         List<List<Contender>> groups = new ArrayList<>();
-        for (String group : asked) {
+        for (String group : requested) {
             List<Contender> members = new ArrayList<>();
             for (String name :
                     Arrays.stream(group.split(",")).map(String::strip).toList()) {
@@ -47,31 +47,33 @@ final class Contenders {
         return groups;
     }
 
-    /** Each contender that can be had with the one of Murmur whose promise is nearest to its own. */
+    /** Groups all available contenders by their Murmur baseline. */
     static List<List<Contender>> allGroups() {
         List<Contender> all = all();
         return all.stream()
-                .filter(Contenders::isOwnEqual)
+                .filter(Contenders::isBaseline)
                 .map(first -> Stream.concat(
                                 Stream.of(first),
                                 all.stream()
-                                        .filter(other -> other.equal().equals(first.name())
-                                                && !isOwnEqual(other)
-                                                && other.servers().absence().isEmpty()))
+                                        .filter(other -> other.baseline().equals(first.name())
+                                                && !isBaseline(other)
+                                                && other.servers()
+                                                        .setupProblem()
+                                                        .isEmpty()))
                         .toList())
                 .filter(group -> group.size() > 1)
                 .toList();
     }
 
-    private static boolean isOwnEqual(Contender contender) {
-        return contender.equal().equals(contender.name());
+    private static boolean isBaseline(Contender contender) {
+        return contender.baseline().equals(contender.name());
     }
 
-    /** Those of the catalogue that cannot be had here, each with the reason. */
-    static List<String> absences() {
+    /** Lists the contenders that cannot run on this machine, with the reasons. */
+    static List<String> unavailable() {
         return all().stream()
                 .flatMap(contender ->
-                        contender.servers().absence().map(reason -> contender.name() + ": " + reason).stream())
+                        contender.servers().setupProblem().map(reason -> contender.name() + ": " + reason).stream())
                 .toList();
     }
 }

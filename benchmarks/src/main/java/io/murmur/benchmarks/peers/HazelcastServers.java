@@ -6,14 +6,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Three Hazelcast members that keep each entry in the memory of all three. */
+/** Three Hazelcast members that each store every entry in memory. */
 public final class HazelcastServers implements Servers {
 
     private static final PeerModule MODULE = new PeerModule("hazelcast");
     private static final String PACKAGE = "io.murmur.benchmarks.peers.hazelcast.";
 
-    /** What Hazelcast asks for in its start scripts, so that it may use Java's internal parts. */
+    /**
+     * JVM flags for members and clients: the module flags of Hazelcast's start scripts, and a common pool of at least
+     * two threads. With only one, the default on two cores, Hazelcast starts a new thread per asynchronous request.
+     */
     public static final List<String> OPENED = List.of(
+            "-Djava.util.concurrent.ForkJoinPool.common.parallelism="
+                    + Math.max(2, Runtime.getRuntime().availableProcessors() - 1),
             "--add-modules=java.se",
             "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
             "--add-opens=java.base/java.lang=ALL-UNNAMED",
@@ -24,10 +29,10 @@ public final class HazelcastServers implements Servers {
     static List<Contender> contenders() {
         return List.of(new Contender(
                 "hazelcast",
-                "a write is in the memory of all three members (backup-count 2); reads ask the key's owner alone",
+                "a write is in the memory of all three members (backup-count 2); reads go to the primary",
                 "murmur-quorum",
                 new HazelcastServers(),
-                (running, mostInFlight) -> new Client(
+                (running, maxInFlight) -> new Client(
                         "Hazelcast's Java client " + version(),
                         MODULE.classPath(),
                         OPENED,
@@ -45,8 +50,8 @@ public final class HazelcastServers implements Servers {
     }
 
     @Override
-    public Optional<String> absence() {
-        return MODULE.absence();
+    public Optional<String> setupProblem() {
+        return MODULE.setupProblem();
     }
 
     @Override
@@ -57,7 +62,7 @@ public final class HazelcastServers implements Servers {
                 members,
                 "Hazelcast " + version()
                         + ", three members, backup-count 2, BINARY in a heap of 4 GB each, nothing on disk",
-                (server, own) -> {
+                (server, directory) -> {
                     List<String> command = PeerProcesses.java();
                     command.addAll(List.of("-Xms2g", "-Xmx4g"));
                     command.addAll(OPENED);

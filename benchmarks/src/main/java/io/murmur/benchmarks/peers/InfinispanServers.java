@@ -9,14 +9,14 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Three Infinispan members that each have every entry; the client is a fourth that has none. */
+/** Three Infinispan members that each store every entry. The client is a fourth member that stores none. */
 record InfinispanServers(Store store) implements Servers {
 
     private static final PeerModule MODULE = new PeerModule("infinispan");
     private static final String PACKAGE = "io.murmur.benchmarks.peers.infinispan.";
     private static final int FAILURE_DETECTION_OFFSET = 20;
 
-    /** Where entries are kept besides the memory. */
+    /** The persistence mode. */
     enum Store {
         MEMORY("in the memory of all three members"),
         FILE("in the memory of all three members, and in files that are not synced"),
@@ -28,7 +28,7 @@ record InfinispanServers(Store store) implements Servers {
             this.acknowledged = acknowledged;
         }
 
-        String word() {
+        String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
@@ -41,16 +41,16 @@ record InfinispanServers(Store store) implements Servers {
         InfinispanServers servers = new InfinispanServers(store);
         return new Contender(
                 servers.name(),
-                "a write is " + store.acknowledged + "; reads ask one owner",
+                "a write is " + store.acknowledged + "; reads go to one replica",
                 "murmur-quorum",
                 servers,
-                (running, mostInFlight) -> servers.client((PeerProcesses) running));
+                (running, maxInFlight) -> servers.client((PeerProcesses) running));
     }
 
     private Client client(PeerProcesses running) {
         List<String> flags = new ArrayList<>(cluster(
                 running.addresses(), PeerProcesses.NODES, running.folder().resolve("client")));
-        // With a virtual thread for each answer there would be a histogram for each answer as well.
+        // Statistics are thread-local, so a virtual thread per reply would allocate histograms for every reply.
         flags.add("-Dorg.infinispan.threads.virtual=false");
         return new Client(
                 "Infinispan " + version() + ", a member with capacity factor 0",
@@ -64,7 +64,7 @@ record InfinispanServers(Store store) implements Servers {
         return MODULE.version("infinispan-core");
     }
 
-    /** JGroups' own settings, and those that the configuration file asks for. */
+    /** Returns the system properties for JGroups and {@code infinispan-benchmark.xml}. */
     private static List<String> cluster(List<String> addresses, int member, Path data) {
         int firstPort =
                 Integer.parseInt(addresses.get(0).substring(addresses.get(0).lastIndexOf(':') + 1));
@@ -82,12 +82,12 @@ record InfinispanServers(Store store) implements Servers {
 
     @Override
     public String name() {
-        return "infinispan-" + store.word();
+        return "infinispan-" + store.label();
     }
 
     @Override
-    public Optional<String> absence() {
-        return MODULE.absence();
+    public Optional<String> setupProblem() {
+        return MODULE.setupProblem();
     }
 
     @Override
@@ -96,18 +96,18 @@ record InfinispanServers(Store store) implements Servers {
         return PeerProcesses.start(
                 folder,
                 addresses,
-                "Infinispan " + version() + ", three members, DIST_SYNC, three owners, store " + store.word()
+                "Infinispan " + version() + ", three members, DIST_SYNC, three owners, store " + store.label()
                         + ", heap of 4 GB each",
-                (server, own) -> {
+                (server, directory) -> {
                     List<String> command = PeerProcesses.java();
                     command.addAll(List.of("-Xms2g", "-Xmx4g"));
-                    command.addAll(cluster(addresses, server, own.resolve("state")));
+                    command.addAll(cluster(addresses, server, directory.resolve("state")));
                     command.addAll(List.of(
                             "-cp",
                             MODULE.classPath(),
                             PACKAGE + "InfinispanMember",
                             String.valueOf(PeerProcesses.NODES),
-                            store.word()));
+                            store.label()));
                     return command;
                 });
     }

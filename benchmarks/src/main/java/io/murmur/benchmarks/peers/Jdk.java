@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Installed JDKs, in the places where the launcher looks for its own. */
+/** Finds installed JDKs in the directories that the launcher searches. */
 final class Jdk {
 
     private Jdk() {}
 
-    /** The folder of one of this major version. */
+    /** Returns the home directory of a JDK with the given major version. */
     static Optional<Path> ofVersion(int major) {
         return Stream.of(
                         Path.of("/usr/lib/jvm"),

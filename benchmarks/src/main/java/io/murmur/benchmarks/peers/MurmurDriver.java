@@ -7,12 +7,11 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import java.time.Duration;
 
-/** The client process that asks Murmur by its native client: a level, then the nodes' addresses. */
+/** The Murmur client process. Arguments: a consistency level, followed by the node addresses. */
 final class MurmurDriver {
 
     private MurmurDriver() {}
 
-    /** Started by {@link ClientProcess}. */
     public static void main(String[] arguments) {
         DriverProcess.serve(arguments, words -> {
             MurmurClient.Builder builder =

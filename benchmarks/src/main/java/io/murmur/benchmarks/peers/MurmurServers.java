@@ -13,33 +13,34 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Three nodes that sync each write before they acknowledge it. */
+/** Three Murmur nodes that fsync each write before they acknowledge it. */
 final class MurmurServers implements Servers {
 
     private static final int NODES = 3;
     private static final String NAME = "murmur";
 
-    /** At each level by the native client; at QUORUM through the port for Redis clients as well. */
+    /** Returns a contender for the Java client at each consistency level, and one for Lettuce at QUORUM. */
     static List<Contender> contenders() {
         Servers servers = new MurmurServers();
-        Stream<Contender> own = Stream.of(Level.QUORUM, Level.ONE, Level.ALL).map(level -> {
-            String name = NAME + "-" + level.toString().toLowerCase(Locale.ROOT);
-            return new Contender(
-                    name,
-                    "reads and writes at " + level + ", each write synced by the nodes that answer",
-                    name,
-                    servers,
-                    (running, mostInFlight) -> Client.ofThisModule(
-                            "Murmur's native client", MurmurDriver.class, arguments(level, running)));
-        });
+        Stream<Contender> javaClients = Stream.of(Level.QUORUM, Level.ONE, Level.ALL)
+                .map(level -> {
+                    String name = NAME + "-" + level.toString().toLowerCase(Locale.ROOT);
+                    return new Contender(
+                            name,
+                            "reads and writes at " + level + "; replicas fsync before they acknowledge",
+                            name,
+                            servers,
+                            (running, maxInFlight) -> Client.ofThisModule(
+                                    "Murmur's native client", MurmurDriver.class, arguments(level, running)));
+                });
         Contender lettuce = new Contender(
                 NAME + "-lettuce",
-                "as murmur-quorum, through the port for Redis clients",
+                "as murmur-quorum, through the Redis port",
                 NAME + "-quorum",
                 servers,
-                (running, mostInFlight) -> RedisDriver.client(
+                (running, maxInFlight) -> RedisDriver.client(
                         List.of("cluster", "user=default?level=quorum"), ((Nodes) running).respAddresses()));
-        return Stream.concat(own, Stream.of(lettuce)).toList();
+        return Stream.concat(javaClients, Stream.of(lettuce)).toList();
     }
 
     private static List<String> arguments(Level level, Running running) {
@@ -54,8 +55,13 @@ final class MurmurServers implements Servers {
     }
 
     @Override
-    public Optional<String> absence() {
+    public Optional<String> setupProblem() {
         return Optional.empty();
+    }
+
+    @Override
+    public boolean supportsIncrements() {
+        return true;
     }
 
     @Override
@@ -77,7 +83,6 @@ final class MurmurServers implements Servers {
         return nodes;
     }
 
-    /** The nodes of one round. */
     private record Nodes(LocalCluster cluster) implements Running {
 
         private static <T> List<T> each(IntFunction<T> of) {

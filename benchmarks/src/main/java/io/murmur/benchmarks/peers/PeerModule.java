@@ -9,30 +9,28 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A module of the Maven profile {@code peers}, which a normal build leaves out: what a process of a cache is started with. Nothing here depends
- * on its libraries.
+ * Locates the classes and libraries of a module in the optional Maven profile {@code peers}.
  *
- * @param folder below {@code benchmarks/peers}
+ * @param folder the module's directory, relative to {@code benchmarks/peers}
  */
 record PeerModule(String folder) {
 
-    private static final String VERSION_STARTS = "-[0-9].*\\.jar";
+    private static final String VERSION_SUFFIX = "-[0-9].*\\.jar";
 
-    /** Why there is nothing to be started. */
-    Optional<String> absence() {
+    /** Returns an error message if the module has not been built. */
+    Optional<String> setupProblem() {
         return Files.isDirectory(libraries())
                 ? Optional.empty()
-                : Optional.of("its libraries are not there; fetch them with \"mvn -Ppeers -DskipTests package\"");
+                : Optional.of("its libraries are missing; fetch them with \"mvn -Ppeers -DskipTests package\"");
     }
 
     String classPath() {
         return target().resolve("classes") + ":" + libraries() + "/*";
     }
 
-    /** The jar of one of its libraries. */
     Path jar(String library) {
         try (Stream<Path> jars = Files.list(libraries())) {
-            return jars.filter(jar -> jar.getFileName().toString().matches(library + VERSION_STARTS))
+            return jars.filter(jar -> jar.getFileName().toString().matches(library + VERSION_SUFFIX))
                     .findFirst()
                     .orElseThrow(() -> new IllegalStateException("there is no " + library + " in " + libraries()
                             + "; build it with \"mvn -Ppeers package\""));
@@ -41,7 +39,6 @@ record PeerModule(String folder) {
         }
     }
 
-    /** That of one of its libraries. */
     String version(String library) {
         String name = jar(library).getFileName().toString();
         return name.substring(library.length() + 1, name.length() - ".jar".length());
@@ -55,7 +52,7 @@ record PeerModule(String folder) {
         return benchmarks().resolve("peers").resolve(folder).resolve("target");
     }
 
-    /** This class is in {@code benchmarks/target}, in a jar or in a folder of classes. */
+    /** Finds the {@code benchmarks} directory from the location of this class in {@code benchmarks/target}. */
     private static Path benchmarks() {
         try {
             return Path.of(PeerModule.class

@@ -11,15 +11,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Servers of the Maven profile {@code peers}. Each says {@code started} in its log when the next may be started, and {@code ready} when the
- * cluster is complete. They end with this process, however it ends: each stops when its standard input does.
+ * Runs the server processes of another cache. Each logs {@code started} when the next may start, and {@code ready} when
+ * the cluster has formed. They exit when their standard input is closed, so they never outlive this process.
  */
 final class PeerProcesses implements Servers.Running {
 
     static final int NODES = 3;
 
     private static final int AWAIT_SECONDS = 180;
-    private static final int LOOK_EVERY_MILLIS = 50;
+    private static final int POLL_MILLIS = 50;
     private static final int TAIL_LINES = 20;
 
     private final Path folder;
@@ -27,7 +27,7 @@ final class PeerProcesses implements Servers.Running {
     private final String version;
     private final List<Process> processes = new ArrayList<>();
 
-    /** The command of the server of a number, which has a folder of its own. */
+    /** Builds the command line of a server from its index and data directory. */
     @FunctionalInterface
     interface Command {
         List<String> of(int server, Path folder) throws IOException;
@@ -39,7 +39,7 @@ final class PeerProcesses implements Servers.Running {
         this.version = version;
     }
 
-    /** Starts them one after another, and waits until the cluster is complete. */
+    /** Starts the servers one by one, and waits until the cluster has formed. */
     static PeerProcesses start(Path folder, List<String> addresses, String version, Command command)
             throws IOException, InterruptedException {
         PeerProcesses started = new PeerProcesses(folder.toAbsolutePath(), addresses, version);
@@ -58,14 +58,14 @@ final class PeerProcesses implements Servers.Running {
         return started;
     }
 
-    /** Of so many servers that follow one another. */
+    /** Returns one loopback address per server, with consecutive ports. */
     static List<String> loopback(int firstPort) {
         return IntStream.range(firstPort, firstPort + NODES)
                 .mapToObj(port -> "127.0.0.1:" + port)
                 .toList();
     }
 
-    /** This JVM's program and those of its flags that are for every JVM: the launcher's, as Murmur's nodes have them. */
+    /** Returns the {@code java} command with the launcher's JVM flags, which Murmur's nodes also use. */
     static List<String> java() {
         List<String> java = new ArrayList<>();
         java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -76,9 +76,9 @@ final class PeerProcesses implements Servers.Running {
     }
 
     private void start(int server, Command command) throws IOException {
-        Path own = Files.createDirectories(folder.resolve(String.valueOf(server)));
-        processes.add(new ProcessBuilder(command.of(server, own))
-                .directory(own.toFile())
+        Path directory = Files.createDirectories(folder.resolve(String.valueOf(server)));
+        processes.add(new ProcessBuilder(command.of(server, directory))
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log(server).toFile())
                 .start());
@@ -88,21 +88,21 @@ final class PeerProcesses implements Servers.Running {
         return folder.resolve(String.valueOf(server)).resolve("log");
     }
 
-    private void await(int server, String word) throws IOException, InterruptedException {
+    private void await(int server, String state) throws IOException, InterruptedException {
         long start = System.nanoTime();
-        while (!lines(server).contains(word)) {
+        while (!lines(server).contains(state)) {
             if (!processes.get(server).isAlive()
                     || System.nanoTime() - start > TimeUnit.SECONDS.toNanos(AWAIT_SECONDS)) {
                 List<String> lines = lines(server);
-                throw new IOException("server " + server + " is not " + word + "; the end of " + log(server) + ":\n"
+                throw new IOException("server " + server + " is not " + state + "; the end of " + log(server) + ":\n"
                         + String.join("\n", lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size())));
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 
     private List<String> lines(int server) throws IOException {
-        // In Latin 1 every sequence of bytes can be read, even one that is still being written.
+        // Latin-1 can decode any bytes, including a partially written character.
         return Files.readAllLines(log(server), StandardCharsets.ISO_8859_1);
     }
 

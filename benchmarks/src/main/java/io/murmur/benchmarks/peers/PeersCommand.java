@@ -4,8 +4,8 @@ import io.murmur.benchmarks.common.Machine;
 import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Revision;
 import io.murmur.benchmarks.driver.Workload.Distribution;
-import io.murmur.benchmarks.peers.Cell.DataSet;
 import io.murmur.benchmarks.peers.Comparison.Settings;
+import io.murmur.benchmarks.peers.LoadSpec.DataSet;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -47,29 +47,26 @@ public final class PeersCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(
-            names = "--list",
-            description = "tell which contenders there are, what they promise, and why one cannot be had")
+    @Option(names = "--list", description = "list the contenders, their guarantees and any missing prerequisites")
     private boolean list;
 
     @Option(
             names = "--contenders",
             paramLabel = "A,B,C",
-            description =
-                    "the first is what the others are compared with, each in a pair; repeatable (default: all that can be had)")
+            description = "compare A with each of the others; repeatable (default: all available)")
     private List<String> contenders = List.of();
 
-    @Option(
-            names = "--together",
-            description =
-                    "all of a group take turns A B C A B C, instead of pairs: their servers must fit into the machine together")
+    @Option(names = "--together", description = "alternate A B C A B C instead of in pairs; all servers run at once")
     private boolean together;
 
     @Option(names = "--sizes", split = ",", paramLabel = "BYTES", description = "value sizes (default: 100)")
     private List<Integer> sizes = List.of(100);
 
-    @Option(names = "--mixes", split = ",", paramLabel = "SHARE", description = "shares of reads (default: 0,1)")
+    @Option(names = "--mixes", split = ",", paramLabel = "SHARE", description = "read fractions (default: 0,1)")
     private List<Double> mixes = List.of(0.0, 1.0);
+
+    @Option(names = "--increments", description = "also measure atomic increments (Murmur and Redis only)")
+    private boolean increments;
 
     @Option(names = "--distributions", split = ",", paramLabel = "NAME", description = "uniform (default), zipf")
     private List<Distribution> distributions = List.of(Distribution.UNIFORM);
@@ -84,43 +81,40 @@ public final class PeersCommand implements Callable<Integer> {
             names = "--most-data",
             paramLabel = "MIB",
             defaultValue = "512",
-            description =
-                    "with large values there are fewer keys, so that the values are no more than this (default: ${DEFAULT-VALUE})")
-    private int mostDataMebibytes;
+            description = "maximum total size of the values; limits the key count (default: ${DEFAULT-VALUE})")
+    private int maxDataMebibytes;
 
     @Option(
             names = "--turns",
             defaultValue = "3",
-            description = "of each side with each load (default: ${DEFAULT-VALUE})")
+            description = "measurements per contender and load (default: ${DEFAULT-VALUE})")
     private int turns;
 
-    @Option(names = "--seconds", defaultValue = "15", description = "of each turn, counted (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", defaultValue = "15", description = "time per measurement (default: ${DEFAULT-VALUE})")
     private int seconds;
 
     @Option(
             names = "--warmup",
             paramLabel = "SECONDS",
             defaultValue = "5",
-            description = "of each turn, not counted (default: ${DEFAULT-VALUE})")
+            description = "warm-up before each measurement (default: ${DEFAULT-VALUE})")
     private int warmup;
 
     @Option(
             names = "--first-warmup",
             paramLabel = "SECONDS",
             defaultValue = "20",
-            description = "once after filling, not counted (default: ${DEFAULT-VALUE})")
+            description = "warm-up after loading the data, and before increments (default: ${DEFAULT-VALUE})")
     private int firstWarmup;
 
     @Option(
             names = "--rest",
             paramLabel = "SECONDS",
             defaultValue = "2",
-            description = "before each turn, for what the other side has left to do (default: ${DEFAULT-VALUE})")
+            description = "pause before each measurement, for background work to finish (default: ${DEFAULT-VALUE})")
     private int rest;
 
-    @Option(
-            names = "--quick",
-            description = "20,000 keys, one turn of 3 s, short warm-ups: to see that all works, not to measure")
+    @Option(names = "--quick", description = "smoke test: 20,000 keys, short warm-ups and one 3 s measurement")
     private boolean quick;
 
     @Mixin
@@ -130,16 +124,15 @@ public final class PeersCommand implements Callable<Integer> {
             names = "--data",
             paramLabel = "FOLDER",
             defaultValue = ".murmur/peers",
-            description = "where the servers keep their data; emptied first (default: ${DEFAULT-VALUE})")
+            description = "data directory of the servers; emptied first (default: ${DEFAULT-VALUE})")
     private Path data = Path.of(".murmur", "peers");
 
     @Option(
             names = "--base-port",
             paramLabel = "PORT",
             defaultValue = "7601",
-            description =
-                    "of the first server; each cache takes a hundred ports from here, and those some thousands higher"
-                            + " (default: ${DEFAULT-VALUE})")
+            description = "first server port; each cache uses 100 ports, and others a few thousand higher"
+                    + " (default: ${DEFAULT-VALUE})")
     private int basePort;
 
     @Override
@@ -152,15 +145,15 @@ public final class PeersCommand implements Callable<Integer> {
         Settings settings = settings();
         List<List<Contender>> rounds = rounds();
         List<Integer> keyCounts = Objects.requireNonNullElse(keys, List.of(quick ? QUICK_KEYS : DEFAULT_KEYS));
-        List<DataSet> dataSets = Cell.dataSets(keyCounts, sizes, (long) mostDataMebibytes << 20);
+        List<DataSet> dataSets = LoadSpec.dataSets(keyCounts, sizes, (long) maxDataMebibytes << 20);
         Report report = report(rounds, dataSets, settings);
         out.println(estimate(rounds, dataSets, settings));
-        Folders.prepare(data);
+        BenchmarkDirectory.prepare(data);
         int round = 0;
         for (List<Contender> contest : rounds) {
             for (DataSet dataSet : dataSets) {
                 round++;
-                compare(round, contest, cells(dataSet), settings, report, out);
+                compare(round, contest, loads(dataSet), settings, report, out);
                 report.write();
             }
         }
@@ -171,7 +164,7 @@ public final class PeersCommand implements Callable<Integer> {
     }
 
     private void compare(
-            int round, List<Contender> contest, List<Cell> cells, Settings settings, Report report, PrintWriter out)
+            int round, List<Contender> contest, List<LoadSpec> loads, Settings settings, Report report, PrintWriter out)
             throws InterruptedException {
         Comparison comparison = new Comparison(settings, out::println, turn -> {
             try {
@@ -182,7 +175,7 @@ public final class PeersCommand implements Callable<Integer> {
             out.printf(
                     Locale.ROOT,
                     "%-31s %-26s %,10.0f/s, p99 %.3f ms, %,d errors, %,d misses%n",
-                    turn.cell().words(),
+                    turn.load().label(),
                     turn.contender(),
                     turn.operationsPerSecond(),
                     turn.millis("p99"),
@@ -190,23 +183,28 @@ public final class PeersCommand implements Callable<Integer> {
                     turn.misses());
         });
         try {
-            report.versions(comparison.run(round, contest, cells));
+            report.versions(comparison.run(round, contest, loads));
         } catch (IOException e) {
-            // The other rounds are worth having, and the report says that this one is not there.
-            String what =
+            // Records the failure in the report, and continues with the other rounds.
+            String message =
                     String.join(", ", contest.stream().map(Contender::name).toList()) + " with "
-                            + cells.get(0).data().words() + ": " + e.getMessage();
-            report.failed(what);
-            out.println("FAILED    " + what);
+                            + loads.get(0).data().label() + ": " + e.getMessage();
+            report.failed(message);
+            out.println("FAILED    " + message);
         }
     }
 
-    private List<Cell> cells(DataSet dataSet) {
-        return Cell.cells(dataSet, mixes, distributions, inFlight);
+    private List<LoadSpec> loads(DataSet dataSet) {
+        List<LoadSpec> all = new ArrayList<>(LoadSpec.combinations(dataSet, mixes, distributions, inFlight));
+        if (increments) {
+            // Increments run last, so that their counters do not add to the memory of the other rows.
+            all.addAll(all.stream().map(LoadSpec::withIncrements).distinct().toList());
+        }
+        return all;
     }
 
     private Settings settings() throws IOException {
-        if (turns < 1 || seconds < 1 || warmup < 0 || firstWarmup < 0 || rest < 0 || mostDataMebibytes < 1) {
+        if (turns < 1 || seconds < 1 || warmup < 0 || firstWarmup < 0 || rest < 0 || maxDataMebibytes < 1) {
             throw new IOException("--turns, --seconds and --most-data must be at least 1, the other times at least 0");
         }
         return quick
@@ -219,9 +217,9 @@ public final class PeersCommand implements Callable<Integer> {
         List<List<Contender>> rounds = new ArrayList<>();
         for (List<Contender> group : groups) {
             for (Contender contender : group) {
-                if (contender.servers().absence().isPresent()) {
-                    throw new IOException(contender.name() + " cannot be had: "
-                            + contender.servers().absence().get());
+                if (contender.servers().setupProblem().isPresent()) {
+                    throw new IOException(contender.name() + " is unavailable: "
+                            + contender.servers().setupProblem().get());
                 }
             }
             if (together || group.size() == 1) {
@@ -235,44 +233,45 @@ public final class PeersCommand implements Callable<Integer> {
 
     private static void list(PrintWriter out) {
         for (Contender contender : Contenders.all()) {
-            out.printf("%-26s %s%n", contender.name(), contender.promise());
-            if (!contender.equal().equals(contender.name())) {
-                out.printf("%-26s compared with %s%n", "", contender.equal());
+            out.printf("%-26s %s%n", contender.name(), contender.guarantees());
+            if (!contender.baseline().equals(contender.name())) {
+                out.printf("%-26s compared with %s%n", "", contender.baseline());
             }
-            contender.servers().absence().ifPresent(why -> out.printf("%-26s CANNOT BE HAD: %s%n", "", why));
+            contender.servers().setupProblem().ifPresent(reason -> out.printf("%-26s UNAVAILABLE: %s%n", "", reason));
         }
         out.flush();
     }
 
     private String estimate(List<List<Contender>> rounds, List<DataSet> dataSets, Settings settings) {
-        int cells = cells(dataSets.get(0)).size();
+        List<LoadSpec> loads = loads(dataSets.get(0));
         long all = rounds.stream()
-                .mapToLong(contest -> dataSets.size() * settings.seconds(contest.size(), cells))
+                .mapToLong(contest -> dataSets.size() * settings.seconds(contest.size(), loads))
                 .sum();
         return String.format(
                 Locale.ROOT,
-                "%d round(s) of %d data set(s) with %d load(s): about %,d minutes, and the time to start and fill the servers",
+                "%d round(s) of %d data set(s) with %d load(s): about %,d minutes, plus startup and loading",
                 rounds.size(),
                 dataSets.size(),
-                cells,
+                loads.size(),
                 (all + 59) / 60);
     }
 
     private Report report(List<List<Contender>> rounds, List<DataSet> dataSets, Settings settings) {
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        Map<String, String> promises = new LinkedHashMap<>();
-        rounds.forEach(contest -> contest.forEach(contender -> promises.put(contender.name(), contender.promise())));
-        Map<String, String> said = new LinkedHashMap<>();
-        said.put(
+        Map<String, String> guarantees = new LinkedHashMap<>();
+        rounds.forEach(
+                contest -> contest.forEach(contender -> guarantees.put(contender.name(), contender.guarantees())));
+        Map<String, String> details = new LinkedHashMap<>();
+        details.put(
                 "Data",
-                String.join("; ", dataSets.stream().map(DataSet::words).toList())
+                String.join("; ", dataSets.stream().map(DataSet::label).toList())
                         + " (all values different and random)");
-        said.put(
-                "Turns",
+        details.put(
+                "Measurements",
                 String.format(
                         Locale.ROOT,
-                        "%d of each contender and load, in turns; each %d s after %d s that are not counted and %d s of rest; %d s of"
-                                + " reads and writes after filling",
+                        "%d per contender and load, alternating, %d s each; warm-up %d s, pause %d s,"
+                                + " initial warm-up %d s",
                         settings.turns(),
                         settings.seconds(),
                         settings.warmupSeconds(),
@@ -281,15 +280,15 @@ public final class PeersCommand implements Callable<Integer> {
         return new Report(
                 results.folder(),
                 "peers",
-                new Report.Facts(
+                new Report.RunInfo(
                         now.toString(),
-                        Machine.here().toString(),
-                        Revision.here(),
+                        Machine.current().toString(),
+                        Revision.current(),
                         "./murmur bench "
                                 + String.join(
                                         " ", spec.commandLine().getParseResult().originalArgs()),
-                        said,
-                        promises,
-                        Contenders.absences()));
+                        details,
+                        guarantees,
+                        Contenders.unavailable()));
     }
 }

@@ -20,29 +20,28 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client process that asks Redis, or Murmur's port for Redis clients, by Lettuce without blocking. Its arguments:
+ * The asynchronous Lettuce client process, for Redis and for Murmur's Redis port. Its arguments are:
  *
  * <ul>
  *   <li>{@code single} or {@code cluster};
- *   <li>{@code user=NAME}: with any password;
- *   <li>{@code wait=REPLICAS connections=N}: each write is followed by WAIT, which blocks its connection, so there are so many for each master;
- *   <li>addresses.
+ *   <li>optionally {@code user=NAME}, to authenticate with a dummy password;
+ *   <li>optionally {@code wait=REPLICAS connections=N}, to send WAIT after each write, on N connections per master;
+ *   <li>the server addresses.
  * </ul>
  */
 final class RedisDriver {
 
-    /** Lettuce flushes after each command, which is a system call for each; what is sent while answers are read is flushed together. */
-    private static final int MOST_UNFLUSHED = 256;
+    /** Maximum number of flushes to combine. Otherwise Lettuce makes one system call per command. */
+    private static final int MAX_UNFLUSHED = 256;
 
     private RedisDriver() {}
 
-    static Client client(List<String> how, List<String> addresses) {
-        List<String> arguments = new ArrayList<>(how);
+    static Client client(List<String> options, List<String> addresses) {
+        List<String> arguments = new ArrayList<>(options);
         arguments.addAll(addresses);
         return Client.ofThisModule("Lettuce " + LettuceVersion.getVersion(), RedisDriver.class, arguments);
     }
 
-    /** Started by {@link ClientProcess}. */
     public static void main(String[] arguments) {
         DriverProcess.serve(arguments, RedisDriver::connect);
     }
@@ -62,7 +61,7 @@ final class RedisDriver {
                 .nettyCustomizer(new NettyCustomizer() {
                     @Override
                     public void afterChannelInitialized(Channel channel) {
-                        channel.pipeline().addFirst(new FlushConsolidationHandler(MOST_UNFLUSHED, true));
+                        channel.pipeline().addFirst(new FlushConsolidationHandler(MAX_UNFLUSHED, true));
                     }
                 })
                 .build();
@@ -80,7 +79,7 @@ final class RedisDriver {
         }
         int connections = Integer.parseInt(settings.getOrDefault("connections", "1"));
         RedisClient toMasters = RedisClient.create(resources);
-        WaitingTarget waiting = new WaitingTarget(plain, Integer.parseInt(replicas), toMasters::shutdown);
+        RedisWaitTarget waiting = new RedisWaitTarget(plain, Integer.parseInt(replicas), toMasters::shutdown);
         for (RedisClusterNode node : client.getPartitions()) {
             if (node.getRole().isUpstream()) {
                 waiting.addMaster(

@@ -11,39 +11,39 @@ import java.util.Optional;
 /** One Redis, or a Redis Cluster of three masters with a replica each. */
 record RedisServers(boolean isCluster, Appending appending) implements Servers {
 
-    /** The masters wait so long for a replica; then a write that none has is an error. */
+    /** The client argument that makes each write wait for one replica. */
     private static final String ONE_REPLICA = "wait=1";
 
     static List<Contender> contenders() {
         return List.of(
-                one(Appending.NO, "in memory alone", "murmur-one"),
-                one(Appending.EVERYSEC, "in memory, synced once a second", "murmur-one"),
-                one(Appending.ALWAYS, "synced by the only server", "murmur-quorum"),
+                standalone(Appending.NO, "in memory alone", "murmur-one"),
+                standalone(Appending.EVERYSEC, "in memory, synced once a second", "murmur-one"),
+                standalone(Appending.ALWAYS, "synced by the only server", "murmur-quorum"),
                 cluster(Appending.NO, false, "in the memory of the master", "murmur-one"),
                 cluster(Appending.NO, true, "in the memory of the master and of its replica", "murmur-quorum"),
                 cluster(Appending.ALWAYS, false, "synced by the master alone", "murmur-quorum"),
                 cluster(Appending.ALWAYS, true, "synced by the master, and received by its replica", "murmur-quorum"));
     }
 
-    private static Contender one(Appending appending, String acknowledged, String equal) {
+    private static Contender standalone(Appending appending, String acknowledged, String baseline) {
         Servers servers = new RedisServers(false, appending);
         return new Contender(
                 servers.name(),
                 "a write is " + acknowledged,
-                equal,
+                baseline,
                 servers,
-                (running, mostInFlight) -> RedisDriver.client(List.of("single"), running.addresses()));
+                (running, maxInFlight) -> RedisDriver.client(List.of("single"), running.addresses()));
     }
 
-    private static Contender cluster(Appending appending, boolean waits, String acknowledged, String equal) {
+    private static Contender cluster(Appending appending, boolean waits, String acknowledged, String baseline) {
         Servers servers = new RedisServers(true, appending);
         return new Contender(
                 servers.name() + (waits ? "-wait" : ""),
-                "a write is " + acknowledged + (waits ? " (WAIT 1)" : "") + "; reads ask the master",
-                equal,
+                "a write is " + acknowledged + (waits ? " (WAIT 1)" : "") + "; reads go to the master",
+                baseline,
                 servers,
-                (running, mostInFlight) -> RedisDriver.client(
-                        waits ? List.of("cluster", ONE_REPLICA, "connections=" + mostInFlight) : List.of("cluster"),
+                (running, maxInFlight) -> RedisDriver.client(
+                        waits ? List.of("cluster", ONE_REPLICA, "connections=" + maxInFlight) : List.of("cluster"),
                         running.addresses()));
     }
 
@@ -54,10 +54,15 @@ record RedisServers(boolean isCluster, Appending appending) implements Servers {
     }
 
     @Override
-    public Optional<String> absence() {
+    public Optional<String> setupProblem() {
         return RedisProcesses.areInstalled()
                 ? Optional.empty()
-                : Optional.of("redis-server and redis-cli are not on the path; install Redis 7");
+                : Optional.of("redis-server and redis-cli are not on the path; install Redis 7 or newer");
+    }
+
+    @Override
+    public boolean supportsIncrements() {
+        return true;
     }
 
     @Override
@@ -68,11 +73,10 @@ record RedisServers(boolean isCluster, Appending appending) implements Servers {
         String version =
                 RedisProcesses.output(List.of("redis-server", "--version")).strip() + ", "
                         + (isCluster ? "three masters with a replica each, " : "")
-                        + appending.words();
+                        + appending.directive();
         return new Redis(processes, version);
     }
 
-    /** The servers of one round. */
     private record Redis(RedisProcesses servers, String version) implements Running {
 
         @Override

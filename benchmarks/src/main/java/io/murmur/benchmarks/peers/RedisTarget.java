@@ -4,7 +4,7 @@ import io.lettuce.core.api.async.RedisStringAsyncCommands;
 import io.murmur.benchmarks.driver.Target;
 import java.util.concurrent.CompletionStage;
 
-/** GET and SET on one connection that all calls share (in a cluster: one for each node), as Lettuce's manual has it. */
+/** Sends commands over one shared connection per server, as Lettuce's manual recommends. */
 final class RedisTarget implements Target {
 
     private final RedisStringAsyncCommands<byte[], byte[]> commands;
@@ -29,6 +29,11 @@ final class RedisTarget implements Target {
     @Override
     public CompletionStage<?> put(byte[] key, byte[] value) {
         return commands.set(key, value);
+    }
+
+    @Override
+    public CompletionStage<?> increment(byte[] key) {
+        return commands.incr(key);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.murmur.benchmarks.peers;
 
 import io.murmur.benchmarks.driver.JsonLine;
-import io.murmur.benchmarks.peers.Cell.DataSet;
-import io.murmur.benchmarks.peers.Turn.Summary;
+import io.murmur.benchmarks.peers.LoadSpec.DataSet;
+import io.murmur.benchmarks.peers.PeerMeasurement.Summary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,53 +22,47 @@ final class Report {
 
     private final Path folder;
     private final String name;
-    private final Facts facts;
-    private final List<Turn> turns = new ArrayList<>();
+    private final RunInfo info;
+    private final List<PeerMeasurement> turns = new ArrayList<>();
     private final Map<String, String> versions = new LinkedHashMap<>();
     private final List<String> failures = new ArrayList<>();
 
-    /**
-     * What holds for the whole run.
-     *
-     * @param settings names and values
-     * @param promises of each contender, in words
-     * @param absences contenders that could not be had, and why
-     */
-    record Facts(
-            String at,
+    /** The metadata of a run, including each contender's guarantees and the reasons why others are unavailable. */
+    record RunInfo(
+            String startTime,
             String machine,
             String murmur,
             String command,
             Map<String, String> settings,
-            Map<String, String> promises,
-            List<String> absences) {}
+            Map<String, String> guarantees,
+            List<String> unavailable) {}
 
-    /** What is compared with one another: the same round and load. */
-    private record Contest(int round, Cell cell) {}
+    /** Identifies measurements that are comparable, because they share a round and a load. */
+    private record Contest(int round, LoadSpec load) {}
 
-    Report(Path folder, String name, Facts facts) {
+    Report(Path folder, String name, RunInfo info) {
         this.folder = folder;
         this.name = name;
-        this.facts = facts;
+        this.info = info;
     }
 
-    void add(Turn turn) throws IOException {
+    void add(PeerMeasurement turn) throws IOException {
         turns.add(turn);
         Files.createDirectories(folder);
         Files.write(
                 folder.resolve(name + ".jsonl"),
-                turns.stream().map(each -> JsonLine.of(each.facts())).toList());
+                turns.stream().map(each -> JsonLine.of(each.fields())).toList());
     }
 
     void versions(Map<String, String> of) {
         versions.putAll(of);
     }
 
-    void failed(String what) {
-        failures.add(what);
+    void failed(String message) {
+        failures.add(message);
     }
 
-    /** Whether everything was measured, and without errors. */
+    /** Returns whether all rounds completed without errors or misses. */
     boolean isClean() {
         return failures.isEmpty() && turns.stream().allMatch(turn -> turn.errors() == 0 && turn.misses() == 0);
     }
@@ -77,27 +71,26 @@ final class Report {
     Path write() throws IOException {
         Files.createDirectories(folder);
         StringBuilder page = new StringBuilder();
-        page.append("# Side by side, ").append(facts.at).append("\n\n");
-        page.append("- Machine: ").append(facts.machine).append('\n');
-        page.append("- Murmur: ").append(facts.murmur).append('\n');
-        page.append("- Command: `").append(facts.command).append("`\n");
-        facts.settings.forEach((setting, value) ->
+        page.append("# Comparison with other caches, ").append(info.startTime).append("\n\n");
+        page.append("- Machine: ").append(info.machine).append('\n');
+        page.append("- Murmur: ").append(info.murmur).append('\n');
+        page.append("- Command: `").append(info.command).append("`\n");
+        info.settings.forEach((setting, value) ->
                 page.append("- ").append(setting).append(": ").append(value).append('\n'));
-        page.append("\n## Contenders\n\n| contender | what is promised | version |\n|---|---|---|\n");
-        facts.promises.forEach((contender, promise) -> page.append("| ")
+        page.append("\n## Contenders\n\n| contender | guarantees | version |\n|---|---|---|\n");
+        info.guarantees.forEach((contender, guarantee) -> page.append("| ")
                 .append(contender)
                 .append(" | ")
-                .append(promise)
+                .append(guarantee)
                 .append(" | ")
                 .append(versions.getOrDefault(contender, "not measured"))
                 .append(" |\n"));
-        list(page, "Could not be had here", facts.absences);
+        list(page, "Unavailable", info.unavailable);
         list(page, "Failed", failures);
-        page.append(
-                        "\n## Figures\n\nEach is the mean of a contender's turns, the throughput with its least and greatest turn.")
-                .append(" The ratio is that of the throughput to the first contender of the same turns.\n");
+        page.append("\n## Results\n\nValues are means over a contender's measurements.")
+                .append(" The ratio is the throughput relative to the first contender of the round.\n");
         byDataSet().forEach((data, contests) -> {
-            page.append("\n### ").append(data.words()).append("\n\n");
+            page.append("\n### ").append(data.label()).append("\n\n");
             page.append(tableHead());
             contests.forEach(
                     (contest, sides) -> sides.values().forEach(side -> page.append(row(contest, side, sides))));
@@ -118,17 +111,17 @@ final class Report {
     private Map<DataSet, Map<Contest, Map<String, Summary>>> byDataSet() {
         Map<DataSet, Map<Contest, Map<String, Summary>>> all = new LinkedHashMap<>();
         contests()
-                .forEach((contest, sides) -> all.computeIfAbsent(contest.cell.data(), data -> new LinkedHashMap<>())
+                .forEach((contest, sides) -> all.computeIfAbsent(contest.load.data(), data -> new LinkedHashMap<>())
                         .put(contest, sides));
         return all;
     }
 
     private Map<Contest, Map<String, Summary>> contests() {
-        Map<Contest, Map<String, List<Turn>>> grouped = turns.stream()
+        Map<Contest, Map<String, List<PeerMeasurement>>> grouped = turns.stream()
                 .collect(Collectors.groupingBy(
-                        turn -> new Contest(turn.round(), turn.cell()),
+                        turn -> new Contest(turn.round(), turn.load()),
                         LinkedHashMap::new,
-                        Collectors.groupingBy(Turn::contender, LinkedHashMap::new, Collectors.toList())));
+                        Collectors.groupingBy(PeerMeasurement::contender, LinkedHashMap::new, Collectors.toList())));
         Map<Contest, Map<String, Summary>> contests = new LinkedHashMap<>();
         grouped.forEach((contest, sides) -> {
             Map<String, Summary> summaries = new LinkedHashMap<>();
@@ -139,7 +132,7 @@ final class Report {
     }
 
     private static String tableHead() {
-        return "| load | contender | operations/s | least..most | ratio | p50 ms | p99 ms | p99.9 ms | server us/op | client us/op"
+        return "| load | contender | operations/s | min..max | ratio | p50 ms | p99 ms | p99.9 ms | server us/op | client us/op"
                 + " | server MiB | written B/op | errors | misses |\n"
                 + "|---|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|\n";
     }
@@ -149,11 +142,11 @@ final class Report {
         return String.format(
                 Locale.ROOT,
                 "| %s | %s | %,.0f | %,.0f..%,.0f | %.2f | %.3f | %.3f | %.3f | %.1f | %.1f | %,.0f | %,.0f | %,d | %,d |%n",
-                contest.cell.words(),
+                contest.load.label(),
                 side.first().contender(),
                 side.operationsPerSecond(),
-                side.least(),
-                side.most(),
+                side.minThroughput(),
+                side.maxThroughput(),
                 side.operationsPerSecond() / first.operationsPerSecond(),
                 side.millis("p50"),
                 side.millis("p99"),

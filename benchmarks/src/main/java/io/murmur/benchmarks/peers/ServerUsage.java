@@ -11,21 +11,19 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What server processes use, as Linux counts it: processor time, memory, and the bytes they have had written to disks.
- *
- * <p>Children count too (Redis rewrites its log in one), and they come and go: so they are looked at a few times a second, and what one that has
- * gone was last seen to have used stays in the sum.
+ * Measures the CPU time, memory and disk writes of server processes on Linux. Also polls their short-lived children,
+ * such as Redis' AOF rewrite; the last sample of an exited child stays in the total.
  */
 final class ServerUsage implements AutoCloseable {
 
-    private static final int LOOK_EVERY_MILLIS = 200;
-    private static final Usage NOTHING = new Usage(0, 0);
+    private static final int POLL_MILLIS = 200;
+    private static final Usage ZERO = new Usage(0, 0);
 
     private final List<ProcessHandle> servers;
     private final Map<ProcessHandle, Usage> lastSeen = new HashMap<>();
     private final Thread watcher;
 
-    /** Since the processes began. Bytes are counted when a page of memory that belongs to a file is to be written, so in whole pages. */
+    /** Cumulative usage since process start. Linux counts written bytes in whole dirty pages. */
     record Usage(long cpuMicros, long writtenBytes) {
 
         Usage plus(Usage other) {
@@ -46,7 +44,7 @@ final class ServerUsage implements AutoCloseable {
         try {
             while (true) {
                 read();
-                TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -55,24 +53,24 @@ final class ServerUsage implements AutoCloseable {
 
     synchronized Usage read() {
         for (ProcessHandle server : servers) {
-            look(server);
-            children(server).forEach(this::look);
+            sample(server);
+            children(server).forEach(this::sample);
         }
-        return lastSeen.values().stream().reduce(NOTHING, Usage::plus);
+        return lastSeen.values().stream().reduce(ZERO, Usage::plus);
     }
 
-    private void look(ProcessHandle process) {
+    private void sample(ProcessHandle process) {
         try {
             long cpuMicros =
                     process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos() / 1000;
             Usage now = new Usage(cpuMicros, number(process, "io", "write_bytes:"));
-            Usage before = lastSeen.getOrDefault(process, NOTHING);
-            // One that is ending answers with zeros.
+            Usage before = lastSeen.getOrDefault(process, ZERO);
+            // An exiting process reports zeros.
             if (now.cpuMicros >= before.cpuMicros && now.writtenBytes >= before.writtenBytes) {
                 lastSeen.put(process, now);
             }
         } catch (IOException e) {
-            // It has ended: what it was last seen to have used stays.
+            // The process has exited, so its last sample stays.
         }
     }
 
@@ -90,7 +88,7 @@ final class ServerUsage implements AutoCloseable {
         }
     }
 
-    /** What the servers' own processes have in memory now; a child shares nearly all of its parent's. */
+    /** Returns the servers' total resident memory. Excludes forked children, which share most of their pages. */
     long residentBytes() throws IOException {
         long sum = 0;
         for (ProcessHandle server : servers) {
@@ -99,16 +97,16 @@ final class ServerUsage implements AutoCloseable {
         return sum;
     }
 
-    /** The number behind a word in a file of /proc. */
-    private static long number(ProcessHandle process, String file, String word) throws IOException {
+    /** Reads a numeric field from a file in {@code /proc/PID}. */
+    private static long number(ProcessHandle process, String file, String field) throws IOException {
         Path path = Path.of("/proc", String.valueOf(process.pid()), file);
         for (String line : Files.readAllLines(path)) {
-            if (line.startsWith(word)) {
+            if (line.startsWith(field)) {
                 return Long.parseLong(
-                        line.substring(word.length()).replace("kB", "").strip());
+                        line.substring(field.length()).replace("kB", "").strip());
             }
         }
-        throw new NoSuchFileException(path + " has no " + word + " (this is measured on Linux only)");
+        throw new NoSuchFileException(path + " has no " + field + " (this is measured on Linux only)");
     }
 
     @Override

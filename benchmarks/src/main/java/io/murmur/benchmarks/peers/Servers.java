@@ -5,36 +5,39 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The server processes of a cache, on this machine. Several contenders may ask the same servers, each in its way. */
+/** Starts the local server processes of a cache. Several contenders may share the same servers. */
 interface Servers {
 
-    /** A word, by which two contenders have the same servers; also the name of their folder. */
+    /** Returns the name of the servers and of their directory. Contenders share servers that have the same name. */
     String name();
 
-    /** Why they cannot be had here, and what to do about it. */
-    Optional<String> absence();
+    /** Returns why the servers cannot run on this machine and how to fix that, or empty if they can. */
+    Optional<String> setupProblem();
+
+    /** Returns whether the clients of these servers implement the increment workload. */
+    default boolean supportsIncrements() {
+        return false;
+    }
 
     /**
-     * Starts them and waits until clients may come.
+     * Starts the servers and waits until they accept clients.
      *
-     * @param folder for their data and logs; empty
-     * @param basePort theirs are from here to 99 higher, and the same some thousands higher where a cache wants more
+     * @param folder an empty directory for data and logs
+     * @param basePort the first of 100 reserved ports; servers may also use this range plus a multiple of 1000
      */
     Running start(Path folder, int basePort) throws IOException, InterruptedException;
 
-    /** Servers that have started. */
     interface Running extends AutoCloseable {
 
-        /** All that work for the clients; their processor time, memory and writes are added up. */
+        /** Returns the processes whose CPU time, memory and disk writes are measured. */
         List<ProcessHandle> processes();
 
-        /** Where clients come. */
+        /** Returns the addresses that clients connect to. */
         List<String> addresses();
 
-        /** With which settings matter. */
+        /** Describes the software version and the relevant settings. */
         String version();
 
-        /** Ends the processes. */
         @Override
         void close();
     }

@@ -1,4 +1,4 @@
-# What Cassandra's own cassandra_latest.yaml has, as far as it is not the default. Addresses, folders and commitlog_sync come in front.
+# The non-default settings of cassandra_latest.yaml. CassandraServers adds addresses, directories and commitlog_sync.
 partitioner: org.apache.cassandra.dht.Murmur3Partitioner
 endpoint_snitch: SimpleSnitch
 num_tokens: 16
@@ -25,8 +25,8 @@ default_compaction:
 key_cache_size: 0MiB
 trickle_fsync: true
 dynamic_snitch_badness_threshold: 1.0
-# A cluster that has no data yet starts without looking for some.
+# A new cluster has no data to stream.
 auto_bootstrap: false
-# Calls that wait behind many others are no errors.
+# Long timeouts, so that queueing under load does not cause errors.
 read_request_timeout: 10000ms
 write_request_timeout: 10000ms

@@ -11,23 +11,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Each kind of wrong answer is noticed, and what may be after a failed call is not taken for one. */
+/** Checks that a worker detects each kind of anomaly, and accepts either outcome of a failed write. */
 final class WorkerTest {
 
     private static final int CALLS = 5_000;
 
     private final Multiset<Finding> findings = HashMultiset.create();
-    private final Tally tally = new Tally();
+    private final PhaseStats stats = new PhaseStats();
 
-    /** A cluster that does as it is told, until a test has it do something else. */
-    private static class Honest implements Caller {
+    /** A correct in-memory client. Tests override its methods to inject bugs. */
+    private static class FakeClient implements FailoverClient {
 
         final Map<String, String> values = new HashMap<>();
-        int made;
+        int requests;
 
-        /** Whether this call is the odd one. */
-        boolean isOdd() {
-            return ++made % 100 == 0;
+        boolean isFaultDue() {
+            return ++requests % 100 == 0;
         }
 
         @Override
@@ -56,39 +55,39 @@ final class WorkerTest {
         public void close() {}
     }
 
-    private void play(Caller caller) {
-        Worker worker = new Worker("worker", caller, 10, 1, () -> tally, findings);
+    private void runWorker(FailoverClient caller) {
+        Worker worker = new Worker("worker", caller, 10, 1, () -> stats, findings);
         for (int call = 0; call < CALLS; call++) {
             worker.call();
         }
         worker.readBack(caller);
     }
 
-    private void assertAllIsWell() {
+    private void assertNoAnomalies() {
         assertEquals(0, findings.count(Finding.LOST));
         assertEquals(0, findings.count(Finding.UNDERCOUNTED));
         assertEquals(0, findings.count(Finding.COUNTED_TWICE));
-        assertEquals(0, findings.count(Finding.MET_ITSELF));
-        assertEquals(0, findings.count(Finding.TOOK_TAKEN));
-        assertEquals(CALLS, tally.calls());
+        assertEquals(0, findings.count(Finding.FALSE_CONFLICT));
+        assertEquals(0, findings.count(Finding.DOUBLE_LOCK));
+        assertEquals(CALLS, stats.calls());
     }
 
     @Test
-    void nothingIsFoundWhereNothingIsWrong() {
-        play(new Honest());
+    void reportsNoAnomaliesForCorrectClient() {
+        runWorker(new FakeClient());
 
-        assertAllIsWell();
-        assertEquals(0, tally.failed());
+        assertNoAnomalies();
+        assertEquals(0, stats.failed());
         assertTrue(findings.count(Finding.READ_BACK) > 10);
     }
 
     @Test
-    void aWriteThatFailedMayHaveHappenedOrNot() {
-        play(new Honest() {
+    void acceptsEitherOutcomeOfFailedWrite() {
+        runWorker(new FakeClient() {
             @Override
             public void put(String key, String value) {
-                if (isOdd()) {
-                    if (made % 200 == 0) {
+                if (isFaultDue()) {
+                    if (requests % 200 == 0) {
                         super.put(key, value);
                     }
                     throw new IllegalStateException("no answer from 198.18.71.11:7101 in 1000 ms");
@@ -99,25 +98,25 @@ final class WorkerTest {
             @Override
             public long increment(String key) {
                 long sum = super.increment(key);
-                if (isOdd()) {
+                if (isFaultDue()) {
                     throw new IllegalStateException("no answer from 198.18.71.12:7102 in 1001 ms");
                 }
                 return sum;
             }
         });
 
-        assertAllIsWell();
+        assertNoAnomalies();
         assertEquals(
                 "[increment: IllegalStateException no answer from N:N in N ms, write: IllegalStateException no answer from N:N in N ms]",
-                tally.failures().keySet().toString());
+                stats.failures().keySet().toString());
     }
 
     @Test
-    void anAcknowledgedWriteThatIsNotThereIsLost() {
-        play(new Honest() {
+    void detectsLostWrite() {
+        runWorker(new FakeClient() {
             @Override
             public void put(String key, String value) {
-                if (!isOdd()) {
+                if (!isFaultDue()) {
                     super.put(key, value);
                 }
             }
@@ -127,11 +126,11 @@ final class WorkerTest {
     }
 
     @Test
-    void anIncrementThatIsNotCountedIsFound() {
-        play(new Honest() {
+    void detectsLostIncrement() {
+        runWorker(new FakeClient() {
             @Override
             public long increment(String key) {
-                return isOdd() ? Long.parseLong(values.getOrDefault(key, "0")) : super.increment(key);
+                return isFaultDue() ? Long.parseLong(values.getOrDefault(key, "0")) : super.increment(key);
             }
         });
 
@@ -139,11 +138,11 @@ final class WorkerTest {
     }
 
     @Test
-    void anIncrementThatCountsTwiceIsFound() {
-        play(new Honest() {
+    void detectsDuplicateIncrement() {
+        runWorker(new FakeClient() {
             @Override
             public long increment(String key) {
-                if (isOdd()) {
+                if (isFaultDue()) {
                     super.increment(key);
                 }
                 return super.increment(key);
@@ -154,16 +153,16 @@ final class WorkerTest {
     }
 
     @Test
-    void aConditionalWriteThatIsSentTwiceAndOneThatTakesWhatIsTakenAreFound() {
-        play(new Honest() {
+    void detectsWrongPutIfAbsentResults() {
+        runWorker(new FakeClient() {
             @Override
             public boolean putIfAbsent(String key, String value) {
                 boolean taken = super.putIfAbsent(key, value);
-                return isOdd() != taken;
+                return isFaultDue() != taken;
             }
         });
 
-        assertTrue(findings.count(Finding.MET_ITSELF) > 0);
-        assertTrue(findings.count(Finding.TOOK_TAKEN) > 0);
+        assertTrue(findings.count(Finding.FALSE_CONFLICT) > 0);
+        assertTrue(findings.count(Finding.DOUBLE_LOCK) > 0);
     }
 }

@@ -14,25 +14,25 @@ class ContendersTest {
     }
 
     @Test
-    void namesAreUniqueAndEachIsComparedWithOneThatThereIs() {
+    void namesAreUniqueAndBaselinesExist() {
         List<String> names = names(Contenders.all());
 
         assertThat(names).doesNotHaveDuplicates();
-        assertThat(Contenders.all()).allSatisfy(contender -> assertThat(names).contains(contender.equal()));
+        assertThat(Contenders.all()).allSatisfy(contender -> assertThat(names).contains(contender.baseline()));
     }
 
     @Test
-    void aGroupBeginsWithMurmurAndNamesNobodyTwice() {
+    void groupsStartWithMurmurAndHaveNoDuplicates() {
         assertThat(Contenders.allGroups()).isNotEmpty().allSatisfy(group -> {
             assertThat(names(group)).doesNotHaveDuplicates();
             assertThat(names(group).get(0)).startsWith("murmur-");
-            assertThat(group.stream().map(Contender::equal).distinct())
+            assertThat(group.stream().map(Contender::baseline).distinct())
                     .containsExactly(group.get(0).name());
         });
     }
 
     @Test
-    void groupsAreTakenAsAsked() throws IOException {
+    void parsesGroups() throws IOException {
         List<List<Contender>> groups = Contenders.groups(List.of("murmur-one, redis-memory", "redis-always"));
 
         assertThat(groups.stream().map(ContendersTest::names))
@@ -40,9 +40,9 @@ class ContendersTest {
     }
 
     @Test
-    void anUnknownNameIsAnsweredWithAllThatThereAre() {
+    void unknownNameErrorListsContenders() {
         assertThatThrownBy(() -> Contenders.groups(List.of("murmur")))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("there is no contender murmur; these are: murmur-quorum, ");
+                .hasMessageContaining("unknown contender murmur; choose from: murmur-quorum, ");
     }
 }

@@ -16,31 +16,34 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is said of the peers is true of them. By <code>mvn -Ppeers verify -Dgroups=peers -pl benchmarks -am</code>, once that profile was built. */
+/**
+ * Verifies that the other caches store three copies. Build the {@code peers} profile first, then run
+ * {@code mvn -Ppeers verify -Dgroups=peers -pl benchmarks -am}.
+ */
 @Tag("peers")
 class PeerReplicationTest {
 
     private static final int BASE_PORT = 22_400;
     private static final int KEYS = 1_000;
 
-    /** So that each key is asked for, but for less than one in a hundred. */
-    private static final int ENOUGH = 5 * KEYS;
+    /** Enough random reads to cover more than 99 % of the keys. */
+    private static final int MIN_READS = 5 * KEYS;
 
     private static final int TRIES = 60;
-    private static final Duration LONGEST = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String LOAD = " keys=" + KEYS + " keyBytes=16 valueBytes=100 inFlight=64";
     private static final ClientProcess.Window NO_WINDOW = new ClientProcess.Window() {
         @Override
-        public void begins() {}
+        public void onStart() {}
 
         @Override
-        public void ends() {}
+        public void onEnd() {}
     };
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
-    /** Who writes to all copies, and who reads from one of them. */
+    /** Returns pairs of a contender that writes to all replicas and one that reads from a single replica. */
     static Stream<Arguments> contenders() {
         return Stream.of(
                 Arguments.of("cassandra-periodic-all", "cassandra-periodic-one"),
@@ -54,15 +57,15 @@ class PeerReplicationTest {
 
     @ParameterizedTest
     @MethodSource("contenders")
-    void theLastOfThreeServersHasEveryEntry(String writerName, String readerName) throws Exception {
+    void entriesSurviveLossOfTwoServers(String writerName, String readerName) throws Exception {
         Contender writer = named(writerName);
         Contender reader = named(readerName);
-        assertThat(writer.servers().absence()).isEmpty();
+        assertThat(writer.servers().setupProblem()).isEmpty();
         try (Servers.Running servers = writer.servers().start(folder, BASE_PORT)) {
             List<ProcessHandle> processes = servers.processes();
             assertThat(processes).hasSize(3);
             try (ClientProcess client = start(writer, servers)) {
-                assertThat(client.ask("fill" + LOAD, LONGEST, NO_WINDOW)
+                assertThat(client.execute("fill" + LOAD, TIMEOUT, NO_WINDOW)
                                 .path("errors")
                                 .asLong())
                         .isZero();
@@ -83,26 +86,23 @@ class PeerReplicationTest {
 
     private ClientProcess start(Contender contender, Servers.Running servers) throws IOException, InterruptedException {
         return ClientProcess.start(
-                contender.maker().client(servers, 64), folder.resolve(contender.name() + "-client.log"));
+                contender.factory().client(servers, 64), folder.resolve(contender.name() + "-client.log"));
     }
 
-    /**
-     * It takes some time until the others and the client know that a server is gone, and until then calls fail or wait; but what is said to be
-     * absent is absent.
-     */
+    /** Reads until a run has no errors. Reads may fail until the dead server is detected, but must never miss. */
     private static void readUntilNothingFails(ClientProcess client) throws IOException, InterruptedException {
         for (int tries = 0; tries < TRIES; tries++) {
-            JsonNode answer = read(client);
-            assertThat(answer.path("misses").asLong()).isZero();
-            if (answer.path("errors").asLong() == 0 && answer.path("operations").asLong() > ENOUGH) {
+            JsonNode result = read(client);
+            assertThat(result.path("misses").asLong()).isZero();
+            if (result.path("errors").asLong() == 0 && result.path("operations").asLong() > MIN_READS) {
                 return;
             }
         }
-        fail("no " + ENOUGH + " reads without an error in " + TRIES + " tries");
+        fail("no " + MIN_READS + " reads without an error in " + TRIES + " tries");
     }
 
     private static JsonNode read(ClientProcess client) throws IOException, InterruptedException {
-        return client.ask("run reads=1 distribution=uniform seed=1 warmup=0 seconds=3" + LOAD, LONGEST, NO_WINDOW);
+        return client.execute("run reads=1 distribution=uniform seed=1 warmup=0 seconds=3" + LOAD, TIMEOUT, NO_WINDOW);
     }
 
     private static Contender named(String name) {

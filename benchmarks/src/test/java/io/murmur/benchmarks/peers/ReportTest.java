@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmur.benchmarks.driver.Workload.Distribution;
-import io.murmur.benchmarks.peers.Cell.DataSet;
+import io.murmur.benchmarks.peers.LoadSpec.DataSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,15 +18,15 @@ import org.junit.jupiter.api.io.TempDir;
 class ReportTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Cell PUT = new Cell(new DataSet(1000, 100), 0, Distribution.UNIFORM, 64);
+    private static final LoadSpec PUT = new LoadSpec(new DataSet(1000, 100), 0, Distribution.UNIFORM, 64);
 
     @TempDir
     private Path folder = Path.of("");
 
-    private Report report = new Report(folder, "none", facts());
+    private Report report = new Report(folder, "none", runInfo());
 
-    private static Report.Facts facts() {
-        return new Report.Facts(
+    private static Report.RunInfo runInfo() {
+        return new Report.RunInfo(
                 "2026-01-02T03:04:05Z",
                 "a machine",
                 "commit abc",
@@ -37,29 +37,29 @@ class ReportTest {
     }
 
     @BeforeEach
-    void inFolder() {
-        report = new Report(folder, "run", facts());
+    void createReport() {
+        report = new Report(folder, "run", runInfo());
     }
 
-    private static Turn turn(int round, String contender, int number, int operations, String errorKinds)
+    private static PeerMeasurement turn(int round, String contender, int number, int operations, String errorKinds)
             throws IOException {
         int errors = errorKinds.equals("{}") ? 0 : 3;
-        JsonNode answer = JSON.readTree("{\"operations\": " + operations + ", \"seconds\": 2.0, \"errors\": " + errors
+        JsonNode result = JSON.readTree("{\"operations\": " + operations + ", \"seconds\": 2.0, \"errors\": " + errors
                 + ", \"errorKinds\": " + errorKinds + ", \"misses\": 0, \"retries\": 0, \"clientCpuMicros\": "
                 + 4 * operations
                 + ", \"allMicros\": {\"count\": 1, \"p50\": 1500, \"p99\": 2500, \"p999\": 3500, \"max\": 9}}");
-        return new Turn(
+        return new PeerMeasurement(
                 round,
                 contender,
                 PUT,
                 number,
-                answer,
+                result,
                 new ServerUsage.Usage(30L * operations, 160L * operations),
                 5 << 20);
     }
 
     @Test
-    void figuresAreMeansAndRatiosAreToTheFirstOfTheSameRound() throws IOException {
+    void reportsMeansAndRatiosToBaseline() throws IOException {
         report.add(turn(1, "ours", 1, 1000, "{}"));
         report.add(turn(1, "theirs", 1, 400, "{}"));
         report.add(turn(1, "ours", 2, 3000, "{}"));
@@ -85,7 +85,7 @@ class ReportTest {
     }
 
     @Test
-    void eachTurnIsALineOfJson() throws IOException {
+    void writesOneJsonLinePerMeasurement() throws IOException {
         report.add(turn(1, "ours", 1, 1000, "{}"));
         report.add(turn(1, "theirs", 1, 400, "{\"write: \\\"away\\\"\": 3}"));
 
@@ -100,12 +100,12 @@ class ReportTest {
     }
 
     @Test
-    void errorsAndFailuresAreToldAndMakeItUnclean() throws IOException {
+    void reportsErrorsAndFailedRounds() throws IOException {
         report.add(turn(1, "ours", 1, 1000, "{\"write: away\": 3}"));
         assertThat(report.isClean()).isFalse();
         assertThat(Files.readString(report.write())).contains("## Errors", "ours: 3 x write: away");
 
-        Report other = new Report(folder, "other", facts());
+        Report other = new Report(folder, "other", runInfo());
         other.failed("theirs did not start");
         assertThat(other.isClean()).isFalse();
         assertThat(Files.readString(other.write())).contains("## Failed", "- theirs did not start");

@@ -20,21 +20,20 @@ class ServerUsageTest {
 
     private static final long MEBIBYTE = 1 << 20;
 
-    /** Not where temporary files are: that may be memory, to which no byte is written. */
+    /** Not in the temporary directory, which may be a tmpfs where writes are not counted. */
     private Path folder = Path.of("");
 
     @BeforeEach
-    void makeFolder() throws IOException {
+    void createDirectory() throws IOException {
         folder = Files.createTempDirectory(Path.of("target"), "usage");
     }
 
-    /** A shell stands for a server. What it makes known by a line has happened; what a child has written is seen while it waits for one. */
     @Test
-    void processorTimeAndMemoryAreThoseOfTheServer() throws IOException {
+    void measuresCpuTimeAndMemory() throws IOException {
         try (Shell shell = new Shell(folder);
                 ServerUsage usage = new ServerUsage(List.of(shell.process.toHandle()))) {
             Usage before = usage.read();
-            shell.tell("x=0; while [ $x -lt 500000 ]; do x=$((x+1)); done; echo counted");
+            shell.run("x=0; while [ $x -lt 500000 ]; do x=$((x+1)); done; echo counted");
 
             assertThat(usage.read().minus(before).cpuMicros()).isGreaterThan(10_000);
             assertThat(usage.residentBytes()).isBetween(MEBIBYTE / 4, 100 * MEBIBYTE);
@@ -42,40 +41,40 @@ class ServerUsageTest {
     }
 
     @Test
-    void bytesOfAChildCountAfterItHasGone() throws IOException {
+    void countsWritesOfExitedChild() throws IOException {
         String kilobyte = "x".repeat(1024);
         try (Shell shell = new Shell(folder);
                 ServerUsage usage = new ServerUsage(List.of(shell.process.toHandle()))) {
             Usage before = usage.read();
-            // A subshell, which writes by itself and stays until it reads a line.
-            shell.tell("(n=0; while [ $n -lt 1024 ]; do echo " + kilobyte
+            // The subshell writes the file itself, and stays alive until it reads a line.
+            shell.run("(n=0; while [ $n -lt 1024 ]; do echo " + kilobyte
                     + "; n=$((n+1)); done > file; echo written; read go; echo going)");
             long written = usage.read().minus(before).writtenBytes();
-            shell.tell("go");
-            // The shell itself answers, so the subshell has gone.
-            shell.tell("echo here");
+            shell.run("go");
+            // A reply from the parent shell proves that the subshell has exited.
+            shell.run("echo here");
 
             assertThat(written).isBetween(MEBIBYTE, 2 * MEBIBYTE);
             assertThat(usage.read().minus(before).writtenBytes()).isGreaterThanOrEqualTo(written);
         }
     }
 
-    /** Commands and their answers. */
+    /** A shell that acts as the measured server. Each command prints a line when it has finished. */
     private static final class Shell implements AutoCloseable {
         private final Process process;
         private final PrintWriter commands;
-        private final BufferedReader answers;
+        private final BufferedReader replies;
 
         Shell(Path folder) throws IOException {
             process = new ProcessBuilder("sh").directory(folder.toFile()).start();
             commands = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8));
-            answers = process.inputReader(StandardCharsets.UTF_8);
+            replies = process.inputReader(StandardCharsets.UTF_8);
         }
 
-        String tell(String command) throws IOException {
+        String run(String command) throws IOException {
             commands.println(command);
             commands.flush();
-            return String.valueOf(answers.readLine());
+            return String.valueOf(replies.readLine());
         }
 
         @Override

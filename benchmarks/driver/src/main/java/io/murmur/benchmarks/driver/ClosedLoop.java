@@ -11,11 +11,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client with a fixed number of calls in flight: each answer sends the next. A slow cache therefore gets fewer calls, and the
- * latencies are those of this load, not of a given rate (no correction for coordinated omission is due).
+ * Generates load with a fixed number of requests in flight: each reply triggers the next request. Latencies therefore
+ * apply to this concurrency, not to a fixed rate, and are not corrected for coordinated omission.
  *
- * <p>Calls are made where answers arrive, on the client library's own threads. Some libraries have many: so nothing is locked, and each
- * thread counts for itself.
+ * <p>Requests are sent from the client library's callback threads. Each thread has its own statistics, to avoid locks.
  */
 public final class ClosedLoop {
 
@@ -25,13 +24,13 @@ public final class ClosedLoop {
     private final CompletableFuture<LoadStatistics> ended = new CompletableFuture<>();
     private final AtomicInteger openLanes;
     private final Queue<LoadStatistics> statistics = new ConcurrentLinkedQueue<>();
-    private final ThreadLocal<LoadStatistics> ofThread = ThreadLocal.withInitial(this::newStatistics);
+    private final ThreadLocal<LoadStatistics> threadStatistics = ThreadLocal.withInitial(this::newStatistics);
     private volatile boolean measuring;
     private volatile boolean stopped;
 
     /**
-     * @param source the calls; null when there are no more. Asked by many threads.
-     * @param inFlight the calls on their way at once, at least 1
+     * @param source a thread-safe supplier of operations, which returns null when there are no more
+     * @param inFlight the number of concurrent requests, at least 1
      */
     public ClosedLoop(Target target, Supplier<@Nullable Operation> source, int inFlight) {
         this.target = target;
@@ -40,7 +39,7 @@ public final class ClosedLoop {
         this.openLanes = new AtomicInteger(inFlight);
     }
 
-    /** Sends the first calls. Completes when the last one is answered: at the end of the source, or some time after {@link #stop}. */
+    /** Starts the load. The future completes with the last reply, after the source is exhausted or {@link #stop}. */
     public CompletableFuture<LoadStatistics> start() {
         for (int lane = 0; lane < inFlight; lane++) {
             new Lane().run();
@@ -48,26 +47,25 @@ public final class ClosedLoop {
         return ended;
     }
 
-    /** Counts the answers from now on, or no longer. */
-    public void measure(boolean yes) {
-        measuring = yes;
+    /** Turns the recording of successful requests on or off. */
+    public void measure(boolean enabled) {
+        measuring = enabled;
     }
 
-    /** Sends no more calls. */
     public void stop() {
         stopped = true;
     }
 
     private LoadStatistics newStatistics() {
-        LoadStatistics own = new LoadStatistics();
-        statistics.add(own);
-        return own;
+        LoadStatistics created = new LoadStatistics();
+        statistics.add(created);
+        return created;
     }
 
-    /** One call after another. */
+    /** Sends requests sequentially, one at a time. */
     private final class Lane {
 
-        /** Of a call's answer and the return of the method that sent it, whether one has come: the other goes on with the next call. */
+        /** Set when the reply arrives or {@code send} returns. The second of these events sends the next request. */
         private final AtomicBoolean halfDone = new AtomicBoolean();
 
         void run() {
@@ -79,33 +77,34 @@ public final class ClosedLoop {
                     return;
                 }
                 send(operation);
-                // A call that was answered before it returned is followed by the next one here, not by a deeper and
-                // deeper stack.
+                // Loops instead of recursing, so that synchronous replies do not overflow the stack.
             } while (halfDone.getAndSet(true));
         }
 
         private void send(Operation operation) {
             long start = System.nanoTime();
             boolean isRead = operation instanceof Operation.Read;
-            CompletionStage<Boolean> answer;
+            CompletionStage<Boolean> reply;
             try {
-                answer = switch (operation) {
+                reply = switch (operation) {
                     case Operation.Read read -> target.get(read.key());
                     case Operation.Write write ->
                         target.put(write.key(), write.value()).thenApply(done -> true);
+                    case Operation.Increment increment ->
+                        target.increment(increment.key()).thenApply(done -> true);
                 };
             } catch (RuntimeException e) {
-                answer = CompletableFuture.failedStage(e);
+                reply = CompletableFuture.failedStage(e);
             }
-            answer.whenComplete((found, failure) -> answered(start, isRead, found, failure));
+            reply.whenComplete((found, failure) -> onReply(start, isRead, found, failure));
         }
 
-        private void answered(long start, boolean isRead, @Nullable Boolean found, @Nullable Throwable failure) {
+        private void onReply(long start, boolean isRead, @Nullable Boolean found, @Nullable Throwable failure) {
             if (failure != null) {
-                // Outside the window too: a run with errors at any time is no measurement.
-                ofThread.get().failed((isRead ? "read: " : "write: ") + target.kind(failure), 1);
+                // Errors count outside the measurement window too, because any error invalidates the run.
+                threadStatistics.get().recordFailure((isRead ? "read: " : "write: ") + target.kind(failure), 1);
             } else if (measuring) {
-                ofThread.get().succeeded(isRead, System.nanoTime() - start, !Boolean.TRUE.equals(found));
+                threadStatistics.get().recordSuccess(isRead, System.nanoTime() - start, !Boolean.TRUE.equals(found));
             }
             if (halfDone.getAndSet(true)) {
                 run();
@@ -113,8 +112,7 @@ public final class ClosedLoop {
         }
 
         private void end() {
-            // Each thread's counts come before the end of the lane they were made in, so the last one to end sees them
-            // all.
+            // Every update happens-before the end of its lane, so the last lane sees all statistics.
             if (openLanes.decrementAndGet() == 0) {
                 LoadStatistics all = new LoadStatistics();
                 statistics.forEach(all::add);

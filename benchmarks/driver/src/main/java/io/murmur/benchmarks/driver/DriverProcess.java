@@ -17,16 +17,16 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client process of a comparison. It connects, says {@code ready}, and does what each line of its standard input says:
+ * The main loop of a benchmark client process. Connects, prints {@code ready}, and runs commands from standard input:
  *
  * <pre>
- * fill keys=.. keyBytes=.. valueBytes=.. inFlight=..
- * run keys=.. keyBytes=.. valueBytes=.. reads=0.5 distribution=uniform|zipf seed=.. inFlight=.. warmup=SECONDS seconds=SECONDS
+ * fill keys=N keyBytes=N valueBytes=N inFlight=N
+ * run keys=N keyBytes=N valueBytes=N inFlight=N reads=0.5 distribution=uniform|zipf seed=N
+ *     warmup=SECONDS seconds=SECONDS [increments=true]
  * </pre>
  *
- * <p>Each is answered with one line of JSON. {@code run} says {@code measuring} and {@code measured} at both ends of the window as well, for
- * whoever measures the servers over the same time. A command that cannot be done is answered with {@code {"failed": why}}. The process ends
- * when its standard input does.
+ * <p>Each command prints one JSON line, which is {@code {"failed": reason}} if the command is invalid. {@code run} also
+ * prints {@code measuring} and {@code measured}, so that the parent can sample the servers over the same interval.
  */
 public final class DriverProcess {
 
@@ -34,7 +34,7 @@ public final class DriverProcess {
     static final String MEASURING = "measuring";
     static final String MEASURED = "measured";
 
-    private static final int MAXIMUM_SECONDS = 24 * 3600;
+    private static final int MAX_SECONDS = 24 * 3600;
 
     private final Target target;
     private final PrintStream out;
@@ -44,10 +44,10 @@ public final class DriverProcess {
         this.out = out;
     }
 
-    /** Serves until the standard input ends, then ends the process: called from the main method of each cache's client. */
+    /** Runs commands until standard input is closed, then exits the JVM. Call it from the client's main method. */
     public static void serve(String[] arguments, TargetFactory factory) {
-        PrintStream answers = System.out;
-        // A library that prints must not be taken for an answer.
+        PrintStream replies = System.out;
+        // Keeps the output of libraries out of the reply stream.
         System.setOut(System.err);
         int code = 0;
         try {
@@ -55,13 +55,12 @@ public final class DriverProcess {
                     List.of(arguments),
                     factory,
                     new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)),
-                    answers);
+                    replies);
         } catch (Exception e) {
-            // Whatever a client library throws; it is told and the process ends.
             e.printStackTrace();
             code = 1;
         }
-        // Threads of the library that are no daemons would keep the process.
+        // The library's non-daemon threads would keep the JVM alive.
         System.exit(code);
     }
 
@@ -69,34 +68,34 @@ public final class DriverProcess {
             throws Exception {
         try (Target target = factory.connect(arguments)) {
             DriverProcess process = new DriverProcess(target, out);
-            process.say(READY);
+            process.print(READY);
             String line = in.readLine();
             while (line != null) {
-                process.say(process.answer(line.strip()));
+                process.print(process.execute(line.strip()));
                 line = in.readLine();
             }
         }
     }
 
-    private void say(String line) {
+    private void print(String line) {
         out.println(line);
         out.flush();
     }
 
-    private String answer(String line) throws InterruptedException {
-        Map<String, Object> facts;
+    private String execute(String line) throws InterruptedException {
+        Map<String, Object> result;
         try {
             String[] words = line.split(" +", -1);
             Settings settings = Settings.parse(words);
-            facts = switch (words[0]) {
+            result = switch (words[0]) {
                 case "fill" -> fill(settings);
                 case "run" -> run(settings);
-                default -> throw new IllegalArgumentException("the commands are fill and run, not " + words[0]);
+                default -> throw new IllegalArgumentException("expected fill or run, but got " + words[0]);
             };
         } catch (IllegalArgumentException e) {
-            facts = Map.of("failed", String.valueOf(e.getMessage()));
+            result = Map.of("failed", String.valueOf(e.getMessage()));
         }
-        return JsonLine.of(facts);
+        return JsonLine.of(result);
     }
 
     private Map<String, Object> fill(Settings settings) {
@@ -110,24 +109,25 @@ public final class DriverProcess {
         long start = System.nanoTime();
         LoadStatistics statistics = loop.start().join();
         double seconds = (System.nanoTime() - start) / 1e9;
-        return facts(statistics, seconds, target.retries() - retries, cpuMicros() - cpu);
+        return result(statistics, seconds, target.retries() - retries, cpuMicros() - cpu);
     }
 
     private Map<String, Object> run(Settings settings) throws InterruptedException {
         Workload workload = settings.workload(
-                settings.share("reads"),
+                settings.fraction("reads"),
                 Distribution.valueOf(settings.text("distribution").toUpperCase(Locale.ROOT)),
                 settings.number("seed", Integer.MIN_VALUE, Integer.MAX_VALUE));
-        int warmup = settings.number("warmup", 0, MAXIMUM_SECONDS);
-        int seconds = settings.number("seconds", 1, MAXIMUM_SECONDS);
+        int warmup = settings.number("warmup", 0, MAX_SECONDS);
+        int seconds = settings.number("seconds", 1, MAX_SECONDS);
         int inFlight = settings.number("inFlight", 1, Integer.MAX_VALUE);
         target.expect(workload.valueBytes());
-        ClosedLoop loop = new ClosedLoop(target, workload.mix(0), inFlight);
+        boolean isIncrement = "true".equals(settings.values().get("increments"));
+        ClosedLoop loop = new ClosedLoop(target, isIncrement ? workload.increments() : workload.mix(0), inFlight);
         CompletableFuture<LoadStatistics> ended = new CompletableFuture<>();
-        // On a thread of its own, which is kept for as long as all calls fail at once.
+        // Uses a separate thread, because start() does not return while requests keep failing synchronously.
         Thread.ofPlatform().daemon().name("load").start(() -> loop.start().thenAccept(ended::complete));
         TimeUnit.SECONDS.sleep(warmup);
-        say(MEASURING);
+        print(MEASURING);
         long cpu = cpuMicros();
         long retries = target.retries();
         loop.measure(true);
@@ -136,26 +136,26 @@ public final class DriverProcess {
         loop.measure(false);
         double measured = (System.nanoTime() - start) / 1e9;
         long used = cpuMicros() - cpu;
-        long again = target.retries() - retries;
-        say(MEASURED);
+        long retried = target.retries() - retries;
+        print(MEASURED);
         loop.stop();
-        return facts(ended.join(), measured, again, used);
+        return result(ended.join(), measured, retried, used);
     }
 
-    private static Map<String, Object> facts(
+    private static Map<String, Object> result(
             LoadStatistics statistics, double seconds, long retries, long clientCpuMicros) {
-        Map<String, Object> facts = new LinkedHashMap<>();
-        facts.put("operations", statistics.operations());
-        facts.put("seconds", seconds);
-        facts.put("errors", statistics.errorCount());
-        facts.put("errorKinds", statistics.errors());
-        facts.put("misses", statistics.misses());
-        facts.put("retries", retries);
-        facts.put("clientCpuMicros", clientCpuMicros);
-        facts.put("readMicros", latencies(statistics.readMicros()));
-        facts.put("writeMicros", latencies(statistics.writeMicros()));
-        facts.put("allMicros", latencies(statistics.allMicros()));
-        return facts;
+        Map<String, Object> result = new LinkedHashMap<>();
+        result.put("operations", statistics.operations());
+        result.put("seconds", seconds);
+        result.put("errors", statistics.errorCount());
+        result.put("errorKinds", statistics.errors());
+        result.put("misses", statistics.misses());
+        result.put("retries", retries);
+        result.put("clientCpuMicros", clientCpuMicros);
+        result.put("readMicros", latencies(statistics.readMicros()));
+        result.put("writeMicros", latencies(statistics.writeMicros()));
+        result.put("allMicros", latencies(statistics.allMicros()));
+        return result;
     }
 
     private static Map<String, Long> latencies(Histogram micros) {
@@ -174,7 +174,7 @@ public final class DriverProcess {
                 : 0;
     }
 
-    /** The words {@code name=value} of a command. */
+    /** The {@code name=value} arguments of a command. */
     private record Settings(Map<String, String> values) {
 
         static Settings parse(String[] words) {
@@ -182,7 +182,7 @@ public final class DriverProcess {
             for (int i = 1; i < words.length; i++) {
                 int sign = words[i].indexOf('=');
                 if (sign < 1) {
-                    throw new IllegalArgumentException("a setting is name=value, not " + words[i]);
+                    throw new IllegalArgumentException("expected name=value, but got " + words[i]);
                 }
                 values.put(words[i].substring(0, sign), words[i].substring(sign + 1));
             }
@@ -202,20 +202,20 @@ public final class DriverProcess {
         String text(String name) {
             @Nullable String value = values.get(name);
             if (value == null) {
-                throw new IllegalArgumentException("the command lacks " + name + "=..");
+                throw new IllegalArgumentException("missing argument: " + name);
             }
             return value;
         }
 
-        int number(String name, int least, int most) {
+        int number(String name, int min, int max) {
             long value = Long.parseLong(text(name));
-            if (value < least || value > most) {
-                throw new IllegalArgumentException(name + " is from " + least + " to " + most + ", not " + value);
+            if (value < min || value > max) {
+                throw new IllegalArgumentException(name + " must be from " + min + " to " + max + ", not " + value);
             }
             return (int) value;
         }
 
-        double share(String name) {
+        double fraction(String name) {
             return Double.parseDouble(text(name));
         }
     }

@@ -3,15 +3,15 @@ package io.murmur.benchmarks.driver;
 import java.util.Locale;
 import java.util.Map;
 
-/** Keys and values as one line of JSON. */
+/** Formats a map as one line of JSON. */
 public final class JsonLine {
 
     private JsonLine() {}
 
-    /** Numbers, booleans, maps of the same, and anything else as text. */
-    public static String of(Map<?, ?> facts) {
+    /** Formats numbers, booleans and nested maps as their JSON types, and all other values as strings. */
+    public static String of(Map<?, ?> fields) {
         StringBuilder line = new StringBuilder("{");
-        facts.forEach((key, value) -> line.append(line.length() > 1 ? ", " : "")
+        fields.forEach((key, value) -> line.append(line.length() > 1 ? ", " : "")
                 .append(quoted(String.valueOf(key)))
                 .append(": ")
                 .append(json(value)));
@@ -20,10 +20,10 @@ public final class JsonLine {
 
     private static String json(Object value) {
         return switch (value) {
-            // JSON has no way to say infinite, or no number.
+            // JSON cannot represent infinity or NaN.
             case Double number -> Double.isFinite(number) ? String.format(Locale.ROOT, "%.3f", number) : "null";
             case Number number -> number.toString();
-            case Boolean yes -> yes.toString();
+            case Boolean flag -> flag.toString();
             case Map<?, ?> map -> of(map);
             default -> quoted(value.toString());
         };

@@ -4,12 +4,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
-/** Statistics of how long calls took and how they failed. Written by one thread; read when all calls have ended. */
+/** Latencies, misses and errors of a load. Not thread-safe: read it only after all requests have completed. */
 public final class LoadStatistics {
 
     private static final long MAX_MICROS = 120_000_000;
 
-    /** Kinds that are told apart; a client that puts a number into each message would fill the memory. */
+    /** Maximum number of distinct error messages. Limits memory use if every message is different. */
     private static final int MAX_KINDS = 30;
 
     private final Histogram readMicros = new Histogram(MAX_MICROS, 3);
@@ -17,46 +17,41 @@ public final class LoadStatistics {
     private final Map<String, Long> errors = new TreeMap<>();
     private long misses;
 
-    void succeeded(boolean isRead, long nanos, boolean isMiss) {
+    void recordSuccess(boolean isRead, long nanos, boolean isMiss) {
         (isRead ? readMicros : writeMicros).recordValue(Math.min(MAX_MICROS, nanos / 1000));
         misses += isMiss ? 1 : 0;
     }
 
-    void failed(String kind, long times) {
+    void recordFailure(String kind, long times) {
         errors.merge(errors.size() < MAX_KINDS || errors.containsKey(kind) ? kind : "others", times, Long::sum);
     }
 
-    /** Takes in what another has seen. */
     public void add(LoadStatistics other) {
         readMicros.add(other.readMicros);
         writeMicros.add(other.writeMicros);
         misses += other.misses;
-        other.errors.forEach(this::failed);
+        other.errors.forEach(this::recordFailure);
     }
 
-    /** Of the reads that were answered. */
     public Histogram readMicros() {
         return readMicros;
     }
 
-    /** Of the writes that were acknowledged. */
     public Histogram writeMicros() {
         return writeMicros;
     }
 
-    /** Of both. */
     public Histogram allMicros() {
         Histogram all = readMicros.copy();
         all.add(writeMicros);
         return all;
     }
 
-    /** Reads that found nothing, or not what was written. */
+    /** Returns the number of reads that found no value, or a value of the wrong length. */
     public long misses() {
         return misses;
     }
 
-    /** Failed calls by kind. */
     public Map<String, Long> errors() {
         return errors;
     }
@@ -65,7 +60,7 @@ public final class LoadStatistics {
         return errors.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Calls that succeeded. */
+    /** Returns the number of successful requests. */
     public long operations() {
         return readMicros.getTotalCount() + writeMicros.getTotalCount();
     }

@@ -3,26 +3,29 @@ package io.murmur.benchmarks.driver;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Port by which one cache is asked, without blocking. Calls may come from any thread, many at once, and from within the completion of an earlier one.
- */
+/** An asynchronous client of the cache under test. Must be thread-safe and callable from its own callbacks. */
 public interface Target extends AutoCloseable {
 
-    /** Completes with whether the key was found (a value of the expected length is there); exceptionally when the call failed. */
+    /** Reads a key. Completes with true if it has a value of the expected length. */
     CompletionStage<Boolean> get(byte[] key);
 
-    /** Completes when the cache has acknowledged the write, exceptionally when the call failed. Neither array is changed by anyone. */
+    /** Writes a value, and completes when the cache acknowledges it. Neither array may be modified. */
     CompletionStage<?> put(byte[] key, byte[] value);
 
-    /** How long the values of the calls from now on are; told before any of them. */
+    /** Atomically adds one to a counter, which starts at 0. Optional operation. */
+    default CompletionStage<?> increment(byte[] key) {
+        throw new UnsupportedOperationException("this client does not support increments");
+    }
+
+    /** Sets the value length that subsequent reads expect. */
     default void expect(int valueBytes) {}
 
-    /** Calls sent again by the client's library so far, where it tells. */
+    /** Returns the number of retries by the client library so far, or 0 if the library does not report them. */
     default long retries() {
         return 0;
     }
 
-    /** What a failure is counted under; one text for all failures of a kind is best. */
+    /** Returns the label under which a failure is counted. Similar failures should share a label. */
     default String kind(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;

@@ -1,45 +1,47 @@
 package io.murmur.benchmarks.driver;
 
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mix of the calls that are made: keys of one length, values of one length, a share of reads, and how the keys are chosen. Everything follows from the
- * seed and a call's number, so that two runs ask for the same, whatever their timing.
+ * Generates the operations of a benchmark. The sequence depends only on the seed, not on timing.
  *
- * @param keys how many different keys there are, at least 1
- * @param keyBytes 8 or more
- * @param readShare 0 to 1
+ * @param keys the number of distinct keys, at least 1
+ * @param keyBytes the key length, at least 8
+ * @param readShare the fraction of operations that are reads, from 0 to 1
  */
 public record Workload(int keys, int keyBytes, int valueBytes, double readShare, Distribution distribution, long seed) {
 
-    /** Skewed choices are drawn before the run, because drawing one is dear; then they are walked round and round. */
+    /** Number of Zipf samples. Sampling is expensive, so they are drawn before the run and reused in a cycle. */
     private static final int SKEWED_CHOICES = 1 << 20;
 
-    /** Different values for about so many bytes, more than a compressor looks back: one value for all would be stored in no space. */
+    /** Total size of the distinct values. Exceeds a compressor's window, so that compression gives no advantage. */
     private static final int BYTES_OF_VALUES = 1 << 20;
 
     private static final int MIN_VALUES = 64;
     private static final int MIN_KEY_BYTES = 8;
     private static final long GOLDEN_GAMMA = 0x9e3779b97f4a7c15L;
 
-    /** How the keys are chosen. */
+    /** The distribution of requests over the keys. */
     public enum Distribution {
         UNIFORM,
-        /** By {@link Zipf}'s law. */
         ZIPF
     }
 
-    /** One call. */
+    /** A request to the cache under test. */
     public sealed interface Operation {
-        /** Asks for a key. */
+
+        byte[] key();
+
         record Read(byte[] key) implements Operation {}
 
-        /** Puts a value in the place of what was there. */
         record Write(byte[] key, byte[] value) implements Operation {}
+
+        record Increment(byte[] key) implements Operation {}
     }
 
     public Workload {
@@ -47,18 +49,18 @@ public record Workload(int keys, int keyBytes, int valueBytes, double readShare,
             throw new IllegalArgumentException("there must be at least 1 key: " + keys);
         }
         if (keyBytes < MIN_KEY_BYTES || String.valueOf(keys - 1).length() > keyBytes) {
-            throw new IllegalArgumentException("keys have at least " + MIN_KEY_BYTES
-                    + " bytes, and as many as it takes to number them: " + keyBytes);
+            throw new IllegalArgumentException("keys need at least " + MIN_KEY_BYTES
+                    + " bytes, and enough digits for the highest key number: " + keyBytes);
         }
         if (valueBytes < 0) {
-            throw new IllegalArgumentException("values have at least 0 bytes: " + valueBytes);
+            throw new IllegalArgumentException("the value size must not be negative: " + valueBytes);
         }
         if (!(readShare >= 0 && readShare <= 1)) {
-            throw new IllegalArgumentException("the share of reads is from 0 to 1: " + readShare);
+            throw new IllegalArgumentException("the fraction of reads must be from 0 to 1: " + readShare);
         }
     }
 
-    /** The key of a number: the number in decimal, with zeros in front. */
+    /** Returns the key for a number: its decimal digits, padded with leading zeros. */
     public byte[] key(int number) {
         byte[] key = new byte[keyBytes];
         Arrays.fill(key, (byte) '0');
@@ -70,7 +72,7 @@ public record Workload(int keys, int keyBytes, int valueBytes, double readShare,
         return key;
     }
 
-    /** Bytes that no compression would shorten, different from one another. */
+    /** Returns distinct, incompressible values. */
     private byte[][] values() {
         SplittableRandom random = new SplittableRandom(seed);
         byte[][] values = new byte[Math.max(MIN_VALUES, BYTES_OF_VALUES / Math.max(1, valueBytes))][valueBytes];
@@ -80,7 +82,7 @@ public record Workload(int keys, int keyBytes, int valueBytes, double readShare,
         return values;
     }
 
-    /** Writes each key once, in order; then null. May be asked by many threads. */
+    /** Returns a thread-safe supplier of one write per key, in key order, followed by null. */
     public Supplier<@Nullable Operation> preload() {
         byte[][] values = values();
         AtomicLong next = new AtomicLong();
@@ -92,7 +94,7 @@ public record Workload(int keys, int keyBytes, int valueBytes, double readShare,
         };
     }
 
-    /** Reads and writes without end, different for each client. May be asked by many threads. */
+    /** Returns an endless, thread-safe supplier of reads and writes. Each client number gets a different sequence. */
     public Supplier<@Nullable Operation> mix(int client) {
         long start = scramble(seed) + scramble(client + GOLDEN_GAMMA);
         byte[][] values = values();
@@ -116,7 +118,17 @@ public record Workload(int keys, int keyBytes, int valueBytes, double readShare,
         };
     }
 
-    /** The finalizer of SplitMix64: as good as a random number for each number. */
+    /** Returns an endless, thread-safe supplier of increments. Counters use other keys than the preloaded values. */
+    public Supplier<@Nullable Operation> increments() {
+        Supplier<@Nullable Operation> operations = mix(0);
+        return () -> {
+            byte[] key = Objects.requireNonNull(operations.get()).key();
+            key[0] = 'c';
+            return new Operation.Increment(key);
+        };
+    }
+
+    /** Hashes a number with the SplitMix64 finalizer. */
     private static long scramble(long number) {
         long mixed = (number ^ (number >>> 30)) * 0xbf58476d1ce4e5b9L;
         mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;

@@ -3,19 +3,19 @@ package io.murmur.benchmarks.driver;
 import java.util.SplittableRandom;
 
 /**
- * Distribution in which some keys are asked for more often: the key of rank r (from 1) in proportion to 1/r^0.99, the exponent of YCSB.
+ * A Zipf distribution with YCSB's exponent: the key of rank r, from 1, has a probability proportional to 1/r^0.99.
  *
- * <p>Drawn from a table of the sums, which is exact, where the formula of Gray et al. (SIGMOD 1994) is exact for two ranks only. The ranks are
- * scattered over the keys, so that the hot ones are not neighbours in any order.
+ * <p>Samples from an exact cumulative table; the formula of Gray et al. (SIGMOD 1994) is exact for only two ranks.
+ * Ranks are scattered over the key space, so that hot keys are not adjacent.
  */
 final class Zipf {
 
     static final double EXPONENT = 0.99;
 
-    /** A prime above any number of keys, so that multiplying by it gives each rank a key of its own. */
+    /** A prime larger than any key count, so that multiplying by it maps each rank to a distinct key. */
     private static final long STRIDE = 2_654_435_761L;
 
-    /** Element r: the chance of a rank of r or less, counted from 0. */
+    /** Element r is the probability of a zero-based rank of at most r. */
     private final double[] cumulative;
 
     Zipf(int keys) {
@@ -30,7 +30,6 @@ final class Zipf {
         }
     }
 
-    /** So many keys, drawn from this seed. */
     int[] draw(int count, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         int[] drawn = new int[count];
@@ -40,12 +39,12 @@ final class Zipf {
         return drawn;
     }
 
-    /** The key of a rank counted from 0. */
+    /** Returns the key number for a zero-based rank. */
     int key(int rank) {
         return (int) (rank * STRIDE % cumulative.length);
     }
 
-    /** The least rank whose sum is above a chance in [0, 1). */
+    /** Returns the lowest rank whose cumulative probability exceeds {@code chance}, which is in [0, 1). */
     private int rank(double chance) {
         int low = 0;
         int high = cumulative.length - 1;

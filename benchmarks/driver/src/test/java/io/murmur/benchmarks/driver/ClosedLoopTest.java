@@ -18,23 +18,23 @@ class ClosedLoopTest {
     private final Workload reads = new Workload(1000, 24, 10, 1, Distribution.UNIFORM, 1);
 
     @Test
-    void asManyCallsAreOpenAsAskedForAndNeverMore() {
-        target.answersAtOnce = false;
+    void keepsConfiguredNumberOfRequestsInFlight() {
+        target.repliesImmediately = false;
         CompletableFuture<LoadStatistics> ended = new ClosedLoop(target, writes.preload(), 7).start();
 
-        assertThat(target.open).isEqualTo(7);
-        while (!target.unanswered.isEmpty()) {
-            target.unanswered.remove().run();
+        assertThat(target.inFlight).isEqualTo(7);
+        while (!target.pendingReplies.isEmpty()) {
+            target.pendingReplies.remove().run();
         }
 
         assertThat(ended).isCompleted();
-        assertThat(target.mostOpen).isEqualTo(7);
+        assertThat(target.maxInFlight).isEqualTo(7);
         assertThat(target.calls).isEqualTo(1000);
         assertThat(target.valueBytes).hasSize(1000);
     }
 
     @Test
-    void callsAnsweredBeforeTheyReturnNeedNoDeepStack() {
+    void synchronousRepliesDoNotOverflowStack() {
         Workload many = new Workload(200_000, 24, 10, 0, Distribution.UNIFORM, 1);
 
         LoadStatistics statistics =
@@ -45,30 +45,30 @@ class ClosedLoopTest {
     }
 
     @Test
-    void onlyWhatIsAnsweredInTheWindowIsCounted() {
-        target.answersAtOnce = false;
+    void countsOnlyRepliesInMeasurementWindow() {
+        target.repliesImmediately = false;
         ClosedLoop loop = new ClosedLoop(target, writes.mix(0), 1);
         CompletableFuture<LoadStatistics> ended = loop.start();
 
-        target.unanswered.remove().run();
+        target.pendingReplies.remove().run();
         loop.measure(true);
-        target.unanswered.remove().run();
-        target.unanswered.remove().run();
+        target.pendingReplies.remove().run();
+        target.pendingReplies.remove().run();
         loop.measure(false);
-        target.unanswered.remove().run();
+        target.pendingReplies.remove().run();
         loop.stop();
         assertThat(ended).isNotDone();
-        target.unanswered.remove().run();
+        target.pendingReplies.remove().run();
 
         assertThat(ended).isCompleted();
         assertThat(ended.join().operations()).isEqualTo(2);
         assertThat(ended.join().writeMicros().getTotalCount()).isEqualTo(2);
         assertThat(ended.join().readMicros().getTotalCount()).isZero();
-        assertThat(target.unanswered).isEmpty();
+        assertThat(target.pendingReplies).isEmpty();
     }
 
     @Test
-    void readsThatFindNothingAreMisses() {
+    void countsValuesOfWrongLengthAsMisses() {
         target.expect(10);
         new ClosedLoop(target, writes.preload(), 4).start().join();
         target.valueBytes.replaceAll((key, bytes) -> key.endsWith("7") ? 11 : bytes);
@@ -90,7 +90,7 @@ class ClosedLoopTest {
     @Test
     void failuresAreCountedByKindAndNotTimed() {
         LoadStatistics statistics = run(
-                new Failing() {
+                new FailingTarget() {
                     @Override
                     public CompletionStage<Boolean> get(byte[] key) {
                         int digit = key[23] - '0';
@@ -112,19 +112,19 @@ class ClosedLoopTest {
     }
 
     @Test
-    void failuresBeforeTheWindowAreToldToo() {
+    void countsFailuresOutsideMeasurementWindow() {
         LoadStatistics statistics =
-                new ClosedLoop(new Failing(), writes.preload(), 4).start().join();
+                new ClosedLoop(new FailingTarget(), writes.preload(), 4).start().join();
 
         assertThat(statistics.errorCount()).isEqualTo(1000);
         assertThat(statistics.operations()).isZero();
     }
 
     @Test
-    void kindsWithoutEndAreLumpedTogether() {
+    void limitsNumberOfDistinctErrorKinds() {
         AtomicInteger number = new AtomicInteger();
         LoadStatistics statistics = run(
-                new Failing() {
+                new FailingTarget() {
                     @Override
                     public CompletionStage<Boolean> get(byte[] key) {
                         return CompletableFuture.failedFuture(new RuntimeException("call " + number.incrementAndGet()));
@@ -136,12 +136,11 @@ class ClosedLoopTest {
         assertThat(statistics.errorCount()).isEqualTo(1000);
     }
 
-    /** Answers come from several threads at once, and none of them is lost. */
     @Test
-    void manyThreadsMayAnswer() {
+    void countsRepliesFromConcurrentThreads() {
         try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
             LoadStatistics statistics = run(
-                    new Failing() {
+                    new FailingTarget() {
                         @Override
                         public CompletionStage<Boolean> get(byte[] key) {
                             return ThreadLocalRandom.current().nextBoolean()
@@ -156,8 +155,7 @@ class ClosedLoopTest {
         }
     }
 
-    /** Fails each call. */
-    private static class Failing implements Target {
+    private static class FailingTarget implements Target {
 
         @Override
         public CompletionStage<Boolean> get(byte[] key) {

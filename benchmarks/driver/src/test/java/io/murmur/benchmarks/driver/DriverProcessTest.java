@@ -16,8 +16,8 @@ class DriverProcessTest {
 
     private final FakeTarget target = new FakeTarget();
 
-    private List<String> tell(String... lines) throws Exception {
-        ByteArrayOutputStream said = new ByteArrayOutputStream();
+    private List<String> run(String... lines) throws Exception {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
         DriverProcess.serve(
                 List.of("seed"),
                 arguments -> {
@@ -25,43 +25,43 @@ class DriverProcessTest {
                     return target;
                 },
                 new BufferedReader(new StringReader(String.join("\n", lines))),
-                new PrintStream(said, true, StandardCharsets.UTF_8));
-        return said.toString(StandardCharsets.UTF_8).lines().toList();
+                new PrintStream(output, true, StandardCharsets.UTF_8));
+        return output.toString(StandardCharsets.UTF_8).lines().toList();
     }
 
     @Test
-    void saysReadyWhenConnectedAndClosesWhenTheInputEnds() throws Exception {
-        assertThat(tell()).containsExactly("ready");
+    void printsReadyAndClosesAtEndOfInput() throws Exception {
+        assertThat(run()).containsExactly("ready");
         assertThat(target.closed).isTrue();
     }
 
     @Test
     void fillsEachKey() throws Exception {
-        List<String> said = tell("fill keys=500 keyBytes=24 valueBytes=77 inFlight=8");
+        List<String> output = run("fill keys=500 keyBytes=24 valueBytes=77 inFlight=8");
 
-        assertThat(said).hasSize(2);
-        assertThat(said.get(1))
+        assertThat(output).hasSize(2);
+        assertThat(output.get(1))
                 .startsWith("{\"operations\": 500, \"seconds\": ")
                 .contains("\"errors\": 0, \"errorKinds\": {}, \"misses\": 0, \"retries\": 1000, \"clientCpuMicros\": ");
         assertThat(target.valueBytes).hasSize(500).containsValue(77);
     }
 
     @Test
-    void runTellsBothEndsOfTheWindowAndThenTheFigures() throws Exception {
-        List<String> said = tell(
+    void runPrintsWindowMarkersAndResult() throws Exception {
+        List<String> output = run(
                 "fill keys=500 keyBytes=24 valueBytes=77 inFlight=8",
                 "run keys=500 keyBytes=24 valueBytes=77 reads=0.5 distribution=zipf seed=3 inFlight=1 warmup=0 seconds=1");
 
-        assertThat(said).hasSize(5);
-        assertThat(said.subList(2, 4)).containsExactly("measuring", "measured");
-        assertThat(said.get(4))
+        assertThat(output).hasSize(5);
+        assertThat(output.subList(2, 4)).containsExactly("measuring", "measured");
+        assertThat(output.get(4))
                 .startsWith("{\"operations\": ")
                 .contains("\"errors\": 0, ", "\"misses\": 0, ", "\"readMicros\": {\"count\": ", "\"p999\": ");
     }
 
     @Test
-    void aCommandThatCannotBeDoneIsAnsweredAndTheNextIsDone() throws Exception {
-        List<String> said = tell(
+    void reportsInvalidCommandAndContinues() throws Exception {
+        List<String> output = run(
                 "jump",
                 "fill keys=500",
                 "fill keys=0 keyBytes=24 valueBytes=1 inFlight=1",
@@ -69,14 +69,14 @@ class DriverProcessTest {
                 "run keys=1 keyBytes=24 valueBytes=1 reads=1 distribution=even seed=1 inFlight=1 warmup=0 seconds=1",
                 "fill keys=5 keyBytes=24 valueBytes=1 inFlight=1");
 
-        assertThat(said.subList(1, 6)).allMatch(line -> line.startsWith("{\"failed\": \""));
-        assertThat(said.get(1)).contains("the commands are fill and run, not jump");
-        assertThat(said.get(3)).contains("keys is from 1 to");
-        assertThat(said.get(6)).startsWith("{\"operations\": 5,");
+        assertThat(output.subList(1, 6)).allMatch(line -> line.startsWith("{\"failed\": \""));
+        assertThat(output.get(1)).contains("expected fill or run, but got jump");
+        assertThat(output.get(3)).contains("keys must be from 1 to");
+        assertThat(output.get(6)).startsWith("{\"operations\": 5,");
     }
 
     @Test
-    void aConnectionThatFailsEndsTheProcess() {
+    void propagatesConnectionFailure() {
         assertThatThrownBy(() -> DriverProcess.serve(
                         List.of(),
                         arguments -> {

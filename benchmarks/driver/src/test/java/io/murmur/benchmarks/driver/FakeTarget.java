@@ -9,16 +9,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** A map that answers at once, or when it is told to. */
+/** An in-memory target that replies immediately, or when the test runs the queued reply. */
 final class FakeTarget implements Target {
 
     final Map<String, Integer> valueBytes = new HashMap<>();
-    final Queue<Runnable> unanswered = new ArrayDeque<>();
-    boolean answersAtOnce = true;
+    final Queue<Runnable> pendingReplies = new ArrayDeque<>();
+    boolean repliesImmediately = true;
     int expected;
     long calls;
-    int open;
-    int mostOpen;
+    int inFlight;
+    int maxInFlight;
     boolean closed;
 
     @Override
@@ -29,33 +29,33 @@ final class FakeTarget implements Target {
     @Override
     public CompletionStage<Boolean> get(byte[] key) {
         String name = new String(key, StandardCharsets.US_ASCII);
-        return answer(() -> valueBytes.getOrDefault(name, -1) == expected);
+        return reply(() -> valueBytes.getOrDefault(name, -1) == expected);
     }
 
     @Override
     public CompletionStage<Boolean> put(byte[] key, byte[] value) {
         String name = new String(key, StandardCharsets.US_ASCII);
-        return answer(() -> {
+        return reply(() -> {
             valueBytes.put(name, value.length);
             return true;
         });
     }
 
-    private CompletionStage<Boolean> answer(Supplier<Boolean> outcome) {
+    private CompletionStage<Boolean> reply(Supplier<Boolean> outcome) {
         calls++;
-        open++;
-        mostOpen = Math.max(mostOpen, open);
-        CompletableFuture<Boolean> answer = new CompletableFuture<>();
-        Runnable answering = () -> {
-            open--;
-            answer.complete(outcome.get());
+        inFlight++;
+        maxInFlight = Math.max(maxInFlight, inFlight);
+        CompletableFuture<Boolean> reply = new CompletableFuture<>();
+        Runnable completion = () -> {
+            inFlight--;
+            reply.complete(outcome.get());
         };
-        if (answersAtOnce) {
-            answering.run();
+        if (repliesImmediately) {
+            completion.run();
         } else {
-            unanswered.add(answering);
+            pendingReplies.add(completion);
         }
-        return answer;
+        return reply;
     }
 
     @Override

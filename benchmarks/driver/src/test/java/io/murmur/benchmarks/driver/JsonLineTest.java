@@ -9,16 +9,16 @@ import org.junit.jupiter.api.Test;
 class JsonLineTest {
 
     @Test
-    void numbersTextsAndMapsOnOneLine() {
-        Map<String, Object> facts = new LinkedHashMap<>();
-        facts.put("count", 3);
-        facts.put("rate", 1.5);
-        facts.put("ratio", 1.0 / 0);
-        facts.put("ok", true);
-        facts.put("text", "a \"b\" \\ c\nd");
-        facts.put("kinds", Map.of("away", 2L));
+    void formatsNumbersStringsAndMaps() {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("count", 3);
+        fields.put("rate", 1.5);
+        fields.put("ratio", 1.0 / 0);
+        fields.put("ok", true);
+        fields.put("text", "a \"b\" \\ c\nd");
+        fields.put("kinds", Map.of("away", 2L));
 
-        assertThat(JsonLine.of(facts))
+        assertThat(JsonLine.of(fields))
                 .isEqualTo("{\"count\": 3, \"rate\": 1.500, \"ratio\": null, \"ok\": true,"
                         + " \"text\": \"a \\\"b\\\" \\\\ c\\u000ad\", \"kinds\": {\"away\": 2}}");
     }

@@ -26,12 +26,7 @@ class WorkloadTest {
     }
 
     private static String key(Operation operation) {
-        return new String(
-                switch (operation) {
-                    case Operation.Read read -> read.key();
-                    case Operation.Write write -> write.key();
-                },
-                StandardCharsets.US_ASCII);
+        return new String(operation.key(), StandardCharsets.US_ASCII);
     }
 
     @Test
@@ -48,7 +43,7 @@ class WorkloadTest {
     }
 
     @Test
-    void theShareOfReadsIsTheOneAskedFor() {
+    void generatesConfiguredFractionOfReads() {
         for (double share : new double[] {0, 0.5, 0.95, 1}) {
             List<Operation> operations =
                     take(100_000, workload(share, Distribution.UNIFORM, 1).mix(0));
@@ -59,9 +54,9 @@ class WorkloadTest {
         }
     }
 
-    /** Pearson's test with 99 degrees of freedom: above 149 in one seed of a thousand. */
+    /** Uses a chi-squared test with 99 degrees of freedom, whose critical value at p = 0.001 is 149. */
     @Test
-    void uniformKeysAreAllEqual() {
+    void uniformKeysAreEquallyLikely() {
         int[] counts = new int[100];
         take(100_000, workload(0.5, Distribution.UNIFORM, 1).mix(0))
                 .forEach(operation -> counts[Integer.parseInt(key(operation))]++);
@@ -73,7 +68,7 @@ class WorkloadTest {
     }
 
     @Test
-    void aSeedMakesTheSameCallsAndAnotherSeedOthers() {
+    void seedDeterminesOperations() {
         for (Distribution distribution : Distribution.values()) {
             List<String> first = keys(workload(0.5, distribution, 1).mix(0));
 
@@ -88,6 +83,14 @@ class WorkloadTest {
     }
 
     @Test
+    void incrementsUseSeparateKeys() {
+        Workload workload = workload(0, Distribution.UNIFORM, 1);
+
+        assertThat(take(100, workload.increments())).hasOnlyElementsOfType(Operation.Increment.class);
+        assertThat(keys(workload.increments())).doesNotContainAnyElementsOf(keys(workload.preload()));
+    }
+
+    @Test
     void valuesDifferFromOneAnother() {
         List<Operation> writes = take(50, workload(0, Distribution.UNIFORM, 1).preload());
 
@@ -99,8 +102,8 @@ class WorkloadTest {
     }
 
     @Test
-    void keysTooManyForTheirLengthAreRefused() {
+    void rejectsKeyLengthTooShortForKeyCount() {
         assertThatThrownBy(() -> new Workload(1_000_000_000, 8, 1, 0, Distribution.UNIFORM, 1))
-                .hasMessageContaining("as many as it takes to number them");
+                .hasMessageContaining("enough digits for the highest key number");
     }
 }

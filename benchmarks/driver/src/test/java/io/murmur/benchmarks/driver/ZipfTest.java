@@ -14,9 +14,9 @@ class ZipfTest {
 
     private final Zipf zipf = new Zipf(KEYS);
 
-    /** Pearson's test: with 999 degrees of freedom the sum is above 1143 in one seed of a thousand. */
+    /** Uses a chi-squared test with 999 degrees of freedom, whose critical value at p = 0.001 is 1143. */
     @Test
-    void keysAreDrawnByTheLaw() {
+    void samplesFollowZipfDistribution() {
         int[] counts = new int[KEYS];
         for (int key : zipf.draw(DRAWS, 1)) {
             counts[key]++;
@@ -35,7 +35,7 @@ class ZipfTest {
     }
 
     @Test
-    void eachRankHasAKeyOfItsOwn() {
+    void mapsRanksToDistinctKeys() {
         for (int keys : new int[] {1, 2, 999, 1000, 200_000, 1 << 20}) {
             Zipf of = new Zipf(keys);
             assertThat(IntStream.range(0, keys).map(of::key).distinct().count()).isEqualTo(keys);
@@ -53,9 +53,9 @@ class ZipfTest {
         assertThat(closest).as(Arrays.toString(hottest)).isGreaterThan(10);
     }
 
-    /** Half of all calls for 1 key in 500, as in YCSB: what makes a cache's life easy. */
+    /** As in YCSB, 0.2 % of the keys receive half of all requests. */
     @Test
-    void halfOfTheDrawsAreForFewKeys() {
+    void hottestKeysReceiveHalfOfRequests() {
         int[] drawn = new Zipf(200_000).draw(DRAWS, 1);
         int[] counts = new int[200_000];
         Arrays.stream(drawn).forEach(key -> counts[key]++);

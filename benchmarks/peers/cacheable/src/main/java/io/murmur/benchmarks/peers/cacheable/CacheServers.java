@@ -31,7 +31,7 @@ import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.cache.support.SimpleCacheManager;
 
-/** Servers of a cache on this machine, with a cache manager of Spring that uses them. */
+/** The local servers of one cache, and a Spring cache manager that is connected to them. */
 final class CacheServers implements Closeable {
 
     private static final int MEMBERS = 3;
@@ -50,7 +50,7 @@ final class CacheServers implements Closeable {
     }
 
     private interface Starting {
-        /** @param parts what is to be closed, the last first */
+        /** Starts the servers, and adds cleanup actions to {@code parts}. They run in reverse order. */
         CacheManager start(List<Runnable> parts) throws Exception;
     }
 
@@ -58,7 +58,7 @@ final class CacheServers implements Closeable {
         return manager;
     }
 
-    /** Three nodes of one shard, since they share the cores, with three fsynced copies of each value. A near cache has a bound of 1 s. */
+    /** Starts three fsyncing nodes with one shard each, as they share the cores. Near-cache staleness is 1 s. */
     static CacheServers murmur(Path folder, int port, ConsistencyLevel reads, boolean isNear) throws Exception {
         return new CacheServers(parts -> {
             LocalCluster cluster =
@@ -86,7 +86,7 @@ final class CacheServers implements Closeable {
         });
     }
 
-    /** Three members with three copies of each value in memory; a read asks the one that owns the key. */
+    /** Starts three members that each store every value in memory. Reads go to the key's primary. */
     static CacheServers hazelcast(int port, boolean isNear) throws Exception {
         return new CacheServers(parts -> {
             List<String> members = List.of("127.0.0.1:" + port, "127.0.0.1:" + (port + 1), "127.0.0.1:" + (port + 2));
@@ -100,7 +100,7 @@ final class CacheServers implements Closeable {
                 String line = output.readLine();
                 while (!"ready".equals(line)) {
                     if (line == null) {
-                        throw new IOException("a member of Hazelcast has ended");
+                        throw new IOException("a Hazelcast member exited during startup");
                     }
                     line = output.readLine();
                 }
@@ -141,7 +141,7 @@ final class CacheServers implements Closeable {
                 .start();
     }
 
-    /** One Redis that keeps everything in memory. */
+    /** Starts one Redis server without persistence. */
     static CacheServers redisson(Path folder, int port) throws Exception {
         return new CacheServers(parts -> {
             parts.add(RedisProcesses.one(folder, port, RedisProcesses.Appending.NO)::close);
@@ -153,7 +153,7 @@ final class CacheServers implements Closeable {
         });
     }
 
-    /** No server: what this process holds, bounded and for a while. */
+    /** Creates an in-process cache with a size limit and a TTL. */
     static CacheServers caffeine() throws Exception {
         return new CacheServers(parts -> {
             CaffeineCacheManager caches = new CaffeineCacheManager(CachedMethod.CACHE);

@@ -25,28 +25,28 @@ import org.HdrHistogram.Histogram;
 import org.springframework.cache.CacheManager;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
-/** Comparison of what a hit of {@code @Cacheable} costs. All caches are there at once, and are called in short turns, so that a machine whose speed changes treats them alike. */
+/** Measures the cost of a {@code @Cacheable} hit. The caches alternate, so that machine noise affects all alike. */
 final class CacheableComparison {
 
     private static final int FIRST_PORT = 17_400;
     private static final int PORTS_OF_A_CACHE = 10;
 
-    /** Before each turn: a near cache has dropped its values while it was the others' turn. */
+    /** Warm-up before each measurement, because near-cache entries expire while other caches are measured. */
     private static final int SETTLING_SECONDS = 2;
 
-    /** One hit in so many is timed, since a clock takes as long as the fastest of them. */
+    /** Latency sampling interval, in hits. Reading the clock costs as much as the fastest hit. */
     private static final int TIMED = 16;
 
     private interface Starting {
         CacheServers start(Path folder, int port) throws Exception;
     }
 
-    /** @param cpuNanos processor time of this process for one hit, the cache's client included */
+    /** One measurement. {@code cpuNanos} is this process's CPU time per hit, including the cache client. */
     private record Hits(double perSecond, double cpuNanos, Histogram nanos, long missed) {}
 
     private CacheableComparison() {}
 
-    /** Takes the results folder, followed by all options of {@code ./murmur bench cacheable} with their values. */
+    /** Takes the results directory, followed by all options of {@code ./murmur bench cacheable} with their values. */
     public static void main(String[] arguments) throws Exception {
         List<String> options = List.of(arguments).subList(1, arguments.length);
         UnaryOperator<String> option = name -> options.get(options.indexOf(name) + 1);
@@ -60,18 +60,10 @@ final class CacheableComparison {
         Map<String, Starting> caches = chosen(List.of(option.apply("--caches").split(",")));
         Results results = new Results(
                 new PrintWriter(System.out, true, StandardCharsets.UTF_8),
-                "What a hit of @Cacheable costs",
+                "Cost of a @Cacheable hit",
                 "cacheable " + String.join(" ", options),
-                "values of 100 characters; of each row the median turn");
-        results.header(
-                "cache",
-                "threads",
-                "hits a second",
-                "in the worst and the best turn",
-                "processor time of the application, µs a hit",
-                "p50, µs",
-                "p99, µs",
-                "missed");
+                "values of 100 characters; each row is the median measurement");
+        results.header("cache", "threads", "hits/s", "min, max", "client CPU, µs/hit", "p50, µs", "p99, µs", "missed");
         try (Closer running = Closer.create()) {
             Map<String, CachedMethod> methods = new LinkedHashMap<>();
             for (Map.Entry<String, Starting> cache : caches.entrySet()) {
@@ -98,7 +90,7 @@ final class CacheableComparison {
             }
         }
         results.write(Path.of(arguments[0]), "cacheable");
-        // Some clients leave threads.
+        // Some clients leave non-daemon threads running.
         System.exit(0);
     }
 

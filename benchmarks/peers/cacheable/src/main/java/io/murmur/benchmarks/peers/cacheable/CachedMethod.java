@@ -5,7 +5,7 @@ import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.Configuration;
 
-/** Method whose answers are cached, as an application writes it. */
+/** A Spring bean with a typical {@code @Cacheable} method. */
 @EnableCaching
 @Configuration
 class CachedMethod {
@@ -22,7 +22,7 @@ class CachedMethod {
         return id + REST;
     }
 
-    /** How often nothing was cached. */
+    /** Returns the number of cache misses. */
     public long calls() {
         return calls.sum();
     }

@@ -1,6 +1,4 @@
-/**
- * A method with {@code @Cacheable}, cached by Murmur, Hazelcast, Redisson and Caffeine in turns: {@link io.murmur.benchmarks.peers.cacheable.CacheableComparison}. {@code ./murmur bench cacheable} starts it.
- */
+/** {@code bench cacheable}: compares {@code @Cacheable} hits with Murmur, Hazelcast, Redisson and Caffeine. */
 @NullMarked
 package io.murmur.benchmarks.peers.cacheable;
 

@@ -2,7 +2,7 @@ package io.murmur.benchmarks.peers.hazelcast;
 
 import io.murmur.benchmarks.driver.DriverProcess;
 
-/** Asks Hazelcast. The argument is the addresses of the members, separated by commas. */
+/** The Hazelcast client process. The argument is a comma-separated list of member addresses. */
 final class HazelcastClientProcess {
 
     private HazelcastClientProcess() {}

@@ -9,7 +9,7 @@ import com.hazelcast.core.HazelcastInstance;
 import io.murmur.benchmarks.peers.server.PeerServer;
 import java.util.List;
 
-/** A member. The arguments are its port, and the addresses of all members, separated by commas. */
+/** A Hazelcast member process. Arguments: its port, and the comma-separated addresses of all members. */
 public final class HazelcastMember {
 
     public static final String CLUSTER = "benchmark";
@@ -23,7 +23,7 @@ public final class HazelcastMember {
         Config config = new Config();
         config.setClusterName(CLUSTER);
         config.setProperty("hazelcast.phone.home.enabled", "false");
-        // What cannot be looked for on this machine would cost each start some seconds.
+        // Uses fixed addresses, because automatic discovery would add seconds to each start.
         config.getNetworkConfig().setPort(Integer.parseInt(arguments[0])).setPortAutoIncrement(false);
         config.getNetworkConfig().setPublicAddress("127.0.0.1:" + arguments[0]);
         config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface("127.0.0.1");
@@ -31,7 +31,7 @@ public final class HazelcastMember {
         join.getAutoDetectionConfig().setEnabled(false);
         join.getMulticastConfig().setEnabled(false);
         join.getTcpIpConfig().setEnabled(true).setMembers(members);
-        // Two copies besides the first, all three written before a write is acknowledged.
+        // Two synchronous backups: a write is acknowledged once all three members have it.
         config.addMapConfig(new MapConfig(MAP)
                 .setInMemoryFormat(InMemoryFormat.BINARY)
                 .setBackupCount(2)

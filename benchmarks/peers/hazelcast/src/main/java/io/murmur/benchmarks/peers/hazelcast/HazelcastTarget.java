@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** A map, asked without blocking, each key at the member that has it. */
+/** Reads and writes a Hazelcast map asynchronously. Each request goes directly to the key's primary. */
 final class HazelcastTarget implements Target {
 
     private final HazelcastInstance client;
@@ -47,13 +47,13 @@ final class HazelcastTarget implements Target {
         return whereItCompletes(map.setAsync(key, value), nothing -> true);
     }
 
-    /** Hazelcast's own stages hand what follows them to a pool, which costs every call a change of threads. */
-    private static <T, U> CompletionStage<U> whereItCompletes(CompletionStage<T> stage, Function<T, U> then) {
+    /** Runs callbacks on the completing thread. Hazelcast's default executor would add a thread switch. */
+    private static <T, U> CompletionStage<U> whereItCompletes(CompletionStage<T> stage, Function<T, U> callback) {
         CompletableFuture<U> result = new CompletableFuture<>();
         stage.whenCompleteAsync(
                 (value, failure) -> {
                     if (failure == null) {
-                        result.complete(then.apply(value));
+                        result.complete(callback.apply(value));
                     } else {
                         result.completeExceptionally(failure);
                     }

@@ -1,4 +1,4 @@
-/** Hazelcast in a comparison: a member's process, and how it is asked by a client's process. */
+/** The Hazelcast member and client processes of {@code bench peers}. */
 @NullMarked
 package io.murmur.benchmarks.peers.hazelcast;
 

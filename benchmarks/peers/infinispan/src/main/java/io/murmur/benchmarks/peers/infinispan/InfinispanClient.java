@@ -2,7 +2,7 @@ package io.murmur.benchmarks.peers.infinispan;
 
 import io.murmur.benchmarks.driver.DriverProcess;
 
-/** Asks Infinispan. */
+/** The Infinispan client process. */
 final class InfinispanClient {
 
     private InfinispanClient() {}

@@ -6,7 +6,7 @@ import org.infinispan.Cache;
 import org.infinispan.configuration.cache.ConfigurationBuilder;
 import org.infinispan.manager.DefaultCacheManager;
 
-/** A member that owns data. The arguments are the number of members, and {@code memory}, {@code file} or {@code synced-file}. */
+/** An Infinispan data member. Arguments: the member count, and {@code memory}, {@code file} or {@code synced-file}. */
 final class InfinispanMember {
 
     private InfinispanMember() {}
@@ -19,7 +19,7 @@ final class InfinispanMember {
             case "memory" -> {}
             case "file" -> store(configuration, false);
             case "synced-file" -> store(configuration, true);
-            default -> throw new IllegalArgumentException("memory, file or synced-file, not " + arguments[1]);
+            default -> throw new IllegalArgumentException("expected memory, file or synced-file: " + arguments[1]);
         }
         DefaultCacheManager manager = Members.join();
         Cache<byte[], byte[]> cache = manager.createCache(Members.CACHE, configuration.build());

@@ -8,7 +8,7 @@ import org.infinispan.configuration.cache.ConfigurationBuilder;
 import org.infinispan.context.Flag;
 import org.infinispan.manager.DefaultCacheManager;
 
-/** A member that owns no entries: it asks the owners over the network as a client would, and its processor time is a client's. */
+/** An Infinispan member that stores no entries and acts as the client. Its CPU time counts as client time. */
 final class InfinispanTarget implements Target {
 
     private final DefaultCacheManager manager;

@@ -6,7 +6,7 @@ import org.infinispan.configuration.cache.CacheMode;
 import org.infinispan.configuration.cache.ConfigurationBuilder;
 import org.infinispan.manager.DefaultCacheManager;
 
-/** What the members that own data and the one that asks have in common. */
+/** Configuration shared by Infinispan's data members and its client member. */
 final class Members {
 
     static final String CACHE = "cells";
@@ -15,16 +15,16 @@ final class Members {
 
     private Members() {}
 
-    /** Joins: the cluster is told by system properties, which JGroups' own settings are made of as well. */
+    /** Joins the cluster. System properties provide the member addresses and the JGroups settings. */
     static DefaultCacheManager join() throws IOException {
         return new DefaultCacheManager("infinispan-benchmark.xml");
     }
 
-    /** Every entry is on three owners before a write is acknowledged. */
+    /** Configures a cache that acknowledges a write once three replicas have it. */
     static ConfigurationBuilder cache() {
         ConfigurationBuilder cache = new ConfigurationBuilder();
         cache.clustering().cacheMode(CacheMode.DIST_SYNC).hash().numOwners(OWNERS);
-        // Keys and values are what they are, without a form of their own to be made of them.
+        // Stores keys and values as raw bytes, without marshalling.
         cache.encoding().mediaType(MediaType.APPLICATION_OCTET_STREAM);
         cache.statistics().disable();
         return cache;

@@ -1,4 +1,4 @@
-/** Infinispan in a comparison: a member's process, and how it is asked by the process of a member that owns nothing. */
+/** The Infinispan member and client processes of {@code bench peers}. */
 @NullMarked
 package io.murmur.benchmarks.peers.infinispan;
 

@@ -4,34 +4,33 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** The manners of a server of a comparison, to be called in this order from its main method. */
+/** Lifecycle helpers for the server processes of other caches. Call both methods, in order, from the main method. */
 public final class PeerServer {
 
     private static final int LOOK_EVERY_MILLIS = 50;
 
     private PeerServer() {}
 
-    /** From now on the process ends when its standard input does, and not before: whoever started it may be killed, and it must not stay. */
+    /** Keeps the JVM alive until standard input is closed, so that it exits even if its parent is killed. */
     public static void endWithStandardInput() {
-        // No daemon: some servers have none but daemons, and would end with the main method.
+        // Not a daemon: some servers have only daemon threads, and would exit when main returns.
         new Thread(
                         () -> {
                             try {
                                 while (System.in.read() >= 0) {
-                                    // Nothing is said to it.
+                                    // Discards the input.
                                 }
                             } catch (IOException e) {
-                                System.err.println("the standard input fails, which is taken for its end: " + e);
+                                System.err.println("cannot read standard input, exiting: " + e);
                             }
-                            // Not by way of shutdown hooks: the data is thrown away anyway, and no hook may delay the
-                            // end.
+                            // Skips shutdown hooks: the data is disposable, and hooks could delay the exit.
                             Runtime.getRuntime().halt(0);
                         },
                         "standard-input")
                 .start();
     }
 
-    /** Says that the next server can be started, and once it is true of the whole cluster that it can be used, says that as well. */
+    /** Prints {@code started}, so that the next server can start, and {@code ready} once the cluster has formed. */
     public static void tellProgress(BooleanSupplier isClusterComplete) throws InterruptedException {
         System.out.println("started");
         while (!isClusterComplete.getAsBoolean()) {

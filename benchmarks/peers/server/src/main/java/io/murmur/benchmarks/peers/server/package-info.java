@@ -1,4 +1,4 @@
-/** What the servers of all peers begin with. */
+/** Lifecycle code shared by the server processes of {@code bench peers}. */
 @NullMarked
 package io.murmur.benchmarks.peers.server;
 

@@ -2,10 +2,7 @@ package io.murmur.benchmarks.peers.cassandra;
 
 import io.murmur.benchmarks.driver.DriverProcess;
 
-/**
- * Asks Cassandra. The arguments are the addresses of the nodes, separated by commas, the level of reads, and the level of writes, such as
- * {@code 127.0.0.1:9042,127.0.0.1:9043 ONE QUORUM}.
- */
+/** The Cassandra client process. Arguments: comma-separated node addresses, the read level and the write level. */
 final class CassandraClient {
 
     private CassandraClient() {}

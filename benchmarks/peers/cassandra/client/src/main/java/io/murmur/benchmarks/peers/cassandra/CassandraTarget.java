@@ -19,13 +19,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** One table of keys and values on three replicas, asked by prepared statements without blocking. */
+/** Reads and writes a key-value table with three replicas, using asynchronous prepared statements. */
 final class CassandraTarget implements Target {
 
-    /** Longer than the servers': it is they who say that a call has failed. */
+    /** The client timeout. It exceeds the server timeouts, so that the servers decide when a request fails. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** So that no call waits for another's answer; the default is 1024. */
+    /** High enough that requests never queue in the client. The default is 1024. */
     private static final int REQUESTS_FOR_EACH_CONNECTION = 32_768;
 
     private final CqlSession session;
@@ -42,7 +42,7 @@ final class CassandraTarget implements Target {
     }
 
     static CassandraTarget connect(List<String> arguments) {
-        // The driver's policies are its defaults: it asks a replica of the key, and nobody twice.
+        // Uses the driver's default policies: token-aware routing and no speculative execution.
         DriverConfigLoader settings = DriverConfigLoader.programmaticBuilder()
                 .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, PATIENCE)
                 .withDuration(DefaultDriverOption.METADATA_SCHEMA_REQUEST_TIMEOUT, PATIENCE)

@@ -1,4 +1,4 @@
-/** Cassandra as it is asked in a comparison. */
+/** The Cassandra client of {@code bench peers}. */
 @NullMarked
 package io.murmur.benchmarks.peers.cassandra;
 

@@ -1,4 +1,4 @@
-/** A Cassandra node as a process of a comparison. Its settings are made by whoever starts it. */
+/** The Cassandra node process of {@code bench peers}. {@code CassandraServers} writes its configuration. */
 @NullMarked
 package io.murmur.benchmarks.peers.cassandra.server;
 

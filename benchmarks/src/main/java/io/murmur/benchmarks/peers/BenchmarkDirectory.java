@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The folder of a comparison's servers: emptied, but only when what is in it was made here. */
-final class Folders {
+/** Prepares the servers' data directory. Empties it only if a marker file shows that this benchmark created it. */
+final class BenchmarkDirectory {
 
-    private static final String MARK = "murmur-peers";
+    private static final String MARKER_FILE = "murmur-peers";
 
-    private Folders() {}
+    private BenchmarkDirectory() {}
 
     static void prepare(Path folder) throws IOException {
         Files.createDirectories(folder);
@@ -21,11 +21,9 @@ final class Folders {
         try (Stream<Path> list = Files.list(folder)) {
             content = list.toList();
         }
-        Path mark = folder.resolve(MARK);
+        Path mark = folder.resolve(MARKER_FILE);
         if (!content.isEmpty() && !Files.exists(mark)) {
-            throw new IOException(
-                    "the folder " + folder + " holds something else than a former comparison's data; empty it or"
-                            + " choose another with --data");
+            throw new IOException(folder + " contains unrelated files; empty it or choose another with --data");
         }
         for (Path path : content) {
             delete(path);
@@ -33,7 +31,6 @@ final class Folders {
         Files.writeString(mark, "made by ./murmur bench peers; may be deleted\n");
     }
 
-    /** With all that is in it. */
     static void delete(Path folder) throws IOException {
         MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
     }

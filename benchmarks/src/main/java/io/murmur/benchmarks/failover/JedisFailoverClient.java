@@ -7,13 +7,12 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.params.SetParams;
 
-/** Jedis's cluster client, which was called JedisCluster before. */
-final class JedisCaller implements Caller {
+/** Adapts the Jedis cluster client ({@code JedisCluster} in older versions). */
+final class JedisFailoverClient implements FailoverClient {
 
     private final RedisClusterClient redis;
 
-    /** @param nodes names with the ports for Redis clients */
-    JedisCaller(List<String> nodes) {
+    JedisFailoverClient(List<String> nodes) {
         redis = RedisClusterClient.create(nodes.stream().map(HostAndPort::from).collect(Collectors.toSet()));
     }
 

@@ -6,14 +6,13 @@ import io.murmur.client.MurmurClient;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Murmur's own Java client. */
-final class MurmurCaller implements Caller {
+/** Adapts Murmur's Java client. */
+final class MurmurFailoverClient implements FailoverClient {
 
     private final MurmurClient client;
     private final BlockingCache<String, String> cache;
 
-    /** @param nodes names or addresses with the nodes' own ports */
-    MurmurCaller(List<String> nodes) {
+    MurmurFailoverClient(List<String> nodes) {
         MurmurClient.Builder builder = MurmurClient.builder();
         nodes.forEach(builder::seed);
         client = builder.build();

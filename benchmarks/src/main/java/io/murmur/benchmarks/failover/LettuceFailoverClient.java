@@ -9,16 +9,15 @@ import io.netty.resolver.DefaultAddressResolverGroup;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Lettuce's cluster client. */
-final class LettuceCaller implements Caller {
+/** Adapts the Lettuce cluster client. */
+final class LettuceFailoverClient implements FailoverClient {
 
     private final ClientResources resources;
     private final RedisClusterClient client;
     private final RedisAdvancedClusterCommands<String, String> redis;
 
-    /** @param nodes names with the ports for Redis clients */
-    LettuceCaller(List<String> nodes) {
-        // Otherwise it asks the machine's name servers itself, which know nothing of Names.
+    LettuceFailoverClient(List<String> nodes) {
+        // Uses the JVM's resolver. By default Lettuce queries DNS directly, which does not know the nodes' names.
         resources = ClientResources.builder()
                 .addressResolverGroup(DefaultAddressResolverGroup.INSTANCE)
                 .build();

@@ -1,29 +1,28 @@
 package io.murmur.benchmarks.peers;
 
 import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.api.async.RedisAsyncCommands;
 import io.lettuce.core.cluster.SlotHash;
 import io.murmur.benchmarks.driver.Target;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-/**
- * SET and WAIT in one pipeline. WAIT is about the writes of its connection and blocks it, so each write has a connection of its own while it
- * lasts; reads share theirs.
- */
-final class WaitingTarget implements Target {
+/** Pipelines each write with WAIT. WAIT blocks its connection, so each write in flight uses a separate one. */
+final class RedisWaitTarget implements Target {
 
-    /** Far longer than a replica of this machine takes. */
+    /** The WAIT timeout, far longer than local replication takes. */
     private static final long WAIT_MILLIS = 5000;
 
     private final Target reading;
     private final int replicas;
     private final Runnable closing;
-    private final Master[] ofSlot = new Master[SlotHash.SLOT_COUNT];
+    private final Master[] masterBySlot = new Master[SlotHash.SLOT_COUNT];
 
-    WaitingTarget(Target reading, int replicas, Runnable closing) {
+    RedisWaitTarget(Target reading, int replicas, Runnable closing) {
         this.reading = reading;
         this.replicas = replicas;
         this.closing = closing;
@@ -36,7 +35,7 @@ final class WaitingTarget implements Target {
             connection.setAutoFlushCommands(false);
             master.free.add(connection);
         }
-        slots.forEach(slot -> ofSlot[slot] = master);
+        slots.forEach(slot -> masterBySlot[slot] = master);
     }
 
     @Override
@@ -51,7 +50,12 @@ final class WaitingTarget implements Target {
 
     @Override
     public CompletionStage<?> put(byte[] key, byte[] value) {
-        return ofSlot[SlotHash.getSlot(key)].put(key, value);
+        return masterBySlot[SlotHash.getSlot(key)].writeAndWait(redis -> redis.set(key, value));
+    }
+
+    @Override
+    public CompletionStage<?> increment(byte[] key) {
+        return masterBySlot[SlotHash.getSlot(key)].writeAndWait(redis -> redis.incr(key));
     }
 
     @Override
@@ -60,26 +64,26 @@ final class WaitingTarget implements Target {
         reading.close();
     }
 
-    /** Its connections that no write waits on. */
+    /** The pool of idle connections to one master. */
     private record Master(int replicas, Queue<StatefulRedisConnection<byte[], byte[]>> free) {
 
         Master(int replicas) {
             this(replicas, new ConcurrentLinkedQueue<>());
         }
 
-        CompletionStage<?> put(byte[] key, byte[] value) {
+        CompletionStage<?> writeAndWait(Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<?>> command) {
             StatefulRedisConnection<byte[], byte[]> connection = free.poll();
             if (connection == null) {
-                throw new IllegalStateException("there are more writes at once than connections");
+                throw new IllegalStateException("more writes in flight than connections");
             }
-            CompletionStage<String> set = connection.async().set(key, value);
+            CompletionStage<?> write = command.apply(connection.async());
             CompletionStage<Long> waited = connection.async().waitForReplication(replicas, WAIT_MILLIS);
             connection.flushCommands();
-            return set.thenCombine(waited, (ok, reached) -> {
+            return write.thenCombine(waited, (ok, reached) -> {
                         if (reached < replicas) {
-                            throw new IllegalStateException("WAIT answered " + reached);
+                            throw new IllegalStateException("too few replicas acknowledged WAIT: " + reached);
                         }
-                        return ok;
+                        return reached;
                     })
                     .whenComplete((ok, failure) -> free.add(connection));
         }

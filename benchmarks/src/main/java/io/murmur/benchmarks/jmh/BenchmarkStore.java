@@ -31,12 +31,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
-/** A store with one shard in a temporary folder, and bursts of calls to it with a number of them on their way at once. */
-final class OpenStore {
+/** A single-shard store in a temporary directory, with helpers that run bursts of concurrent reads and writes. */
+final class BenchmarkStore {
 
     private static final int VALUE_BYTES = 100;
 
-    /** Prime to any round number of keys, so that each is met once in a round. */
+    /** Coprime to the key counts in use, so that each pass visits every key once. */
     private static final long STRIDE = 618_033_989;
 
     private final Path folder;
@@ -50,12 +50,7 @@ final class OpenStore {
     private final byte[] value = new byte[VALUE_BYTES];
     private long timestamp = clock.wallMillis() << 16;
 
-    /**
-     * @param keyCount different keys of 24 bytes
-     * @param memtableBytes as of {@link StoreSettings}
-     * @param rowCacheBytes as of {@link StoreSettings}
-     */
-    OpenStore(int keyCount, long memtableBytes, long rowCacheBytes) throws IOException {
+    BenchmarkStore(int keyCount, long memtableBytes, long rowCacheBytes) throws IOException {
         folder = Files.createTempDirectory("murmur-benchmark");
         disk = FileDisk.open(folder);
         StoreSettings defaults = StoreSettings.of(1, slot -> 0);
@@ -88,32 +83,32 @@ final class OpenStore {
         return store;
     }
 
-    /** Writes values into this many keys from {@code first} on, around the keys; returns when the last is durable. */
+    /** Writes {@code count} keys from {@code first}, wrapping around, and waits for all acknowledgements. */
     void write(int first, int count, int inFlight, Durability durability) {
         new Burst(count, inFlight) {
             @Override
-            void call(int index, IntConsumer then) {
+            void call(int index, IntConsumer callback) {
                 Cell cell = new Cell.Live(new Version(++timestamp, new NodeId(1, 1)), Cell.NEVER, value);
                 shardStore().write(key(first + index), cell, durability, outcome -> {
                     if (outcome instanceof WriteOutcome.Refused refused) {
                         fail(refused.toString());
                     }
-                    then.accept(index);
+                    callback.accept(index);
                 });
             }
         }.run();
     }
 
-    /** Reads this many keys from {@code first} on, around the keys; returns when the last is there. */
+    /** Reads {@code count} keys from {@code first}, wrapping around, and waits for all results. */
     void read(int first, int count, int inFlight) {
         new Burst(count, inFlight) {
             @Override
-            void call(int index, IntConsumer then) {
+            void call(int index, IntConsumer callback) {
                 shardStore().read(key(first + index), outcome -> {
                     if (!(outcome instanceof ReadOutcome.Found found) || found.cell() == null) {
                         fail(outcome.toString());
                     }
-                    then.accept(index);
+                    callback.accept(index);
                 });
             }
         }.run();
@@ -123,12 +118,12 @@ final class OpenStore {
         return store.shard(0);
     }
 
-    /** Spread over the keys, so that neighbours in time are no neighbours in the tables. */
+    /** Scatters consecutive numbers over the keys, so that SSTable access is not sequential. */
     private Key key(int number) {
         return keys[(int) (Integer.toUnsignedLong(number) * STRIDE % keys.length)];
     }
 
-    /** Calls on the shard's thread, so many on their way at once. */
+    /** Runs operations on the shard's thread, with a fixed number in flight. */
     private abstract class Burst {
         private final int count;
         private final int inFlight;
@@ -142,15 +137,15 @@ final class OpenStore {
             this.inFlight = inFlight;
         }
 
-        abstract void call(int index, IntConsumer then);
+        abstract void call(int index, IntConsumer callback);
 
         void run() {
             shard.execute(this::callMore);
             ended.join();
         }
 
-        void fail(String why) {
-            ended.completeExceptionally(new IllegalStateException(why));
+        void fail(String reason) {
+            ended.completeExceptionally(new IllegalStateException(reason));
         }
 
         private void callMore() {
@@ -171,14 +166,14 @@ final class OpenStore {
         }
     }
 
-    /** Closes the store and deletes its folder. */
+    /** Closes the store and deletes its directory. */
     void close() throws Exception {
         store.close();
         shard.shutdown();
         background.shutdown();
         log.shutdown();
         if (!background.awaitTermination(1, TimeUnit.MINUTES) || !log.awaitTermination(1, TimeUnit.MINUTES)) {
-            throw new IOException("the store's threads do not end");
+            throw new IOException("the store's threads did not stop within a minute");
         }
         disk.close();
         try (Stream<Path> tree = Files.walk(folder)) {

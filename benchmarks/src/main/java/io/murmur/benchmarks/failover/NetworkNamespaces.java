@@ -11,42 +11,40 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A network of this machine's own with a host for each node: Linux network namespaces on one bridge. A host can be cut off without a word,
- * which loopback cannot, and can get another address. All of it ends with this process, however that ends. As root.
+ * Gives each node a Linux network namespace on a shared bridge. Unlike loopback, this allows dropping packets silently
+ * and changing addresses. Requires root.
  *
- * <p>Each host is a {@code cat} in a namespace of its own, which ends when its standard input does. A node's death leaves its host there,
- * which refuses connections then, as a machine does whose process has died.
+ * <p>A {@code cat} process keeps each namespace alive until this JVM exits. The namespace outlives a killed node and
+ * refuses connections, as a real host does.
  */
-final class Networks implements LocalCluster.Hosts, AutoCloseable {
+final class NetworkNamespaces implements LocalCluster.Hosts, AutoCloseable {
 
-    /** Of the range for benchmarks of networks (RFC 2544), which no other network has. */
+    /** A subnet of the range that RFC 2544 reserves for benchmarks, so it conflicts with no real network. */
     private static final String NETWORK = "198.18.71.";
 
     private static final int FIRST_ADDRESS = 11;
     private static final int FORWARDING = 3;
     private static final int DISABLED = 0;
 
-    /** Each network of this process has names of its own: the kernel removes those of a former one some time after its end. */
-    private static final AtomicInteger MADE = new AtomicInteger();
+    /** Makes interface names unique, because the kernel removes old interfaces asynchronously. */
+    private static final AtomicInteger INSTANCES = new AtomicInteger();
 
-    private final String bridge = "mb" + ProcessHandle.current().pid() + "-" + MADE.incrementAndGet();
+    private final String bridge = "mb" + ProcessHandle.current().pid() + "-" + INSTANCES.incrementAndGet();
     private final List<Process> hosts = new ArrayList<>();
     private final List<Integer> addresses = new ArrayList<>();
 
     /** The hosts' names and addresses, as in {@code /etc/hosts}. */
-    private final Path names = Files.createTempFile("murmur-hosts-", "");
+    private final Path hostsFile = Files.createTempFile("murmur-hosts-", "");
 
-    /** @param nodes how many hosts there are */
-    Networks(int nodes) throws IOException, InterruptedException {
+    NetworkNamespaces(int nodes) throws IOException, InterruptedException {
         if (!"root".equals(System.getProperty("user.name"))) {
-            throw new IOException(
-                    "each node gets a network of its own, which only root can make: run this as root, on Linux");
+            throw new IOException("creating network namespaces requires root on Linux");
         }
         try {
             run("ip", "link", "add", bridge, "type", "bridge");
             run("ip", "address", "add", NETWORK + "1/24", "dev", bridge);
             run("ip", "link", "set", bridge, "up");
-            letThrough("-I");
+            changeFirewallRule("-I");
             for (int node = 0; node < nodes; node++) {
                 hosts.add(new ProcessBuilder("unshare", "--net", "cat")
                         .redirectErrorStream(true)
@@ -54,15 +52,15 @@ final class Networks implements LocalCluster.Hosts, AutoCloseable {
                 addresses.add(FIRST_ADDRESS + node);
                 connect(node);
             }
-            tellNames();
+            publishNames();
         } catch (IOException | InterruptedException e) {
             close();
             throw e;
         }
     }
 
-    /** Where Docker has run, the firewall drops what goes over bridges that are not Docker's. */
-    private void letThrough(String addOrDelete) throws InterruptedException {
+    /** Adds or deletes a firewall rule for the bridge. Docker's rules drop traffic on other bridges. */
+    private void changeFirewallRule(String addOrDelete) throws InterruptedException {
         try {
             run("iptables", "-w", addOrDelete, "FORWARD", "-i", bridge, "-o", bridge, "-j", "ACCEPT");
         } catch (IOException e) {
@@ -76,12 +74,12 @@ final class Networks implements LocalCluster.Hosts, AutoCloseable {
         run("ip", "link", "add", port(node), "type", "veth", "peer", "name", "eth0", "netns", String.valueOf(host));
         run("ip", "link", "set", port(node), "master", bridge);
         run("ip", "link", "set", port(node), "up");
-        inside(node, "ip", "link", "set", "lo", "up");
-        inside(node, "ip", "link", "set", "eth0", "up");
-        inside(node, "ip", "address", "add", address(node) + "/24", "dev", "eth0");
+        runInNamespace(node, "ip", "link", "set", "lo", "up");
+        runInNamespace(node, "ip", "link", "set", "eth0", "up");
+        runInNamespace(node, "ip", "address", "add", address(node) + "/24", "dev", "eth0");
     }
 
-    /** The process is in this one's namespace until it has made its own. */
+    /** Waits until the {@code unshare} process has entered its new network namespace. */
     private static void awaitNamespace(long host) throws IOException, InterruptedException {
         String ours = output("readlink", "/proc/self/ns/net");
         while (output("readlink", "/proc/" + host + "/ns/net").equals(ours)) {
@@ -106,12 +104,12 @@ final class Networks implements LocalCluster.Hosts, AutoCloseable {
         return all;
     }
 
-    /** Drops all that a host sends and is sent, without a word to anybody. */
+    /** Silently drops all packets to and from a node. */
     void cut(int node) throws IOException, InterruptedException {
         run("bridge", "link", "set", "dev", port(node), "state", String.valueOf(DISABLED));
     }
 
-    void mend(int node) throws IOException, InterruptedException {
+    void reconnect(int node) throws IOException, InterruptedException {
         run("bridge", "link", "set", "dev", port(node), "state", String.valueOf(FORWARDING));
     }
 
@@ -120,32 +118,32 @@ final class Networks implements LocalCluster.Hosts, AutoCloseable {
         return LocalCluster.name(node) + ".murmur.test";
     }
 
-    /** Returns the flag by which a node's JVM finds the hosts by their names. */
+    /** Returns the JVM flag that makes a node resolve host names from the generated hosts file. */
     String jvmFlag() {
-        return "-Djdk.net.hosts.file=" + names;
+        return "-Djdk.net.hosts.file=" + hostsFile;
     }
 
-    /** To the callers in this process, and to the nodes. */
-    private void tellNames() throws IOException {
+    /** Publishes the current addresses to this JVM's resolver and to the nodes' hosts file. */
+    private void publishNames() throws IOException {
         StringBuilder lines = new StringBuilder();
         for (int node = 0; node < addresses.size(); node++) {
             Names.put(name(node), address(node));
             lines.append(address(node)).append(' ').append(name(node)).append('\n');
         }
-        Path fresh = names.resolveSibling(names.getFileName() + ".new");
+        Path fresh = hostsFile.resolveSibling(hostsFile.getFileName() + ".new");
         Files.writeString(fresh, lines);
-        Files.move(fresh, names, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(fresh, hostsFile, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Gives a host an address that none has had, in place of its own. Its name goes with it. */
+    /** Moves a node to an unused IP address, and points its host name at that address. */
     void move(int node) throws IOException, InterruptedException {
-        inside(node, "ip", "address", "flush", "dev", "eth0");
+        runInNamespace(node, "ip", "address", "flush", "dev", "eth0");
         addresses.set(node, addresses.stream().mapToInt(Integer::intValue).max().orElseThrow() + 1);
-        inside(node, "ip", "address", "add", address(node) + "/24", "dev", "eth0");
-        tellNames();
+        runInNamespace(node, "ip", "address", "add", address(node) + "/24", "dev", "eth0");
+        publishNames();
     }
 
-    private void inside(int node, String... command) throws IOException, InterruptedException {
+    private void runInNamespace(int node, String... command) throws IOException, InterruptedException {
         run(run(node, List.of(command)).toArray(new String[0]));
     }
 
@@ -155,22 +153,22 @@ final class Networks implements LocalCluster.Hosts, AutoCloseable {
 
     private static String output(String... command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         if (process.waitFor() != 0) {
-            throw new IOException("'" + String.join(" ", command) + "' failed: " + said);
+            throw new IOException("'" + String.join(" ", command) + "' failed: " + output);
         }
-        return said;
+        return output;
     }
 
     @Override
     public void close() {
         hosts.forEach(host -> host.destroyForcibly().onExit().join());
         try {
-            Files.deleteIfExists(names);
-            letThrough("-D");
+            Files.deleteIfExists(hostsFile);
+            changeFirewallRule("-D");
             run("ip", "link", "delete", bridge);
         } catch (IOException e) {
-            // It was not made.
+            // The bridge does not exist.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -4,26 +4,26 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Outcomes of one caller's calls during one act. Safe from any thread. */
-final class Tally {
+/** The request count, failures and maximum latency of one client during one phase. Thread-safe. */
+final class PhaseStats {
 
-    private static final int LONGEST_TEXT = 110;
+    private static final int MAX_TEXT_LENGTH = 110;
 
     private long calls;
     private long longestNanos;
     private final Map<String, Long> failures = new TreeMap<>();
 
-    synchronized void answered(long nanos) {
+    synchronized void recordRequest(long nanos) {
         calls++;
         longestNanos = Math.max(longestNanos, nanos);
     }
 
     synchronized void failed(long nanos, String operation, Throwable failure) {
-        answered(nanos);
+        recordRequest(nanos);
         failures.merge(operation + ": " + kind(failure), 1L, Long::sum);
     }
 
-    /** Names what is the same for all calls that fail for one reason: no address, key or duration. */
+    /** Describes a failure without addresses, keys and durations, so that similar failures are grouped. */
     static String kind(Throwable failure) {
         Throwable cause = failure;
         while (cause.getCause() != null) {
@@ -34,7 +34,7 @@ final class Tally {
                 + (message == null ? "" : " " + message.lines().findFirst().orElse(""));
         String general =
                 text.replaceAll("0x[0-9a-f]+|[0-9]+(\\.[0-9]+)*", "N").replaceAll("'[^']*'|\"[^\"]*\"", "'...'");
-        return general.length() > LONGEST_TEXT ? general.substring(0, LONGEST_TEXT) + "..." : general;
+        return general.length() > MAX_TEXT_LENGTH ? general.substring(0, MAX_TEXT_LENGTH) + "..." : general;
     }
 
     synchronized long calls() {
