@@ -66,7 +66,7 @@
               <!-- Also with -Dmaven.test.skip: Maven resolves test dependencies even then. -->
               <skip>false</skip>
               <includes>
-                <include>io/murmur/quorum/Bench*</include>
+                <include>io/murmur/quorum/ShardTestBench*</include>
                 <include>io/murmur/quorum/ManualShardTime*</include>
                 <include>io/murmur/quorum/Layouts*</include>
               </includes>
