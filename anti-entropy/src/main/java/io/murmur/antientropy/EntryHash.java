@@ -23,7 +23,11 @@ final class EntryHash {
         return of(KeyHash.of(key), digest);
     }
 
-    /** @param keyHash the precomputed {@link KeyHash}, so that an overwrite hashes its key only once */
+    /**
+     * Returns the hash of one entry.
+     *
+     * @param keyHash the precomputed {@link KeyHash}, so that an overwrite hashes its key only once
+     */
     static long of(long keyHash, Digest digest) {
         Version version = digest.version();
         long hash = mix(keyHash, digest.checksum());

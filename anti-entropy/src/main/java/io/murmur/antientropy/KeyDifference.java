@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 record KeyDifference(List<Key> toPull, List<Key> toPush, List<Key> localOnly) {
 
     /**
+     * Compares the remote and local digests of a key range.
+     *
      * @param theirs the remote digests, in key order
      * @param ours the local digests of the same key range
      */

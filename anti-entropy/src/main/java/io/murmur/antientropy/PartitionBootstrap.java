@@ -95,7 +95,7 @@ final class PartitionBootstrap implements BootstrapTask {
         }
         if (!ended) {
             end(new Failed("partition " + partition + " changed owners after ring epoch " + since
-                    + " or is not owned by this node; this catch-up has nothing to do"));
+                    + " or is not owned by this node; there is no data to copy"));
         }
         return false;
     }

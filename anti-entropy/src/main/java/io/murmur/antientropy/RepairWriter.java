@@ -43,7 +43,11 @@ final class RepairWriter {
         record Refused(String detail) implements Result {}
     }
 
-    /** @param callback called once, unless the write is cancelled */
+    /**
+     * Writes the entries to local storage.
+     *
+     * @param callback called once, unless the write is cancelled
+     */
     void writeAll(List<Entry> entries, SyncCounters counters, BooleanSupplier isActive, Consumer<Result> callback) {
         new Batch(counters, isActive, callback).write(entries);
     }

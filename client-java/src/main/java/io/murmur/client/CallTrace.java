@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param level the effective consistency level
  * @param coordinator the name of the node that coordinated the operation
  * @param partition the key's partition
- * @param outcome a summary such as {@code done with 2 owners}, or the name of the failure
+ * @param outcome a summary such as {@code succeeded on 2 replicas}, or the name of the failure
  * @param took the total duration
  * @param steps the requests, in the order in which they were sent
  * @param omitted the number of further steps that were not recorded
@@ -72,7 +72,7 @@ public record CallTrace(
             return "underway";
         }
         if (outcome instanceof Trace.Outcome.Done done) {
-            return "done with " + done.owners() + (done.owners() == 1 ? " owner" : " owners");
+            return "succeeded on " + done.owners() + (done.owners() == 1 ? " replica" : " replicas");
         }
         if (outcome instanceof Trace.Outcome.Failed failed) {
             return failed.failure().name();

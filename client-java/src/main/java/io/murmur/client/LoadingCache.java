@@ -162,6 +162,8 @@ public final class LoadingCache<K, V> {
     }
 
     /**
+     * Returns the key's cached value, or loads it.
+     *
      * @param hasWaited whether this caller has already waited for a load; any later load started after this call, so
      *     its result is fresh enough
      */

@@ -132,7 +132,7 @@ final class ObjectKeyCodec<T> implements Codec<T> {
             return bytes.toByteArray();
         }
 
-        /** Returns the one object that is written for all parts with the same content. */
+        /** Interns a component of a key, so that equal keys serialize to the same bytes. */
         private Object canonical(Object part) {
             if (part instanceof String || part instanceof Long || part instanceof Integer) {
                 return byContent.computeIfAbsent(part, first -> first);

@@ -23,7 +23,11 @@ final class PendingCall {
     /** Creates the request for each attempt. */
     @FunctionalInterface
     interface RequestFactory {
-        /** @param origin identifies a write across its attempts; null for reads */
+        /**
+         * Builds the request for one attempt.
+         *
+         * @param origin identifies a write across its attempts; null for reads
+         */
         ClientRequest request(long id, long epoch, long deadlineNanos, @Nullable Origin origin);
     }
 

@@ -16,7 +16,7 @@ record UnwrittenRow(Key key, byte @Nullable [] stored, boolean expires) {
         return stored == null || Marker.isMarker(stored) ? null : stored;
     }
 
-    /** Returns whether this state must be propagated to the database. */
+    /** Returns whether this change must be written to the database. */
     boolean shouldWrite(WriteBehindOptions options) {
         return value() != null || (stored == null ? options.mirrorsRemovals() : Marker.isDeletion(stored));
     }

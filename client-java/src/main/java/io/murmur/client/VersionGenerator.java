@@ -6,8 +6,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Generates the version of each write before it is first sent. Uses the cluster time, which nodes report periodically,
- * and never the local wall clock. Each version is higher than all that this client has generated or observed. Confined
- * to the client's event loop.
+ * and never the local wall clock. Each version is higher than every version that this client has generated or observed.
+ * Confined to the client's event loop.
  *
  * <p>The version of a plain write becomes the cell's version. It carries a node's id, because nodes can index only a
  * limited number of ids. Two clients may therefore generate the same version, which replicas detect. The version of an

@@ -194,7 +194,8 @@ final class WriteBehindWorker {
             LOG.info("write-behind of cache '{}' has no position, and writes all entries", cache.name());
         } else if (options.mirrorsRemovals()) {
             LOG.error(
-                    "write-behind of cache '{}' has missed removals, because {}; delete the rows whose keys the cache does not have",
+                    "write-behind of cache '{}' has missed removals, because {};"
+                            + " delete the rows whose keys the cache does not have",
                     cache.name(),
                     reason == EntryChange.Reason.CLEARED
                             ? "the cache was cleared"

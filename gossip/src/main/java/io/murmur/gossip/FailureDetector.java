@@ -294,7 +294,11 @@ final class FailureDetector {
 
     // ---- per-round checks
 
-    /** @param paused whether this process was paused since the previous round */
+    /**
+     * Runs one round of failure detection.
+     *
+     * @param paused whether this process was paused since the previous round
+     */
     void round(boolean paused) {
         rounds++;
         if (!paused) {

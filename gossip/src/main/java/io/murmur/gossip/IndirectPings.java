@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 final class IndirectPings {
 
     /**
+     * A ping sent on behalf of another node.
+     *
      * @param requester the node that requested the ping
      * @param id the id of that node's request
      */

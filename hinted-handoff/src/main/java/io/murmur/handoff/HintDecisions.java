@@ -54,7 +54,11 @@ final class HintDecisions {
         return isAlive ? Action.DELIVER : Action.WAIT;
     }
 
-    /** @param epoch the ring epoch when the hint was sent */
+    /**
+     * Converts the target's reply to a hint into a delivery result.
+     *
+     * @param epoch the ring epoch when the hint was sent
+     */
     static DeliveryResult classify(PeerReply reply, long epoch) {
         return switch (reply) {
             // A newer cell on the target also counts, because it wins every merge with the hint.

@@ -107,7 +107,7 @@ final class HintFormat {
         return RECORD_HEADER_BYTES + hintBytes;
     }
 
-    /** Writes a record to {@code buffer}. An empty hint produces a seal. */
+    /** Writes a record to {@code buffer}. An empty hint produces the seal that marks the end of a file. */
     static void putRecord(ByteBuffer buffer, byte[] hint, long number, long syncedLength) {
         int from = buffer.position();
         buffer.putInt(RECORD_MAGIC).putInt(hint.length).putLong(number).putLong(syncedLength);

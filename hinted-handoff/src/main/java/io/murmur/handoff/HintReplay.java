@@ -46,7 +46,11 @@ final class HintReplay {
         this.sink = sink;
     }
 
-    /** @throws IOException if the directory cannot be listed, or replayed hints cannot be made durable */
+    /**
+     * Recovers the hints stored on disk.
+     *
+     * @throws IOException if the directory cannot be listed, or replayed hints cannot be made durable
+     */
     void replay() throws IOException {
         List<HintFormat.Name> files = new ArrayList<>();
         for (String text : environment.disk().list(HintFormat.FOLDER)) {
@@ -194,7 +198,11 @@ final class HintReplay {
             copy.append(HintFormat.seal(name.number(), length));
             return true;
         } catch (IOException e) {
-            LOG.warn("{}: could not rewrite {}: {}", environment.self().abbreviated(), name.text(), e.toString());
+            LOG.warn(
+                    "{}: could not rewrite hint file {}: {}",
+                    environment.self().abbreviated(),
+                    name.text(),
+                    e.toString());
             return false;
         }
     }

@@ -50,7 +50,7 @@ final class HintSegment {
         isOpen = false;
     }
 
-    /** Keeps this file until the next start. */
+    /** Prevents this file from being deleted until the node restarts. */
     void pin() {
         isPinned = true;
     }

@@ -32,7 +32,11 @@ final class EngineConfiguration {
         this.caches = caches;
     }
 
-    /** @param generation a number that increases with each start of the node */
+    /**
+     * Derives the engine's settings from the node's configuration.
+     *
+     * @param generation a number that increases with each start of the node
+     */
     static EngineSettings of(NodeConfiguration configuration, Caches caches, NodeId self, long generation) {
         EngineConfiguration parts = new EngineConfiguration(configuration, caches);
         Member member = new Member(

@@ -67,8 +67,8 @@ class BoundedCacheTest {
                     .isLessThan(OLDEST);
             assertThat(cache.get("key-" + (WRITTEN - 1), QUORUM)).contains("value");
             assertThat(runCacheCommand(cluster.node("a"), "list"))
-                    .containsPattern(
-                            "default +3 +[0-9]+ +[0-9.]+ % +[0-9.]+ % +[0-9.]+ % +[0-9]+ +[0-9.]+ KiB +[0-9.]+ % +lfu +[0-9]+");
+                    .containsPattern("default +3 +[0-9]+ +[0-9.]+ % +[0-9.]+ % +[0-9.]+ %"
+                            + " +[0-9]+ +[0-9.]+ KiB +[0-9.]+ % +lfu +[0-9]+");
             String evicting = NODES.stream()
                     .filter(node -> usage(cluster, node).evicted() > 0)
                     .findFirst()

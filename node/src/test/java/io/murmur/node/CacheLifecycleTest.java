@@ -254,7 +254,8 @@ class CacheLifecycleTest {
             value = {
                 "create few | cache 'few' already exists with different settings",
                 "create many --replicas 4 | 1 to 3",
-                "create many --ttl 999999999999d | ttl of cache 'many' is '999999999999d': it must be from 1ms to 36525d, or none",
+                "create many --ttl 999999999999d | ttl of cache 'many' is '999999999999d':"
+                        + " it must be from 1ms to 36525d, or none",
                 "create a/b | expected 1 to 64 characters from a-z A-Z 0-9 . _ -",
                 "create many --eviction fifo | eviction must be lfu, lru, ttl or none",
                 "set none --ttl 1m | there is no cache 'none'",

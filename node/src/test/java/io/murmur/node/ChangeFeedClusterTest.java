@@ -364,8 +364,8 @@ class ChangeFeedClusterTest {
                 .satisfiesExactly(
                         first -> assertThat(first).isEqualTo("{\"change\":\"started-over\",\"reason\":\"new\"}"),
                         second -> assertThat(second)
-                                .startsWith(
-                                        "{\"change\":\"put\",\"key\":\"a\",\"value\":\"\\\"1\\\"\",\"writtenAt\":\"20"));
+                                .startsWith("{\"change\":\"put\",\"key\":\"a\","
+                                        + "\"value\":\"\\\"1\\\"\",\"writtenAt\":\"20"));
     }
 
     @Test

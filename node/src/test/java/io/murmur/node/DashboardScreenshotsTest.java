@@ -75,7 +75,8 @@ class DashboardScreenshotsTest {
                 browser.emulate(isDark ? screen.dark() : screen);
                 browser.await(
                         "the ring fits",
-                        "document.getElementById('ring').viewBox.baseVal.width === document.getElementById('stage').clientWidth");
+                        "document.getElementById('ring').viewBox.baseVal.width"
+                                + " === document.getElementById('stage').clientWidth");
                 assertThat(browser.accessibilityViolations())
                         .as(state + ", " + screen)
                         .isEmpty();
@@ -113,7 +114,8 @@ class DashboardScreenshotsTest {
                 Thread load = load(client, isStopped);
                 browser.await(
                         "all nodes report requests",
-                        "[...document.querySelectorAll('#nodes li .value:first-of-type')].every(value => value.textContent !== '0')");
+                        "[...document.querySelectorAll('#nodes li"
+                                + " .value:first-of-type')].every(value => value.textContent !== '0')");
                 Await.until(
                         "the plots have data",
                         Duration.ofSeconds(PLOT_SECONDS + 20L),

@@ -67,7 +67,8 @@ class DashboardTest {
         browser.await(
                 "all are alive",
                 "document.querySelectorAll('#nodes .sub b').length === 3"
-                        + " && [...document.querySelectorAll('#nodes .sub b')].every(word => word.textContent === 'alive')");
+                        + " && [...document.querySelectorAll('#nodes .sub"
+                        + " b')].every(word => word.textContent === 'alive')");
     }
 
     @AfterEach
@@ -308,9 +309,10 @@ class DashboardTest {
     void idleClusterCausesFewDomUpdates() {
         browser.evaluate(
                 "(() => { window.touched = 0; new MutationObserver(changes => window.touched += changes.length)"
-                        + ".observe(document.querySelector('.columns'), {subtree: true, childList: true, characterData: true}); window.at = 0; })()");
-        browser.evaluate(
-                "(() => { const source = new EventSource('events'); source.addEventListener('state', () => window.at++); window.source = source; })()");
+                        + ".observe(document.querySelector('.columns'), {subtree: true,"
+                        + " childList: true, characterData: true}); window.at = 0; })()");
+        browser.evaluate("(() => { const source = new EventSource('events'); source.addEventListener('state',"
+                + " () => window.at++); window.source = source; })()");
         browser.await("four state events arrive", "window.at >= 4");
         browser.evaluate("window.source.close()");
         // Little changes except the age of the least recently repaired partition.

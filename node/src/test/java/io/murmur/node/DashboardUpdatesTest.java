@@ -150,7 +150,8 @@ class DashboardUpdatesTest {
                     TestCluster.strings(client).put("key-" + key, "value");
                 }
                 return browser.isTrue("[...document.querySelectorAll('#nodes li')].every(line =>"
-                        + " line.querySelectorAll('.value')[0].textContent !== '0' && line.querySelectorAll('.value')[1].textContent.endsWith('s')"
+                        + " line.querySelectorAll('.value')[0].textContent !== '0' &&"
+                        + " line.querySelectorAll('.value')[1].textContent.endsWith('s')"
                         + " && line.querySelectorAll('.value')[2].textContent !== '0 B')");
             });
             assertThat(browser.isTrue("[...document.querySelectorAll('#nodes li')].every(line =>"

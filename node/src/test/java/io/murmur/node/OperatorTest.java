@@ -204,7 +204,8 @@ class OperatorTest {
                 "{\"change\": \"leave\", \"nodes\": \"a\"} | 'leave' takes no \"nodes\"; it takes node",
                 "{\"change\": \"move\", \"node\": \"a\"} | 'move' needs a zone, a weight, or both",
                 "{\"change\": \"move\", \"node\": \"a\", \"weight\": 0} | the weight must be an integer from 1 to 1000",
-                "{\"change\": \"replace\", \"node\": \"a\", \"by\": \"x\"} | 'a' is alive: only a dead member can be replaced",
+                "{\"change\": \"replace\", \"node\": \"a\", \"by\":"
+                        + " \"x\"} | 'a' is alive: only a dead member can be replaced",
             })
     void rejectsInvalidRingChange(String body, String reason) throws Exception {
         TestCluster cluster = ONE_NODE.get();
@@ -253,9 +254,9 @@ class OperatorTest {
 
             assertThat(runCli(a, "leave", "zz")).isEqualTo(1);
             assertThat(err.toString())
-                    .contains(
-                            "the token of node 'a' is configured by the setting http.token (from the command line); pass the token"
-                                    + " with --token-file FILE, --token TOKEN or MURMUR_HTTP_TOKEN");
+                    .contains("the token of node 'a' is configured by the setting"
+                            + " http.token (from the command line); pass the token"
+                            + " with --token-file FILE, --token TOKEN or MURMUR_HTTP_TOKEN");
             assertThat(runCli(a, "leave", "zz", "--token", "very-secret")).isEqualTo(1);
             assertThat(err.toString()).contains("'zz' matches no member; candidates: a");
         }

@@ -19,8 +19,9 @@ public final class PrometheusReader {
     private static final Pattern BOUND = Pattern.compile("(?:^|,)le=\"([^\"]+)\"");
 
     /** Matches units that are abbreviated or are not base units. */
-    private static final Pattern WRONG_UNIT = Pattern.compile(
-            "_(milliseconds|millis|ms|microseconds|micros|us|nanoseconds|nanos|ns|minutes|hours|days|sec|secs|kilobytes|kb|kib|megabytes|mb|mib|percent)(_|$)");
+    private static final Pattern WRONG_UNIT =
+            Pattern.compile("_(milliseconds|millis|ms|microseconds|micros|us|nanoseconds|nanos|ns|minutes|"
+                    + "hours|days|sec|secs|kilobytes|kb|kib|megabytes|mb|mib|percent)(_|$)");
 
     private static final Pattern BASE_UNIT_NOT_LAST = Pattern.compile("_(seconds|bytes)_(?!total$)");
 

@@ -229,7 +229,7 @@ class RequestTracingTest {
             assertThat(runCli(err, cluster, "get", "key", "--timeout", "20000", "--trace"))
                     .isZero();
             assertThat(err.toString())
-                    .containsPattern("get at \\w+ via [abc], .*: done with \\d owners? after \\d+\\.\\d{3} ms");
+                    .containsPattern("get at \\w+ via [abc], .*: succeeded on \\d replicas? after \\d+\\.\\d{3} ms");
             assertThat(runCli(new StringWriter(), cluster, "delete", "key", "--timeout", "20000"))
                     .isZero();
         }

@@ -342,11 +342,12 @@ class RespAdminCommandsTest {
             assertThat(client.run("OBJECT FREQ unseen")).isEqualTo("0");
             assertThat(client.run("OBJECT FREQ nothing")).isEqualTo("nil");
             assertThat(client.run("HOTKEYS GET"))
-                    .matches(
-                            "\\[\\[\"tracking-active\", 0, \"sample-ratio\", 1, \"selected-slots\", \\[\\[0, 16383]],"
-                                    + " \"all-commands-all-slots-us\", \\d+, \"net-bytes-all-commands-all-slots\", 3\\d{3},"
-                                    + " \"collection-start-time-unix-ms\", \\d+, \"collection-duration-ms\", \\d+,"
-                                    + " \"total-net-bytes\", 3\\d{3}, \"by-net-bytes\", \\[\"long\", 2\\d{3}, \"other\", 5\\d\\d]]]");
+                    .matches("\\[\\[\"tracking-active\", 0, \"sample-ratio\", 1, \"selected-slots\", \\[\\[0, 16383]],"
+                            + " \"all-commands-all-slots-us\", \\d+,"
+                            + " \"net-bytes-all-commands-all-slots\", 3\\d{3},"
+                            + " \"collection-start-time-unix-ms\", \\d+, \"collection-duration-ms\", \\d+,"
+                            + " \"total-net-bytes\", 3\\d{3}, \"by-net-bytes\","
+                            + " \\[\"long\", 2\\d{3}, \"other\", 5\\d\\d]]]");
             assertThat(client.run("HOTKEYS RESET")).isEqualTo("OK");
             assertThat(client.run("HOTKEYS GET")).isEqualTo("nil");
         }

@@ -81,7 +81,8 @@ class RespFunctionsTest {
                 "a",
                 "FUNCTION",
                 "LOAD",
-                "#!lua name=both\nredis.register_function('both', function(keys) return redis.call('MGET', unpack(keys)) end)");
+                "#!lua name=both\nredis.register_function('both',"
+                        + " function(keys) return redis.call('MGET', unpack(keys)) end)");
         try (RespClient client = new RespClient(cluster.node("c").respPort())) {
             client.run("WATCH {a}1");
             client.run("MULTI");

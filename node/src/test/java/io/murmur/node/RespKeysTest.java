@@ -137,8 +137,8 @@ class RespKeysTest {
         execute(0, "SET a " + "x".repeat(8000));
         String names = " a".repeat(9000);
         assertThat(execute(0, "MGET" + names))
-                .isEqualTo(
-                        "(error) ERR the requested values exceed 67108864 bytes in total; request fewer keys at a time");
+                .isEqualTo("(error) ERR the requested values exceed 67108864"
+                        + " bytes in total; request fewer keys at a time");
         assertThat(execute(0, "EXISTS" + names)).isEqualTo("9000");
     }
 

@@ -453,7 +453,7 @@ class WireSecurityTest {
 
         assertThat(rejectionReason(NON_MEMBER, contextAlwaysPresenting(expired)))
                 .startsWith("it rejected our certificate");
-        log.await("rejected 127.0.0.1", "its certificate, or that of its authority, has expired");
+        log.await("rejected 127.0.0.1", "its certificate, or that of its CA, has expired");
     }
 
     private static SslContext contextAlwaysPresenting(Tls.Identity identity) throws IOException {

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Writes the result of a comparison as a Markdown page and as one JSON line per turn. Turns are written as they finish
- * and the page after each round, so an interrupted run keeps its results.
+ * Writes the result of a comparison as a Markdown page and as one JSON line per turn (one contender's measurement).
+ * Turns are written as they finish and the page after each round, so an interrupted run keeps its results.
  */
 final class Report {
 
@@ -132,7 +132,8 @@ final class Report {
     }
 
     private static String tableHead() {
-        return "| load | contender | operations/s | min..max | ratio | p50 ms | p99 ms | p99.9 ms | server us/op | client us/op"
+        return "| load | contender | operations/s | min..max | ratio | p50"
+                + " ms | p99 ms | p99.9 ms | server us/op | client us/op"
                 + " | server MiB | written B/op | errors | misses |\n"
                 + "|---|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|\n";
     }
@@ -141,7 +142,8 @@ final class Report {
         Summary first = sides.values().iterator().next();
         return String.format(
                 Locale.ROOT,
-                "| %s | %s | %,.0f | %,.0f..%,.0f | %.2f | %.3f | %.3f | %.3f | %.1f | %.1f | %,.0f | %,.0f | %,d | %,d |%n",
+                "| %s | %s | %,.0f | %,.0f..%,.0f | %.2f | %.3f | %.3f |"
+                        + " %.3f | %.1f | %.1f | %,.0f | %,.0f | %,d | %,d |%n",
                 contest.load.label(),
                 side.first().contender(),
                 side.operationsPerSecond(),

@@ -107,7 +107,8 @@ final class WorkerTest {
 
         assertNoAnomalies();
         assertEquals(
-                "[increment: IllegalStateException no answer from N:N in N ms, write: IllegalStateException no answer from N:N in N ms]",
+                "[increment: IllegalStateException no answer from N:N in N ms,"
+                        + " write: IllegalStateException no answer from N:N in N ms]",
                 stats.failures().keySet().toString());
     }
 

@@ -71,7 +71,8 @@ class ReportTest {
 
         assertThat(page)
                 .contains(
-                        "| PUT, uniform, 64 in flight | ours | 1,000 | 500..1,500 | 1.00 | 1.500 | 2.500 | 3.500 | 30.0 | 4.0"
+                        "| PUT, uniform, 64 in flight | ours | 1,000 | 500..1,500"
+                                + " | 1.00 | 1.500 | 2.500 | 3.500 | 30.0 | 4.0"
                                 + " | 5 | 160 | 0 | 0 |",
                         "| theirs | 250 | 200..300 | 0.25 |",
                         "| ours | 10,000 | 10,000..10,000 | 1.00 |",

@@ -93,7 +93,11 @@ final class KeyCountEstimator {
         return counts;
     }
 
-    /** @param scale the factor that scales the sample up to the whole shard */
+    /**
+     * Estimates the shard's key count from a sample.
+     *
+     * @param scale the factor that scales the sample up to the whole shard
+     */
     private KeyCount count(List<ShardSample.Value> values, double scale) {
         long now = clock.wallMillis();
         long bytes = 0;

@@ -86,7 +86,8 @@ public sealed interface Failure {
         @Override
         public String message() {
             if (acknowledged >= required && effect == Effect.UNKNOWN) {
-                return "timeout: the replicas answered, but could not determine whether the operation took effect; read the key before you retry";
+                return "timeout: the replicas answered, but could not determine whether"
+                        + " the operation took effect; read the key before you retry";
             }
             return "timeout: " + acknowledged + " of " + required + " replicas responded before the deadline"
                     + (effect == Effect.UNKNOWN ? "; the write may still take effect" : "");

@@ -71,7 +71,8 @@ class UsersTest {
                 "name: alice                                                 | must be a list of users",
                 "- { password: <P>, rights: {} }                               | every user needs a name",
                 "- { name: a, rights: {} }                                   | user 'a': either a password or a token",
-                "- { name: a, password: <P>, token: <T>, rights: {} }            | user 'a': either a password or a token",
+                "- { name: a, password: <P>, token: <T>, rights:"
+                        + " {} }            | user 'a': either a password or a token",
                 "- { name: a, password: plain, rights: {} }                  | pbkdf2-sha256$iterations$salt$hash",
                 "- { name: a, password: pbkdf2-sha256$1$AA==$AA==, rights: {} } | iterations must be from 1000",
                 "- { name: a, token: sha256$12, rights: {} }                 | 64 hexadecimal digits",

@@ -63,10 +63,10 @@ public record TlsFailure(String reason, boolean isPermanent) {
             return new TlsFailure("it does not speak TLS", true);
         }
         if (cause instanceof CertificateExpiredException) {
-            return new TlsFailure("its certificate, or that of its authority, has expired: " + message, true);
+            return new TlsFailure("its certificate, or that of its CA, has expired: " + message, true);
         }
         if (cause instanceof CertificateNotYetValidException) {
-            return new TlsFailure("its certificate, or that of its authority, is not valid yet: " + message, true);
+            return new TlsFailure("its certificate, or that of its CA, is not valid yet: " + message, true);
         }
         if (cause instanceof CertPathBuilderException) {
             return new TlsFailure("its certificate is not signed by a trusted CA", true);

@@ -3,7 +3,8 @@
  * <ul>
  *   <li>{@link FrameDecoder} decodes inbound messages. {@link Outbox} batches outbound messages, and
  *       {@link LargeArrayWrite} sends a large value without copying it.
- *   <li>{@link Connection} is an outbound connection that reconnects automatically, configured by {@link Opening}.
+ *   <li>{@link Connection} is an outbound connection that reconnects automatically, configured by
+ *       {@link ConnectionSettings}.
  *   <li>{@link ByteBudget} limits the memory of large requests, {@link ClientBuffers} the memory held for slow clients,
  *       and {@link AcceptLimit} the open sockets of a port.
  *   <li>{@link Tls} creates TLS contexts, {@link Pem} reads certificates, and {@link TlsFailure} explains TLS errors.

@@ -49,8 +49,8 @@ final class Guards {
     }
 
     /**
-     * Returns the timestamp for a transaction that begins now, without I/O. Every change with a smaller stamp is
-     * already in the database. A JVM that has not seen the latest stamps has more misses, but no stale hits.
+     * Returns the timestamp for a transaction that begins now, without I/O. Every change with a lower timestamp is
+     * already in the database. A JVM that has not seen the latest timestamps has more misses, but no stale hits.
      */
     long timestamp() {
         return highestSeen.get() + 1;

@@ -46,7 +46,11 @@ final class KnownEntries {
      */
     record Difference(EventType type, byte @Nullable [] value, byte @Nullable [] previous) {}
 
-    /** @param bytes the value; null unless old values are retained */
+    /**
+     * The last known state of an entry.
+     *
+     * @param bytes the value; null unless old values are retained
+     */
     private record Known(long digest, byte @Nullable [] bytes, Optional<Instant> expiresAt) {}
 
     /** A lock stripe, which serializes changes and comparisons of its keys. */

@@ -83,7 +83,9 @@ final class ConnectorSettings extends AbstractConfig {
                         "fail",
                         ValidString.in("fail", "clear", "trust"),
                         Importance.MEDIUM,
-                        "The action for a change event whose cache key is uncertain: fail the task, clear the whole cache, or trust that null, zero and default values in the old row are real.");
+                        "The action for a change event whose cache key is uncertain: fail the task,"
+                                + " clear the whole cache,"
+                                + " or trust that null, zero and default values in the old row are real.");
     }
 
     private static ConfigDef common() {

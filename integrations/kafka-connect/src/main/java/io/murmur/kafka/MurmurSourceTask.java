@@ -95,7 +95,8 @@ public final class MurmurSourceTask extends SourceTask {
     private void startOver(EntryChange.Reason reason) {
         if (reason == EntryChange.Reason.FELL_BEHIND && failsOnMissedDeletions) {
             throw new ConnectException("topic " + topic
-                    + " may lack tombstones: the connector lagged by more than the cluster retains deletions (hint-window). To send all entries again without them, set "
+                    + " may lack tombstones: the connector lagged by more than the cluster retains"
+                    + " deletions (hint-window). To send all entries again without them, set "
                     + ConnectorSettings.MISSED_DELETIONS + "=warn");
         }
         String why = switch (reason) {

@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
  */
 record RecordMapping(KeyTemplate template, boolean refreshes, boolean isDebezium, boolean trustsOldValues) {
 
-    /** @param value null when the key is to be deleted */
+    /**
+     * A key and the value to write to it.
+     *
+     * @param value null when the key is to be deleted
+     */
     record KeyState(byte[] key, byte @Nullable [] value) {}
 
     static RecordMapping of(ConnectorSettings settings) {

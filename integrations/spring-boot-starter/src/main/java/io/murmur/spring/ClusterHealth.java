@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The result of the Actuator health check for the Murmur cluster. */
 record ClusterHealth(String status, Map<String, Object> details) {
 
-    private static final String UNREACHABLE = "is away";
+    private static final String UNREACHABLE = "is unreachable";
 
     /**
      * Checks the cluster by reading one key. With {@code on-failure=miss}, the status is UP even if the read fails.

@@ -36,7 +36,11 @@ public record ChangeSegment(
 
     private static final Pattern NAME = Pattern.compile("(\\d{12})-(\\d{1,15})-(\\d{1,15})(-all)?\\.gz");
 
-    /** @param value the value in its stored encoding, or null if the key was removed */
+    /**
+     * The archived state of one key.
+     *
+     * @param value the value in its stored encoding, or null if the key was removed
+     */
     record State(byte[] key, byte @Nullable [] value, long expiresAtMillis) {}
 
     record Content(String position, Collection<State> states) {}
@@ -99,7 +103,11 @@ public record ChangeSegment(
         out.write(bytes);
     }
 
-    /** @throws IOException if the file is damaged */
+    /**
+     * Reads the segment's content.
+     *
+     * @throws IOException if the file is damaged
+     */
     Content read() throws IOException {
         try (InputStream compressed = new ByteArrayInputStream(archive.store().read(file()));
                 InputStream decompressed = new GZIPInputStream(compressed)) {

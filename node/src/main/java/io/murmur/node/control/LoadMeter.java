@@ -59,7 +59,11 @@ public final class LoadMeter {
         return load;
     }
 
-    /** @param recent the requests of the last {@code nanos} nanoseconds */
+    /**
+     * Computes the load that gossip publishes.
+     *
+     * @param recent the requests of the last {@code nanos} nanoseconds
+     */
     static EndpointLoad load(Latencies recent, long nanos, long storedBytes, long hints) {
         long perSecond = nanos <= 0 ? 0 : Math.round(recent.requests() * 1e9 / nanos);
         return new EndpointLoad(storedBytes, perSecond, recent.quantileMicros(0.99), hints, 0);

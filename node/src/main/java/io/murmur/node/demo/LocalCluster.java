@@ -108,9 +108,9 @@ public final class LocalCluster implements AutoCloseable {
         if (Files.isDirectory(folder) && !Files.exists(mark)) {
             try (Stream<Path> content = Files.list(folder)) {
                 if (content.findAny().isPresent()) {
-                    throw new IOException(
-                            "the directory " + folder
-                                    + " contains files that are not from a previous demo; empty it or choose another with --data");
+                    throw new IOException("the directory " + folder
+                            + " contains files that are not from a previous demo;"
+                            + " empty it or choose another with --data");
                 }
             }
         }
@@ -153,7 +153,8 @@ public final class LocalCluster implements AutoCloseable {
                 } catch (IOException e) {
                     throw new IOException(
                             "port " + port
-                                    + " is in use; free it or change --base-port (nodes use consecutive ports from there, HTTP"
+                                    + " is in use; free it or change --base-port (nodes"
+                                    + " use consecutive ports from there, HTTP"
                                     + " ports are " + HTTP_OFFSET
                                     + " higher, Redis ports "
                                     + RESP_OFFSET + " higher)",

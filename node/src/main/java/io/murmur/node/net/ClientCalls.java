@@ -100,7 +100,11 @@ final class ClientCalls {
 
     // ---- requests
 
-    /** @param user the authenticated user, or null if security is off */
+    /**
+     * Submits a client request for execution.
+     *
+     * @param user the authenticated user, or null if security is off
+     */
     void submit(ClientRequest request, @Nullable User user) {
         if (request instanceof ClientRequest.Get get) {
             readBatch.add(get);
@@ -151,7 +155,11 @@ final class ClientCalls {
         }
     }
 
-    /** @param bytes the memory reserved for the request, which is released with the reply */
+    /**
+     * Dispatches an admitted request.
+     *
+     * @param bytes the memory reserved for the request, which is released with the reply
+     */
     private void dispatch(ClientRequest request, long arrivalNanos, long bytes, UnaryOperator<ClientReply> mergeReply) {
         inFlight++;
         inFlightBytes += bytes;

@@ -43,6 +43,8 @@ public final class TraceRecorder {
     /** Receives the result for one key, exactly once. */
     public interface Caller {
         /**
+         * Receives the result of a request and its trace.
+         *
          * @param trace the trace, or null if the request was rejected before it started or took an untraced fast path
          */
         void complete(Result result, @Nullable TraceRecorder trace);

@@ -25,6 +25,8 @@ public final class CasCall<R> {
     /** Receives the outcome. Exactly one method is called, once. */
     public interface Callback<R> {
         /**
+         * Reports that the operation succeeded.
+         *
          * @param version the version of the cell that was written or read, or null if the key had none
          * @param holders the number of replicas that hold the cell
          * @param required the number of replicas required

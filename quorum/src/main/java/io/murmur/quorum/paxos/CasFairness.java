@@ -25,6 +25,8 @@ final class CasFairness {
     private final Map<Key, YieldPeriod> periods = new LinkedHashMap<>();
 
     /**
+     * A period in which this proposer yields the key to other proposers.
+     *
      * @param yieldNanos how long to yield the key after a change
      * @param endsAtNanos the end of the current yield period, on the monotonic clock
      */

@@ -62,7 +62,11 @@ final class CasQueue {
         return waiting.stream().allMatch(CasCall::isCompleted);
     }
 
-    /** @param isAfterPrepare whether the current prepare request has already been sent */
+    /**
+     * Queues an operation.
+     *
+     * @param isAfterPrepare whether the current prepare request has already been sent
+     */
     void add(CasCall<?> call, boolean isAfterPrepare) {
         waiting.add(call);
         if (isAfterPrepare) {

@@ -139,7 +139,10 @@ public record QuorumRule(int[] requiredTotal, int[][] requiredPerRegion) {
         return sum == 0 ? Integer.bitCount(inList) : bounded;
     }
 
-    /** Returns whether adding the replica at {@code index} reduces the shortfall in any list. */
+    /**
+     * Returns whether adding the replica at {@code index} brings the current or the next replica list closer to its
+     * quorum.
+     */
     public boolean helps(int replicas, int index, ReplicaPlan plan) {
         for (int list = 0; list < requiredTotal.length; list++) {
             if (helpsInList(list, replicas, index, plan)) {
@@ -154,7 +157,10 @@ public record QuorumRule(int[] requiredTotal, int[][] requiredPerRegion) {
                 && countedIn(list, replicas | (1 << index), plan) > countedIn(list, replicas, plan);
     }
 
-    /** Returns whether adding the replica at {@code index} reduces the shortfall in every list that has one. */
+    /**
+     * Returns whether adding the replica at {@code index} helps every replica list (current and next) that still lacks
+     * a quorum.
+     */
     private boolean helpsAllUnmetLists(int replicas, int index, ReplicaPlan plan) {
         boolean helps = false;
         for (int list = 0; list < requiredTotal.length; list++) {

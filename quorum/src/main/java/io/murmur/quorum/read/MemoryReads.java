@@ -51,7 +51,11 @@ final class MemoryReads {
 
     private boolean isSendScheduled;
 
-    /** @param cell the local cell, or null if the key is absent */
+    /**
+     * A read whose local result was found in memory.
+     *
+     * @param cell the local cell, or null if the key is absent
+     */
     private record Read(
             Key key,
             Level level,
@@ -159,7 +163,11 @@ final class MemoryReads {
         due.forEach(ReadBatch::send);
     }
 
-    /** @param holders the replicas known to hold the read's cell */
+    /**
+     * Completes a read successfully.
+     *
+     * @param holders the replicas known to hold the read's cell
+     */
     private void complete(Read read, int holders) {
         Cell cell = read.cell();
         // Reading the clock costs about a tenth of this path, so skip it for values without a TTL.
@@ -209,7 +217,11 @@ final class MemoryReads {
             return reads.size() == CompareDigests.MAX_READS;
         }
 
-        /** @param held the local cell */
+        /**
+         * Adds a read to the batch.
+         *
+         * @param held the local cell
+         */
         void add(Read read, Cell held) {
             context.requestStarted();
             outstanding |= 1L << reads.size();

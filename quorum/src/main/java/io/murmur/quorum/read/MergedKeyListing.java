@@ -29,7 +29,11 @@ record MergedKeyListing(
         @Nullable Version cleared,
         @Nullable Key end) {
 
-    /** @param pages one or more pages from a quorum of replicas, all starting after the same key */
+    /**
+     * Merges the replicas' pages into one listing.
+     *
+     * @param pages one or more pages from a quorum of replicas, all starting after the same key
+     */
     static MergedKeyListing of(Collection<HeadsReply> pages) {
         @Nullable Key end = null;
         for (HeadsReply page : pages) {

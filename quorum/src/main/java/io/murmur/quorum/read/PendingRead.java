@@ -448,6 +448,8 @@ final class PendingRead implements PendingOperation {
     }
 
     /**
+     * Completes the read with the given cell.
+     *
      * @param holders the replicas that hold the cell
      * @param older the replicas that hold an older cell
      */

@@ -144,7 +144,11 @@ final class ReadCall {
         context.requests().repair(trace, plan, stale, id, cell, reason);
     }
 
-    /** @param replied the replicas that have replied */
+    /**
+     * Creates the failure for a read that timed out.
+     *
+     * @param replied the replicas that have replied
+     */
     Failure timeout(int replied) {
         return new Failure.Timeout(rule.counted(replied, plan), rule.required(replied, plan), Effect.NONE);
     }

@@ -89,7 +89,11 @@ public final class CasAcceptor implements PaxosPromises {
 
     private record OperationKey(Key key, Version operation) {}
 
-    /** @param isAccepted whether this replica accepted the cell's ballot */
+    /**
+     * One entry in a key's history of proposals.
+     *
+     * @param isAccepted whether this replica accepted the cell's ballot
+     */
     private record LineageEntry(Link link, boolean isAccepted) {}
 
     /** The promised ballot of one key. */

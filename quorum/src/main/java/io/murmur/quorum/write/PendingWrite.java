@@ -421,7 +421,11 @@ final class PendingWrite implements PendingOperation {
         end(result, false);
     }
 
-    /** @param isExpired whether the deadline has passed, so that late acknowledgements are not awaited */
+    /**
+     * Completes the write with the given result.
+     *
+     * @param isExpired whether the deadline has passed, so that late acknowledgements are not awaited
+     */
     private void end(Result result, boolean isExpired) {
         hasEnded = true;
         cancelPatience();

@@ -129,7 +129,7 @@ class BlockingReadRepairTest {
         assertThat(bench.value()).isEqualTo("newer");
     }
 
-    /** The replica has promised no higher ballot, or it would have reported one ({@link ChangesTest}). */
+    /** The replica has promised no higher ballot, or it would have reported one ({@code CasProposerTest}). */
     @Test
     void supersededRepairCountsAtQuorum() {
         bench.storage.held.put(KEY, NEWER);

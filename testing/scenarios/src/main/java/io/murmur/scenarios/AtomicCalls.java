@@ -54,7 +54,11 @@ final class AtomicCalls {
                 reply -> callback.accept(result(reply)));
     }
 
-    /** @param origin identifies the operation across retries, or null if it is never retried */
+    /**
+     * Runs an atomic operation on a key.
+     *
+     * @param origin identifies the operation across retries, or null if it is never retried
+     */
     void call(Key key, RegisterAction action, long deadlineNanos, @Nullable Origin origin, Consumer<Result> callback) {
         switch (action) {
             case Write write

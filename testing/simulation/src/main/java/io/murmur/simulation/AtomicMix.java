@@ -81,7 +81,11 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
         return new Values(client, random.nextBoolean());
     }
 
-    /** @param lastSeen the last value that the client saw for the key, or null */
+    /**
+     * Chooses a random operation.
+     *
+     * @param lastSeen the last value that the client saw for the key, or null
+     */
     RegisterAction action(Values values, @Nullable String lastSeen, RandomGenerator random) {
         if (random.nextDouble() < reads) {
             return new Read();

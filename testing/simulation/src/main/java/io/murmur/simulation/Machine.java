@@ -115,7 +115,7 @@ final class Machine {
         diskSlowness = factor;
     }
 
-    /** Ends all faults of speed and disk. The clock keeps its skew. */
+    /** Clears all injected slowdowns and disk faults. The clock keeps its skew. */
     void heal() {
         slowness = 1;
         diskSlowness = 1;

@@ -20,7 +20,11 @@ import java.util.TreeMap;
  */
 record Quorum(Map<String, Integer> owners, int total, Map<String, Integer> perRegion) {
 
-    /** @param replicas the cache's replication factor per region */
+    /**
+     * Returns the quorum that an operation requires.
+     *
+     * @param replicas the cache's replication factor per region
+     */
     static Quorum of(Operation operation, Ring ring, int replicas) {
         return of(operation.level(), operation.key(), operation.coordinator(), ring, replicas)
                 .without(operation.hintedAcks());

@@ -50,7 +50,11 @@ record SimulatedCall(NodeId coordinator, Level level, boolean sloppy, boolean ba
         return batched && targets.get(0).action() instanceof Delete;
     }
 
-    /** @param origin identifies the operation, and is the same for every retry */
+    /**
+     * Builds the request for one attempt.
+     *
+     * @param origin identifies the operation, and is the same for every retry
+     */
     ClientRequest request(long id, long epoch, long deadlineNanos, Origin origin) {
         Target first = targets.get(0);
         Key key = first.key();

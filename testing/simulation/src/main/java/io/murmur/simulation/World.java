@@ -385,7 +385,10 @@ public final class World {
         return machine(id).disk();
     }
 
-    /** Ends all faults of network, speed and disk, and starts every node that is down. Clocks stay as they are. */
+    /**
+     * Clears all injected slowdowns, network faults and disk faults, and starts every node that is down. Clocks stay as
+     * they are.
+     */
     public void heal() {
         log("world", "heals");
         network.healAll();

@@ -4,7 +4,7 @@
  *   <li>{@link ProcessFactory} creates the {@link SimulatedProcess} under test, which may use only its
  *       {@link NodeEnvironment}.
  *   <li>{@link World} holds the cluster and injects faults. {@link EventQueue} drives simulated time. A node's
- *       {@link Machine} survives a crash, and its {@link Life} does not.
+ *       {@link Machine} survives a crash, and its {@link Incarnation} does not.
  *   <li>{@link SimulatedClock}, {@link SimulatedTimers}, {@link SimulatedThread}, {@link SimulatedNetwork} and
  *       {@link SimulatedDisk} replace the operating system. {@link SimulatedStorage} serves tests that do not need the
  *       real store.

@@ -50,7 +50,8 @@ class DriverProcessTest {
     void runPrintsWindowMarkersAndResult() throws Exception {
         List<String> output = run(
                 "fill keys=500 keyBytes=24 valueBytes=77 inFlight=8",
-                "run keys=500 keyBytes=24 valueBytes=77 reads=0.5 distribution=zipf seed=3 inFlight=1 warmup=0 seconds=1");
+                "run keys=500 keyBytes=24 valueBytes=77 reads=0.5"
+                        + " distribution=zipf seed=3 inFlight=1 warmup=0 seconds=1");
 
         assertThat(output).hasSize(5);
         assertThat(output.subList(2, 4)).containsExactly("measuring", "measured");

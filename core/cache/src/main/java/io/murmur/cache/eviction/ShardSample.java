@@ -231,7 +231,11 @@ public final class ShardSample {
                 .findFirst();
     }
 
-    /** @param scale ratio of all slots to scanned slots */
+    /**
+     * Completes the sample.
+     *
+     * @param scale ratio of all slots to scanned slots
+     */
     private void end(double scale) {
         Map<String, List<Value>> values = new HashMap<>();
         caches.forEach((name, cache) -> values.put(name, cache.values(stride, scale)));

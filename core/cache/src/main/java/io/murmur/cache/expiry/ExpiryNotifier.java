@@ -144,7 +144,11 @@ public final class ExpiryNotifier implements CellObserver {
         // Nothing to do: each key is read again before its expiry is reported.
     }
 
-    /** @param handledUntilMillis expiries up to this time have already been handled */
+    /**
+     * Schedules the expiry notification for a cell, if it needs one.
+     *
+     * @param handledUntilMillis expiries up to this time have already been handled
+     */
     private void schedule(Key key, Cell cell, long handledUntilMillis, long nowMillis) {
         Check previous = checksByKey.remove(key);
         if (previous != null) {

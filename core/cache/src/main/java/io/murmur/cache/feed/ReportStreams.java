@@ -26,7 +26,11 @@ final class ReportStreams {
 
     private final Map<NodeId, Map<Integer, Stream>> byNode = new HashMap<>();
 
-    /** @param number sequence number of the stream's last report */
+    /**
+     * The state of one stream of change reports.
+     *
+     * @param number sequence number of the stream's last report
+     */
     private record Stream(long id, int shards, long number, long pollNumber, long epoch, long receivedNanos) {}
 
     /** Records a report, and returns how it relates to the previous one. */

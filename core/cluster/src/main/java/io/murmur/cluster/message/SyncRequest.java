@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * agrees with the sender on the {@link #epoch} in which the partition's owners last changed, and only after its earlier
  * writes have completed.
  *
- * <p>{@code leastReplicas} excludes caches with a lower replication factor, because not every owner of the partition
+ * <p>{@code minReplicas} excludes caches with a lower replication factor, because not every owner of the partition
  * stores them.
  */
 public sealed interface SyncRequest extends PeerMessage, Message.Request {

@@ -143,7 +143,7 @@ public final class RingSteps {
             next.remove(member);
             next.add(altered(member, member.host(), member.port(), move.zone(), move.weight()));
         } else {
-            throw new IllegalStateException("moves nothing: " + change);
+            throw new IllegalStateException("this ring change moves no partitions: " + change);
         }
         return next;
     }
@@ -245,7 +245,7 @@ public final class RingSteps {
     public static Ring synced(Ring ring, NodeId node) throws Refused {
         Transition transition = ring.transition();
         if (transition == null || !pendingNodes(ring).contains(node)) {
-            throw new Refused(node + " has nothing to catch up with in the ring of epoch " + ring.epoch());
+            throw new Refused(node + " has no partitions to bootstrap in ring epoch " + ring.epoch());
         }
         Set<NodeId> synced = new TreeSet<>(transition.synced());
         synced.add(node);

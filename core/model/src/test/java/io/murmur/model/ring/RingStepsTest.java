@@ -383,7 +383,7 @@ class RingStepsTest {
                 .hasMessageContainingAll("joins", another.id().abbreviated());
         assertThatThrownBy(() -> RingSteps.synced(joint, another.id()))
                 .isInstanceOf(RingSteps.Refused.class)
-                .hasMessageContaining("nothing to catch up with");
+                .hasMessageContaining("no partitions to bootstrap");
     }
 
     @Test

@@ -62,8 +62,8 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(
             names = "--database",
             paramLabel = "NUMBER",
-            description =
-                    "import only this database of the file, directly into --cache (default: databases 0 to 15, each into the same database of --cache)")
+            description = "import only this database of the file, directly into --cache (default:"
+                    + " databases 0 to 15, each into the same database of --cache)")
     private @Nullable Long database;
 
     @Mixin

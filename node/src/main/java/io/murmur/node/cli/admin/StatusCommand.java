@@ -72,7 +72,7 @@ public final class StatusCommand implements Callable<Integer> {
                 "votes",
                 "id");
         for (ClusterStatus.NodeInfo line : page.nodes()) {
-            boolean isKnown = !line.state().equals("unheard of");
+            boolean isKnown = !line.state().equals("unknown");
             table.row(
                     line.name(),
                     line.state(),

@@ -125,7 +125,7 @@ public final class ClusterJson {
             line.put("zone", member.zone());
             line.put("address", member.address());
         }
-        line.put("state", view == null ? "unheard of" : state(view));
+        line.put("state", view == null ? "unknown" : state(view));
     }
 
     private static String name(Ring ring, NodeId node) {
@@ -242,7 +242,7 @@ public final class ClusterJson {
         line.put("zone", member.zone());
         line.put("weight", member.weight());
         if (view == null) {
-            line.put("state", "unheard of");
+            line.put("state", "unknown");
             return;
         }
         EndpointAttributes attributes = view.state().attributes();

@@ -36,7 +36,8 @@ final class FeedEndpoints implements HttpEndpointGroup {
             throw new HttpStatusException(
                     HttpResponseStatus.TOO_MANY_REQUESTS,
                     MAX_CONSUMERS
-                            + " HTTP change-feed consumers are already connected; use another node or ./murmur changes");
+                            + " HTTP change-feed consumers are already connected;"
+                            + " use another node or ./murmur changes");
         }
         ResponseStream stream = responder.stream("text/event-stream");
         consumers++;

@@ -150,8 +150,8 @@ class RepairCommandTest {
         assertThat(repair(server(), member("b", "alive", address(b)))).isEqualTo(1);
 
         assertThat(out.toString())
-                .contains(
-                        "incomplete: 1 partitions: 'b' became unreachable while coordinating the repair: no repair '1' is known");
+                .contains("incomplete: 1 partitions: 'b' became unreachable while"
+                        + " coordinating the repair: no repair '1' is known");
     }
 
     @Test

@@ -64,9 +64,9 @@ class TokenOptionsTest {
 
         assertThatThrownBy(() -> TokenOptions.readLocalToken("192.0.2.1", config("")))
                 .isInstanceOf(IOException.class)
-                .hasMessage(
-                        "the token of node 'a' is in its data directory on another machine, 192.0.2.1; pass the token with"
-                                + " --token-file FILE, --token TOKEN or MURMUR_HTTP_TOKEN");
+                .hasMessage("the token of node 'a' is in its data directory on"
+                        + " another machine, 192.0.2.1; pass the token with"
+                        + " --token-file FILE, --token TOKEN or MURMUR_HTTP_TOKEN");
     }
 
     @Test

@@ -77,8 +77,8 @@ class ReplyFormatTest {
     @Test
     void formatsMaps() throws IOException {
         assertThat(terminal("%3\r\n$1\r\nk\r\n:1\r\n+l\r\n*2\r\n:2\r\n:3\r\n+m\r\n*0\r\n"))
-                .isEqualTo(
-                        "1# \"k\" => (integer) 1\n2# l => \n   1) (integer) 2\n   2) (integer) 3\n3# m => (empty array)\n");
+                .isEqualTo("1# \"k\" => (integer) 1\n2# l => \n   1) (integer)"
+                        + " 2\n   2) (integer) 3\n3# m => (empty array)\n");
     }
 
     @Test

@@ -142,7 +142,7 @@ public final class ClusterKeyspace implements Keyspace {
                     callback.accept(value.cell());
                 }
                 case ClientReply.Failed failed -> fail(call, failed.failure());
-                default -> throw new IllegalStateException("answered to a read: " + reply);
+                default -> throw new IllegalStateException("unexpected reply to a read: " + reply);
             }
         });
     }
@@ -246,7 +246,7 @@ public final class ClusterKeyspace implements Keyspace {
                 callback.run();
             }
             case ClientReply.Failed failed -> fail(call, failed.failure());
-            default -> throw new IllegalStateException("answered to a write: " + reply);
+            default -> throw new IllegalStateException("unexpected reply to a write: " + reply);
         }
     }
 

@@ -105,7 +105,8 @@ public final class Channels implements PubSubBackend.Listener {
                 }));
         if (!affected.isEmpty()) {
             LOG.warn(
-                    "disconnecting {} subscribers that may have missed messages from node {}; check that node and the network",
+                    "disconnecting {} subscribers that may have missed messages"
+                            + " from node {}; check that node and the network",
                     affected.size(),
                     node);
             affected.forEach(session -> session.loop().execute(session.connection()::kill));

@@ -29,17 +29,21 @@ public final class KeyspaceNotifier {
      */
     private static final Map<KeyEvent, String> EVENTS = Map.of(
             KeyEvent.GENERIC,
-            "del=del,unlink,getdel,delex,delifeq expire=expire,pexpire,expireat,pexpireat,getex persist copy_to=copy restore",
+            "del=del,unlink,getdel,delex,delifeq expire=expire,pexpire,expireat,pexpireat,getex"
+                    + " persist copy_to=copy restore",
             KeyEvent.STRING,
-            "set=set,setnx,setex,psetex,getset,mset,msetnx,msetex,bitop incrby=incr,decr,incrby,decrby,increx incrbyfloat"
+            "set=set,setnx,setex,psetex,getset,mset,msetnx,msetex,bitop"
+                    + " incrby=incr,decr,incrby,decrby,increx incrbyfloat"
                     + " append setrange setbit=setbit,bitfield",
             KeyEvent.HASH,
             "hset=hset,hmset,hsetnx,hsetex,himport hdel=hdel,hgetdel hincrby hincrbyfloat"
                     + " hexpire=hexpire,hpexpire,hexpireat,hpexpireat,hgetex hpersist",
             KeyEvent.LIST,
-            "lpush=lpush,lpushx rpush=rpush,rpushx lpop=lpop,blpop rpop=rpop,brpop linsert lset lrem ltrim sortstore=sort",
+            "lpush=lpush,lpushx rpush=rpush,rpushx lpop=lpop,blpop"
+                    + " rpop=rpop,brpop linsert lset lrem ltrim sortstore=sort",
             KeyEvent.SET,
-            "sadd=sadd,saddex srem spop sexpire=sexpire,spexpire,sexpireat,spexpireat spersist sinterstore sunionstore sdiffstore",
+            "sadd=sadd,saddex srem spop sexpire=sexpire,spexpire,sexpireat,spexpireat"
+                    + " spersist sinterstore sunionstore sdiffstore",
             KeyEvent.SORTED_SET,
             "zincr=zincrby zrem zpopmin=zpopmin,bzpopmin zpopmax=zpopmax,bzpopmax zremrangebyscore zremrangebyrank"
                     + " zremrangebylex zinterstore zunionstore zdiffstore zrangestore");

@@ -9,7 +9,8 @@ public final class SessionErrors {
 
     public static final String HELLO_NO_AUTH =
             "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user>"
-                    + " <pass> option can be used to authenticate the client and select the RESP protocol version at the"
+                    + " <pass> option can be used to authenticate the client"
+                    + " and select the RESP protocol version at the"
                     + " same time";
 
     public static final String NO_PASSWORD =

@@ -78,7 +78,7 @@ final class CommandResolver {
         return new ResolvedCommand(command, inner, levels, cache, hashes);
     }
 
-    /** Resolves a command issued by a script; see {@link ClientSession.Line#resolve}. */
+    /** Resolves a command issued by a script; see {@link ClientSession.Connection#resolve}. */
     ResolvedCommand resolve(CommandRequest request, CacheSettings cache) {
         Command command = command(request);
         checkPermissions(command, cache, true);

@@ -83,7 +83,8 @@ final class FunctionCommandsTest {
         assertEquals("1", run("EVAL", "return #KEYS", "1", "k"));
         run("FUNCTION", "LOAD", "#!lua name=keys\nredis.register_function('keys', function() return KEYS end)");
         assertEquals(
-                "(error) ERR user_function:2: Script attempted to access nonexistent global variable 'KEYS' script: keys,"
+                "(error) ERR user_function:2: Script attempted to access"
+                        + " nonexistent global variable 'KEYS' script: keys,"
                         + " on @user_function:2.",
                 run("FCALL", "keys", "1", "k"));
     }

@@ -73,8 +73,8 @@ class KafkaConnectTest {
         client = murmur.client();
         client.createCache("sessions", CacheOptions.DEFAULT).join();
         database = new Postgres();
-        database.execute(
-                "CREATE TABLE products (id int PRIMARY KEY, name text, colour text DEFAULT 'red'); INSERT INTO products VALUES (1, 'pen'), (2, 'ink')");
+        database.execute("CREATE TABLE products (id int PRIMARY KEY, name text, colour text DEFAULT 'red');"
+                + " INSERT INTO products VALUES (1, 'pen'), (2, 'ink')");
         database.execute("ALTER TABLE products ALTER name SET STORAGE EXTERNAL");
         database.execute(examples("sql").getFirst());
         cache("sessions").put("early", "1");

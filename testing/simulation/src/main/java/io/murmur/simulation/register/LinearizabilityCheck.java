@@ -382,8 +382,8 @@ public final class LinearizabilityCheck {
     }
 
     /**
-     * Returns whether no client observed a number that increments could derive from the given one. Returns false if the
-     * history contains appends.
+     * Returns whether {@code writtenValue} was never observed, either directly or after increments. Returns false if
+     * the history contains appends.
      */
     private static boolean isUnseenNumber(long writtenValue, List<RegisterOperation> history) {
         long totalIncrement = 0;

@@ -99,7 +99,7 @@ function condition(node) {
     case "dead": return {word: "dead", sign: "dead", tone: "bad"};
     case "stopped": return {word: "stopped", sign: "stopped", tone: "bad"};
     case "left": return {word: "left", sign: "stopped", tone: ""};
-    case "unheard of": return {word: "unknown", sign: "unheard", tone: "warn"};
+    case "unknown": return {word: "unknown", sign: "unheard", tone: "warn"};
     default:
       if (node.role === "joining") return {word: "joining", sign: "joining", tone: "accent"};
       if (node.role === "leaving") return {word: "leaving", sign: "leaving", tone: "accent"};

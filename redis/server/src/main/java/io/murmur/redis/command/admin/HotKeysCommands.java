@@ -59,7 +59,8 @@ public final class HotKeysCommands implements CommandGroup {
                         Command.help(
                                 "hotkeys",
                                 "8.6.0",
-                                "START METRICS <count> [CPU] [NET] [COUNT <keys>] [DURATION <seconds>] [SAMPLE <ratio>] [SLOTS <count> <slot> ...]",
+                                "START METRICS <count> [CPU] [NET] [COUNT <keys>] [DURATION"
+                                        + " <seconds>] [SAMPLE <ratio>] [SLOTS <count> <slot> ...]",
                                 "    Track the keys that account for the most time (CPU) or traffic (NET).",
                                 "    By default, track 10 keys, sample every command and run until STOP.",
                                 "STOP",

@@ -94,7 +94,8 @@ public final class ServerCommands implements CommandGroup {
                                                 "config|set",
                                                 -4,
                                                 "2.0.0",
-                                                "Sets the cache's size limit or events cluster-wide, or this node's monitoring options.",
+                                                "Sets the cache's size limit or events cluster-wide,"
+                                                        + " or this node's monitoring options.",
                                                 this::set)
                                         .with(Flag.ADMIN),
                                 Command.keyless(
@@ -117,7 +118,8 @@ public final class ServerCommands implements CommandGroup {
                                         "GET <pattern>",
                                         "    Return parameters matching the glob-like <pattern> and their values.",
                                         "SET <directive> <value>",
-                                        "    Set maxmemory, maxmemory-policy, notify-keyspace-events, slowlog-* or latency-monitor-threshold; most others are read-only.",
+                                        "    Set maxmemory, maxmemory-policy, notify-keyspace-events,"
+                                                + " slowlog-* or latency-monitor-threshold; most others are read-only.",
                                         "RESETSTAT",
                                         "    Reset statistics reported by the INFO command."))));
     }

@@ -47,7 +47,8 @@ public final class MurmurCommands implements CommandGroup {
                                         "murmur|with",
                                         -5,
                                         "",
-                                        "Runs one command at the given consistency levels: MURMUR WITH LEVEL one GET key.",
+                                        "Runs one command at the given consistency levels:"
+                                                + " MURMUR WITH LEVEL one GET key.",
                                         call -> call.fail("ERR MURMUR WITH cannot be nested in another command"))
                                 .with(Command.Flag.MOVABLEKEYS),
                         Command.keyless("murmur|cache", -2, "", "Gets or sets the connection's cache.", this::cache),

@@ -97,8 +97,10 @@ final class FunctionsAgainstRedisTest {
     private static final List<String> LIBRARIES = List.of(
             "redis.register_function('NAME', function(keys, args) return {'NAME', #keys, args[1]} end)",
             "redis.register_function('NAME', function(keys) return redis.call('INCR', keys[1]) end)",
-            "redis.register_function{function_name = 'NAME', callback = function() return 1 end, flags = {'no-writes'}}",
-            "redis.register_function{function_name = 'NAME', callback = function() end, description = 'text', flags = {}}",
+            "redis.register_function{function_name = 'NAME',"
+                    + " callback = function() return 1 end, flags = {'no-writes'}}",
+            "redis.register_function{function_name = 'NAME',"
+                    + " callback = function() end, description = 'text', flags = {}}",
             "redis.register_function{function_name = 'NAME', callback = function() end, flags = {'what'}}",
             "redis.register_function{function_name = 'NAME', callback = function() end, flags = 1}",
             "redis.register_function{function_name = 'NAME', callback = function() end, what = 1}",
