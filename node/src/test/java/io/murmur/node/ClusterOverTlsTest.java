@@ -183,7 +183,7 @@ class ClusterOverTlsTest {
         String entry = SecurityFiles.user("alice", "{ default: [read, write] }");
         files.writeUsers(entry);
         cluster.reloadSecurityFiles();
-        Await.until("the new hash is loaded", () -> linesWith("the users have changed") == 3);
+        Await.until("the new hash is loaded", () -> linesWith("the users were reloaded") == 3);
         try (MurmurClient client = cluster.client()) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
             cache.put("key", "value");

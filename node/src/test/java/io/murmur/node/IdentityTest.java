@@ -143,7 +143,7 @@ class IdentityTest {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
                 Copy copy = start(cluster, "c", copyDataDirectory(cluster, "c"))) {
             assertThat(copy.fatalReason().get(30, TimeUnit.SECONDS))
-                    .contains("copy", "'c'", "127.0.0.1:" + cluster.port("c"), "--replace", "empty data directory");
+                    .contains("copied from", "'c'", "127.0.0.1:" + cluster.port("c"), "--replace", "empty data directory");
             assertThat(copy.node().readiness().isReady()).isFalse();
             assertOriginalIsMember(cluster, "c");
         }
@@ -163,7 +163,7 @@ class IdentityTest {
                 cluster.start("c");
 
                 assertOriginalIsMember(cluster, "c");
-                assertThat(copy.fatalReason().get(30, TimeUnit.SECONDS)).contains("copy", "'c'");
+                assertThat(copy.fatalReason().get(30, TimeUnit.SECONDS)).contains("copied from", "'c'");
             }
             assertOriginalIsMember(cluster, "c");
         }
@@ -182,7 +182,7 @@ class IdentityTest {
             try (Node backup = Node.start(
                     cluster.configuration("c", "data", data.toString()),
                     (reason, cause) -> fatalReason.complete(reason))) {
-                assertThat(fatalReason.get(30, TimeUnit.SECONDS)).contains("copy", "'c'");
+                assertThat(fatalReason.get(30, TimeUnit.SECONDS)).contains("copied from", "'c'");
                 assertThat(backup.readiness().isReady()).isFalse();
             }
             cluster.start("c");

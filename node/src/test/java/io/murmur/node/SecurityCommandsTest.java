@@ -271,7 +271,7 @@ class SecurityCommandsTest {
                 TestCluster cluster = new TestCluster(folder, List.of("a"), files.settings())) {
             cluster.start("a", files.certificate("a"));
 
-            assertThat(log.has("WARN this node's certificate ends at", "renew it"))
+            assertThat(log.has("WARN this node's certificate expires at", "renew it"))
                     .isTrue();
         }
     }

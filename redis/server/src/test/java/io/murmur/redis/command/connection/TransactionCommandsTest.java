@@ -44,7 +44,7 @@ final class TransactionCommandsTest {
         line.hasGivenUp = () -> other.execute("EXISTS a").equals("1");
         List.of("MULTI", "SET a 1", "SET b 1", "SET c 1").forEach(line::execute);
 
-        assertThat(line.execute("EXEC")).contains("TIMEOUT", "a part");
+        assertThat(line.execute("EXEC")).contains("TIMEOUT", "partially applied");
         assertThat(other.execute("EXISTS a b c")).isEqualTo("1");
     }
 
