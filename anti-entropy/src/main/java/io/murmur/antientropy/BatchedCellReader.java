@@ -26,6 +26,8 @@ final class BatchedCellReader {
     private int next;
 
     /**
+     * Creates a reader for the given keys.
+     *
      * @param batchSizer provides the adaptive batch size
      * @param visitor receives each existing entry, in the order of {@code keys}; returns false to stop reading
      * @param callback called exactly once, unless the process exits first

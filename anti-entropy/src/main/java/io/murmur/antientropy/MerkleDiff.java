@@ -80,6 +80,8 @@ final class MerkleDiff {
     }
 
     /**
+     * Creates a comparison of one partition with the replica {@code source}.
+     *
      * @param previousFailures number of previous failures of the source; each one doubles the request timeout
      * @param callback called once, unless the diff is cancelled
      */
@@ -225,9 +227,10 @@ final class MerkleDiff {
     }
 
     /**
-     * Raises the local Paxos promise floor before the catch-up can complete. The source now rejects requests from rings
-     * in which this node was not an owner, and this node must honour the promises that the source made before. The
-     * floor also covers this node's own promises, which it may have lost together with the cells that implied them.
+     * Makes this node reject the Paxos ballots that the source may have promised to reject, by raising the local
+     * promise floor. Applies only to a catch-up, which must not complete before this is durable. The source now rejects
+     * requests from rings in which this node was not an owner, so only its earlier promises matter. The floor also
+     * covers this node's own promises, which it may have lost together with the cells that implied them.
      */
     private void inheritPromises(long theirs, Runnable callback) {
         long local = context.environment().replica().promises().timestamp();

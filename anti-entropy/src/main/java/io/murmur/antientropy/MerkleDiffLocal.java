@@ -21,6 +21,8 @@ final class MerkleDiffLocal {
     private int overloadRetries;
 
     /**
+     * Creates the local side of a partition comparison.
+     *
      * @param isActive returns false once the diff has ended
      * @param onFailure called with the reason if the local storage fails
      */

@@ -18,6 +18,8 @@ final class MerkleDiffRemote {
     private @Nullable SourceCall call;
 
     /**
+     * Creates the sender of a partition comparison's requests to the replica {@code source}.
+     *
      * @param previousFailures number of previous failures of the source
      * @param onFailure called with the reason if the source fails
      */

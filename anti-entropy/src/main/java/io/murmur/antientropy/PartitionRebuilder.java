@@ -23,7 +23,11 @@ final class PartitionRebuilder {
     private final Set<Integer> running = new HashSet<>();
     private int failures;
 
-    /** @param catchUp starts the catch-up of a partition */
+    /**
+     * Creates the rebuilder of one shard's damaged partitions.
+     *
+     * @param catchUp starts the catch-up of a partition
+     */
     PartitionRebuilder(SyncContext context, BiConsumer<Integer, Consumer<BootstrapTask.Outcome>> catchUp) {
         this.context = context;
         this.catchUp = catchUp;

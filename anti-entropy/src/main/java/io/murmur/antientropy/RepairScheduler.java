@@ -41,7 +41,11 @@ final class RepairScheduler implements RepairListener {
     /** An on-demand repair that is waiting to run. */
     private record RepairRequest(List<Integer> partitions, Consumer<RepairOutcome> callback) {}
 
-    /** @param listener notified of all rounds, including those led by other nodes */
+    /**
+     * Creates the repair scheduler of one shard.
+     *
+     * @param listener notified of all rounds, including those led by other nodes
+     */
     RepairScheduler(SyncContext context, RepairListener listener) {
         this.context = context;
         this.listener = listener;

@@ -79,6 +79,8 @@ final class RepairSession {
     private record PendingDiff(NodeId peer, int minReplicas, Partition scope) {}
 
     /**
+     * Creates a repair round that this node leads.
+     *
      * @param requested the partitions to repair, which must belong to this shard
      * @param callback called once, after {@link #start} has returned
      */

@@ -36,6 +36,8 @@ final class RepairTimes {
     }
 
     /**
+     * Creates an empty repair schedule.
+     *
      * @param intervalNanos maximum delay between two repairs of a partition
      * @param earlyDelayNanos maximum delay before an early repair
      */

@@ -18,7 +18,11 @@ final class ReplicationFactors {
     private Map<String, Integer> byName;
     private List<Integer> counts;
 
-    /** @param caches supplies the current replication factor for each cache name */
+    /**
+     * Loads the current replication factors.
+     *
+     * @param caches supplies the current replication factor for each cache name
+     */
     ReplicationFactors(Supplier<Map<String, Integer>> caches) {
         this.caches = caches;
         this.byName = Map.copyOf(caches.get());

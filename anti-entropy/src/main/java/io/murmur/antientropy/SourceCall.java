@@ -56,6 +56,8 @@ final class SourceCall implements PeerCalls.ReplyHandler {
     }
 
     /**
+     * Creates a request to the replica {@code source}, without sending it.
+     *
      * @param timeoutDoublings number of times the timeout of the first attempt is doubled
      * @param sentBytes estimated request size, or 0 if negligible
      * @param expectedBytes estimated reply size

@@ -65,6 +65,8 @@ final class SyncRequestHandler {
     private record Parked(NodeId from, SyncRequest request) {}
 
     /**
+     * Creates the anti-entropy request handler of one shard.
+     *
      * @param scan scans intact slots only
      * @param repairListener notified of repairs that other nodes lead
      */
@@ -410,7 +412,8 @@ final class SyncRequestHandler {
         }
 
         /**
-         * Lists keys. Reads the clear mark first, so that the listing never includes a key hidden by the returned mark.
+         * Replies with one page of a cache's keys and the version of the cache's last clear. Reads that version first,
+         * so that the page never includes a key that the reported clear removed.
          */
         private void heads(SyncRequest.Heads m) {
             Ring ring = environment.ring().current();

@@ -12,6 +12,8 @@ final class Throttle {
     private long freeAtNanos;
 
     /**
+     * Creates a rate limiter that allows the first request immediately.
+     *
      * @param bytesPerSecond the rate limit, at least 1
      * @param nowNanos the current time, from the same monotonic clock as in later calls
      */

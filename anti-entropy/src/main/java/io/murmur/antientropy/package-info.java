@@ -9,8 +9,8 @@
  *   <li>{@link RepairScheduler} and {@link RepairTimes} decide when a partition is repaired, and which node leads.
  *   <li>{@link RepairSession} runs one round and raises the purge boundaries.
  *   <li>{@link PartitionBootstrap} runs a catch-up. {@link PartitionRebuilder} starts one for each damaged partition.
- *   <li>{@link MerkleDiff} compares a partition with one other replica. {@link MerkleDiffPlan} and {@link Difference}
- *       choose the data to transfer.
+ *   <li>{@link MerkleDiff} compares a partition with one other replica. {@link MerkleDiffPlan} and
+ *       {@link KeyDifference} choose the data to transfer.
  *   <li>{@link SourceCall} sends one request, with retries. {@link RepairWriter} stores the received cells.
  *   <li>{@link SyncRequestHandler} serves the requests of other nodes.
  *   <li>{@link SlotDigestProvider} provides slot digests. {@link CachedSlotDigests} caches them in a

@@ -50,8 +50,8 @@ final class BatchCalls<K, V> {
     /**
      * Reads keys with their versions.
      *
-     * @param isUse see {@link ClientRequest.GetAll#countsAsAccess}. The change feed passes false, and also limits its
-     *     memory that way: keys whose values do not fit into the first reply then fail as overloaded.
+     * @param isUse whether the reads count as accesses for eviction. If false, as for the change feed, keys whose
+     *     values do not fit into the first reply fail as overloaded, which bounds memory use.
      */
     CompletableFuture<Batch<K, Read<V>>> readAll(
             Collection<? extends K> requestedKeys, CallOptions options, boolean isUse) {
@@ -79,14 +79,14 @@ final class BatchCalls<K, V> {
     }
 
     /**
-     * Reads {@code chunk} with {@code call}, and then the keys that did not fit into its reply and those in
-     * {@code later}.
+     * Reads the keys in {@code chunk}. Then sends further requests for the keys that did not fit into the reply, and
+     * for the keys in {@code later}.
      */
     private CompletableFuture<Batch<K, Read<V>>> readCompletely(
             PendingCall call, List<Item<K>> chunk, List<Item<K>> later, CallOptions options) {
         return read(call, chunk).thenCompose(part -> {
             List<Item<K>> rest = omitted(call, chunk);
-            // The node reads all requested values, so request only about as many as fit.
+            // The node reads every requested value, so request only about as many keys as fit into one reply.
             int size = rest.isEmpty() ? 2 * chunk.size() : Math.max(1, chunk.size() - rest.size());
             rest.forEach(item -> part.failed().remove(item.key()));
             rest.addAll(later);

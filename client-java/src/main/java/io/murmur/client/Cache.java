@@ -154,7 +154,10 @@ public final class Cache<K, V> {
         return new Cache<>(name, rawKeys, Codec.stored(), router, clock, callTimeout);
     }
 
-    /** Returns a view with undecoded values, in which each {@link Marker} is visible. */
+    /**
+     * Returns a view with undecoded values, which exposes load leases and other {@link Marker}s instead of treating
+     * them as absent.
+     */
     private <Q> Cache<Q, byte[]> entries(Codec<Q> keyCodec) {
         return new Cache<>(name, keyCodec, Codec.bytes(), true, router, clock, callTimeout);
     }
@@ -312,7 +315,10 @@ public final class Cache<K, V> {
         return new PutIfAbsentCall(key, value, options).start();
     }
 
-    /** One {@code putIfAbsent}. A {@link Marker} counts as absent, so the value replaces it by compare-and-set. */
+    /**
+     * The state of one {@code putIfAbsent} operation. A {@link Marker}, such as a load lease, counts as absent and is
+     * replaced by compare-and-set.
+     */
     private final class PutIfAbsentCall {
 
         private final K key;
@@ -435,10 +441,10 @@ public final class Cache<K, V> {
     }
 
     /**
-     * Runs a conditional operation. Nodes compare bytes, so it is retried if it finds the expected value in another
-     * encoding.
+     * Runs an operation that requires an expected value. Nodes compare bytes, so the operation is retried if it finds
+     * an equal value with a different encoding.
      *
-     * @param stored the encoding that the previous attempt found; null in the first attempt
+     * @param stored the bytes that the previous attempt found; null in the first attempt
      */
     private CompletableFuture<Change<V>> changeIfEqual(
             String operation,

@@ -30,7 +30,8 @@ final class CacheCodec<K, V> {
     private final LongSupplier leadMillis;
 
     /**
-     * @param name the cache's name
+     * Creates the codec for the cache {@code name}.
+     *
      * @param seesMarkers whether a {@link Marker} is returned as bytes instead of being treated as absent
      * @param leadMillis supplies how far versions and expiry times are ahead of the real time
      */
@@ -82,7 +83,8 @@ final class CacheCodec<K, V> {
     }
 
     /**
-     * Returns whether two values are equal, and their bytes can differ only in ways that the canonical codec removes.
+     * Returns whether two values are equal and have the same canonical encoding. Returns false if the value codec has
+     * no separate canonical form.
      */
     boolean isEquivalent(V one, V other) {
         Codec<V> canonical = values.canonical();
@@ -170,7 +172,10 @@ final class CacheCodec<K, V> {
         return value == null || isHidden(value) ? Optional.empty() : Optional.of(decoded(value));
     }
 
-    /** Returns the marker that prevented an atomic operation from being applied, or null if there was none. */
+    /**
+     * Returns the {@link Marker}, such as a load lease, that made an atomic operation's condition fail, or null if
+     * there was none.
+     */
     byte @Nullable [] blockingMarker(Result result) {
         byte[] value = changed(result).value();
         return !changed(result).applied() && value != null && isHidden(value) ? value : null;

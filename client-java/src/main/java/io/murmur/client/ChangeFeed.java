@@ -175,7 +175,7 @@ public final class ChangeFeed<K, V>
         return cursors.positions().get(0).toString();
     }
 
-    /** Sends a {@link #heartbeat} now, even if none is due. */
+    /** Commits this group member's processed position immediately, which also serves as a {@link #heartbeat}. */
     synchronized void save() {
         save(false);
     }

@@ -18,7 +18,10 @@ final class ConsumerGroupMember {
 
     /** The commit interval. Changes processed since the last commit are delivered again if the process dies. */
     private static final long SAVE_NANOS = Duration.ofSeconds(1).toNanos();
-    /** The group registers itself periodically, because clearing the cache deletes the list of groups. */
+    /**
+     * Number of commits after which the group is added to the cache's list of groups again, because a clear deletes
+     * that list.
+     */
     private static final int SAVES_PER_REGISTRATION = 10;
 
     private final String name = UUID.randomUUID().toString();
@@ -43,13 +46,17 @@ final class ConsumerGroupMember {
         this.balancedNanos = savedNanos;
     }
 
-    /** Returns whether the next {@link #save}, with or without rebalancing, is due. */
+    /**
+     * Returns whether the commit interval has passed since the last commit or, if {@code mayRebalance} is set, since
+     * the last rebalance.
+     */
     boolean isDue(boolean mayRebalance) {
         return clock.monotonicNanos() - (mayRebalance ? balancedNanos : savedNanos) >= SAVE_NANOS;
     }
 
     /**
-     * Commits this member's positions, and returns the shares that are now assigned to it.
+     * Commits this member's positions, and returns the shares (slot ranges) that are now assigned to it, with their
+     * positions.
      *
      * @param mayRebalance whether to rebalance the shares; allowed only when all delivered changes have been processed
      */
@@ -74,8 +81,8 @@ final class ConsumerGroupMember {
     }
 
     /**
-     * Returns the group with this member's positions. A group that this member has joined is new again only after a
-     * clear, which removes its entry.
+     * Returns the group state with this member's positions committed. If the stored state has disappeared since this
+     * member joined, the cache was cleared, and the group restarts from a snapshot.
      */
     private ConsumerGroupState saved(ConsumerGroupState found, Map<Integer, ChangePosition> positions) {
         boolean isCleared = hasJoined && found.equals(ConsumerGroupState.NEW);

@@ -43,8 +43,8 @@ public sealed interface EntryChange<K, V> {
         /** The cache was cleared. */
         CLEARED,
         /**
-         * The consumer lagged by more than the cluster retains deletions ({@code hint-window}), so it may have missed
-         * some.
+         * The consumer was behind for longer than the cluster retains tombstones ({@code hint-window}), so it may have
+         * missed deletions.
          */
         FELL_BEHIND
     }

@@ -98,7 +98,8 @@ final class FeedCursors {
     }
 
     /**
-     * Replaces the assigned shares, starting new ones at the given positions. Returns whether the assignment changed.
+     * Replaces this consumer's shares (slot ranges), starting new shares at the given positions. Returns whether the
+     * assignment changed.
      */
     boolean assign(Map<Integer, ChangePosition> shares) {
         Set<Integer> before = processed().keySet();

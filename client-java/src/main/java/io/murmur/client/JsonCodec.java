@@ -77,7 +77,8 @@ final class JsonCodec<T> implements Codec<T> {
     }
 
     /**
-     * Consumes the current value or property, and returns its text. Sorts all objects, and the arrays in {@code sets}.
+     * Consumes the parser's current value or property, and returns it as canonical JSON. Sorts the properties of all
+     * objects, and the elements of the arrays whose paths are in {@code sets}.
      */
     private static String sorted(JsonParser parser, Set<JsonPointer> sets) throws IOException {
         JsonToken token = parser.currentToken();

@@ -27,7 +27,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Rejects the parts of a serialized key that can be equal and yet have different bytes. One per class. Thread-safe. */
+/**
+ * Checks whether instances of one class may appear in a serialized cache key. Rejects classes whose equal instances
+ * could serialize to different bytes. Thread-safe.
+ */
 final class KeyClass {
 
     /** The JDK classes whose serialized form depends only on the state that {@code equals} compares. */
@@ -112,7 +115,10 @@ final class KeyClass {
         return null;
     }
 
-    /** Returns the library collection that a part is, or is the serialization proxy of; otherwise null. */
+    /**
+     * Returns {@code part} if it is a supported library collection, the resolved collection if it is the serialization
+     * proxy of one, and otherwise null.
+     */
     @Nullable
     Object asCollection(Object part) {
         if (mayBeCollection && isCollection(type)) {
@@ -129,8 +135,8 @@ final class KeyClass {
     }
 
     /**
-     * Throws an {@link IllegalArgumentException} if a part serializes its hash code, or a field that {@code equals}
-     * ignores. Such a field is found by clearing it in a copy.
+     * Throws an {@link IllegalArgumentException} if an object within a key serializes its hash code, or a field that
+     * {@code equals} ignores. Detects an ignored field by clearing it in a copy and comparing the two objects.
      */
     void checkFields(Object part) {
         try {
@@ -144,7 +150,7 @@ final class KeyClass {
                 }
                 Object copy = copy(part);
                 if (!part.equals(copy)) {
-                    // It is compared by identity, so only its bytes can identify it in another JVM.
+                    // The object is compared by identity, so equals cannot reveal ignored fields.
                     return;
                 }
                 if (isEqualWithout(field, part, copy)) {

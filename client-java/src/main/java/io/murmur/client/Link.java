@@ -113,7 +113,7 @@ final class Link implements Connection.Listener {
         return suspect;
     }
 
-    /** Marks the node as suspect, to be probed at {@code untilNanos}. */
+    /** Marks the node as possibly stalled, so that requests avoid it, and schedules a probe at {@code untilNanos}. */
     void suspect(long untilNanos) {
         suspect = true;
         nextProbeNanos = untilNanos;

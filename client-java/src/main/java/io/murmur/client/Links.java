@@ -41,7 +41,11 @@ final class Links {
 
     private long stickySinceNanos;
 
-    /** @param zone the zone whose nodes are preferred; null for no preference */
+    /**
+     * Creates an empty set of connections.
+     *
+     * @param zone the zone whose nodes are preferred; null for no preference
+     */
     Links(ConnectionSettings settings, EventLoop loop, @Nullable String zone, Link.Listener listener) {
         this.settings = settings;
         this.loop = loop;
@@ -70,9 +74,9 @@ final class Links {
     }
 
     /**
-     * Selects the link for a request, or returns null if none is usable. Prefers the key's replicas, especially in the
-     * local zone. Suspect nodes and the node of the previous attempt come last. Ties go to the sticky link, or else
-     * round-robin.
+     * Selects the connection for a request, or returns null if none is usable. Prefers the key's replicas, especially
+     * in the local zone. Possibly stalled nodes and the node of the previous attempt come last. Ties go to the
+     * connection that recent requests used, or else round-robin.
      */
     @Nullable
     Link choose(PendingCall call, @Nullable Ring ring, long nowNanos) {
@@ -124,7 +128,10 @@ final class Links {
         return best;
     }
 
-    /** Returns the sticky link, or null if its time is up or it has no requests in flight. */
+    /**
+     * Returns the connection that consecutive requests should reuse for batching, or null if its time slice has ended
+     * or it is idle.
+     */
     private @Nullable Link currentStickyLink(long nowNanos) {
         return stickyLink != null
                         && nowNanos - stickySinceNanos < STICKY_NANOS
@@ -138,7 +145,7 @@ final class Links {
         return (link.isSuspect() ? 8 : 0) + (link == call.lastLink() ? 4 : 0);
     }
 
-    /** Connects to the ring's members, and retires all other links except those to seeds. */
+    /** Connects to the ring's members, and stops routing requests to any other node that is not a seed. */
     void connectToRing(Ring ring, List<String> seeds) {
         Set<String> addresses = new HashSet<>(seeds);
         for (Member member : ring.members()) {
@@ -148,7 +155,7 @@ final class Links {
         all.forEach(link -> link.retire(!addresses.contains(link.address())));
     }
 
-    /** Closes the retired links that have no requests in flight. */
+    /** Closes the connections to nodes that have left the ring, once they have no requests in flight. */
     void removeRetired() {
         all.removeIf(this::closeIfRetired);
     }

@@ -20,7 +20,11 @@ final class LoadLease {
     private volatile long endNanos;
     private volatile boolean isStopped;
 
-    /** @param name the entry's key */
+    /**
+     * Creates a lease without acquiring it.
+     *
+     * @param name the key under which the lease is stored
+     */
     LoadLease(Cache<byte[], byte[]> entries, byte[] name, LoadingOptions options) {
         this.entries = entries;
         this.name = name;

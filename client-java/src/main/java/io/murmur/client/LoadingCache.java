@@ -325,8 +325,8 @@ public final class LoadingCache<K, V> {
     }
 
     /**
-     * Waits until it acquires the lease and returns null, or until another caller has loaded the value and returns
-     * that.
+     * Waits for the key's load lease. Returns null once this caller has acquired the lease, or the value if another
+     * caller loads it first.
      */
     private @Nullable Found<V> awaitValueOrLease(LoadLease lease) {
         long pauseNanos = FIRST_PAUSE_NANOS;

@@ -171,7 +171,7 @@ public final class MurmurClient implements AutoCloseable {
                         .applied());
     }
 
-    /** For tests that control time. */
+    /** Returns the request router, for tests that control time. */
     Router router() {
         return router;
     }
@@ -282,8 +282,9 @@ public final class MurmurClient implements AutoCloseable {
         }
 
         /**
-         * Sets the minimum wait before a slow request is also sent to another node; 50 ms by default. Nodes rely on no
-         * other node handling the same write within that time. For tests, whose machine may stall for longer.
+         * Sets the minimum wait before a slow request is also sent to another node; 50 ms by default. Nodes assume that
+         * no second node coordinates the same write within that time. Tests raise it, because their machine may stall
+         * for longer.
          */
         Builder minAttemptTimeout(Duration timeout) {
             minAttemptTimeout = timeout;

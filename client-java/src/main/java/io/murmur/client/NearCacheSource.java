@@ -25,8 +25,8 @@ interface NearCacheSource<K, V> {
         }
 
         /**
-         * Returns this object if the read found the same version, which avoids decoding. Otherwise returns the decoded
-         * value, or null if there is none.
+         * Updates this result from a new read. Returns this object if the version is unchanged, which avoids decoding;
+         * otherwise the newly decoded value, or null if the key has none.
          */
         @Nullable
         Found<V> revalidated(Read<byte[]> read, Function<byte[], @Nullable Found<V>> decode) {

@@ -93,7 +93,7 @@ final class ObjectKeyCodec<T> implements Codec<T> {
         }
     }
 
-    /** Each entry is a list of a key and a value. */
+    /** The canonical serialized form of a map. Each entry is a list of a key and a value. */
     private record AnyMap(Object[] entries) implements Serializable {
         private Object readResolve() {
             Map<Object, Object> map = new LinkedHashMap<>();
@@ -104,7 +104,10 @@ final class ObjectKeyCodec<T> implements Codec<T> {
         }
     }
 
-    /** Plain serialization shares the name of an enum constant with an identical string, but not with an equal one. */
+    /**
+     * The canonical serialized form of an enum constant. With plain serialization, the bytes would depend on whether
+     * another string in the key is the same instance as the constant's name.
+     */
     private record AnyEnum(Class<?> type, String name) implements Serializable {
         private Object readResolve() {
             return Stream.of(type.getEnumConstants())
@@ -121,7 +124,11 @@ final class ObjectKeyCodec<T> implements Codec<T> {
         private final Map<Object, Object> byContent = new HashMap<>();
         private int depth;
 
-        /** Serializes an object with canonical parts, and replaces the object itself too unless it is canonical. */
+        /**
+         * Serializes an object, replacing every object that it references with its canonical form.
+         *
+         * @param isCanonical whether {@code root} itself is already in canonical form
+         */
         byte[] bytes(@Nullable Object root, boolean isCanonical) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             try (ObjectOutputStream out = new KeyOutput(bytes, isCanonical)) {
@@ -176,7 +183,10 @@ final class ObjectKeyCodec<T> implements Codec<T> {
             return part;
         }
 
-        /** Replaces a collection before the stream substitutes its serialization proxy, which is slow to resolve. */
+        /**
+         * Returns the canonical form of a collection, or any other object unchanged. This prevents the stream from
+         * substituting the collection's serialization proxy, which is slow to resolve.
+         */
         private @Nullable Object replaceCollection(@Nullable Object part) {
             return part instanceof Collection || part instanceof Map ? canonical(part) : part;
         }

@@ -43,7 +43,7 @@ final class PendingCall {
     private final long deadlineNanos;
     private final CompletableFuture<ClientReply> reply = new CompletableFuture<>();
 
-    /** Chosen before a write is first sent. */
+    /** The write's version, chosen before the first attempt; null for reads. */
     private @Nullable Version version;
 
     private long startNanos;
@@ -105,7 +105,7 @@ final class PendingCall {
         this.deadlineNanos = deadlineNanos;
     }
 
-    /** Returns a call for the rest of this call's work, with the same routing and the same deadline. */
+    /** Creates a follow-up request for the remaining keys, with the same routing and the same deadline. */
     PendingCall continuation(RequestFactory rest) {
         return new PendingCall(key, rest, isWrite, prefersFirstReplica, deadlineNanos);
     }
@@ -158,7 +158,10 @@ final class PendingCall {
         startNanos = nowNanos;
     }
 
-    /** Discards the version unless an attempt may have taken effect with it, and returns whether it did. */
+    /**
+     * Discards the write's version so that the next attempt gets a new one. Returns false, and keeps the version, if an
+     * earlier attempt may have been applied.
+     */
     boolean discardUnusedVersion() {
         if (mayHaveHappened) {
             return false;

@@ -90,7 +90,11 @@ final class Router implements Link.Listener {
     private volatile boolean closed;
     private final AtomicLong retries = new AtomicLong();
 
-    /** @param minAttemptTimeout the minimum time before a reply counts as late */
+    /**
+     * Creates a router, which connects to the seeds when it is started.
+     *
+     * @param minAttemptTimeout the minimum wait before a slow request is also sent to another node
+     */
     Router(
             EventLoop loop,
             ConnectionSettings settings,
@@ -144,7 +148,10 @@ final class Router implements Link.Listener {
         return links.connected();
     }
 
-    /** Returns how far versions and expiry times are ahead of the real time. Thread-safe. */
+    /**
+     * Returns how many milliseconds the cluster time, which versions and expiry times use, is ahead of the real time;
+     * usually 0. Thread-safe.
+     */
     long leadMillis() {
         return leadMillis;
     }
@@ -271,7 +278,7 @@ final class Router implements Link.Listener {
         parked.add(call);
     }
 
-    /** Routes the parked requests that are due. */
+    /** Routes the waiting requests whose backoff has ended or whose deadline has passed. */
     private void unpark() {
         long now = clock.monotonicNanos();
         for (int i = parked.size(); i > 0; i--) {

@@ -44,7 +44,8 @@ final class SetAsideList {
     }
 
     /**
-     * Adds keys with the reason {@link #LATE}. Ignores the size limit, because the feed will not deliver them again.
+     * Adds keys that were reassigned to another member during their database write, so that they are written again.
+     * Ignores the list's size limit, because the change feed will not deliver them again.
      */
     void addLate(List<Key> keys) {
         add(keys, LATE, Integer.MAX_VALUE);

@@ -42,8 +42,8 @@ final class WriteBehindCleanup {
     }
 
     /**
-     * Removes the deletion marker or sets the TTL of each row that has not changed since. Throws a
-     * {@link MurmurException} on failure.
+     * Cleans up the cache entries of rows that are now in the database: removes deletion markers and sets the TTL of
+     * values. Skips entries that have changed in the meantime. Throws a {@link MurmurException} on failure.
      */
     void release(List<UnwrittenRow> rows) {
         if (echoes.size() > MAX_ECHOES) {

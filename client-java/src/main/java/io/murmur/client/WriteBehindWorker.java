@@ -150,7 +150,8 @@ final class WriteBehindWorker {
     }
 
     /**
-     * Polls until a batch is full or the maximum delay has passed. Returns an empty list after a tick without changes.
+     * Polls until a batch is full or the maximum delay has passed. Returns an empty list after one second without
+     * changes.
      */
     private List<EntryChange<Key, byte[]>> pollBatch() {
         long idleMillis = nowMillis() + TICK_MILLIS;
@@ -278,8 +279,8 @@ final class WriteBehindWorker {
     }
 
     /**
-     * Retries the set-aside entries that are due. Runs only between batches, because a pending batch could hold an
-     * older value of the same key.
+     * Retries the failed database writes whose backoff has ended. Runs only between batches, because a pending batch
+     * could hold an older value of the same key.
      */
     private void retrySetAside() {
         long startMillis = nowMillis();

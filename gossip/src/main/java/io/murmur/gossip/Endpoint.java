@@ -105,13 +105,16 @@ final class Endpoint {
         return isRemoved;
     }
 
-    /** Records that a digest of this node was sent or received in the given exchange. */
+    /** Records that a digest of this endpoint was sent or received in the given gossip exchange. */
     void mention(long exchange, EndpointDigest reported) {
         mentionedIn = exchange;
         mentioned = reported;
     }
 
-    /** Returns the digest of this node that was sent or received in the given exchange, or null if there was none. */
+    /**
+     * Returns the digest of this endpoint that was sent or received in the given gossip exchange, or null if there was
+     * none.
+     */
     @Nullable
     EndpointDigest mentionedIn(long exchange) {
         return mentionedIn == exchange ? mentioned : null;

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class EndpointTable {
 
     /**
-     * Leaves room to raise any generation. The limit does not depend on the time: a node that once started with its
-     * clock far ahead keeps its high generation.
+     * The highest generation accepted from gossip; low enough that incrementing it cannot overflow. The limit does not
+     * depend on the time: a node that once started with its clock far ahead keeps its high generation.
      */
     static final long MAX_GENERATION = Long.MAX_VALUE / 2;
 
@@ -49,7 +49,11 @@ final class EndpointTable {
 
     private @Nullable EndpointDigest newerRing;
 
-    /** @param endpointFactory creates the entry for a newly discovered node */
+    /**
+     * Creates a table that contains only the local node.
+     *
+     * @param endpointFactory creates the entry for a newly discovered node
+     */
     EndpointTable(
             EndpointState localState,
             GossipSettings settings,

@@ -55,7 +55,7 @@ final class FailureDetector {
         /** Rounds of indirect pings since the node became a suspect. */
         private int probes;
 
-        /** Requests of other nodes to ping this node since its last heartbeat. */
+        /** Number of times that peers have requested an indirect ping of the node since its last heartbeat. */
         private int peerSuspicions;
 
         private long heartbeatAtConviction;
@@ -329,8 +329,9 @@ final class FailureDetector {
     }
 
     /**
-     * Returns the node's phi threshold. Missed replies and suspicions by peers are extra evidence and lower it.
-     * Suspicion thus spreads only to observers that also see silence, and a pong clears it.
+     * Returns the suspicion level (phi) at which the node becomes a suspect. Each round without a reply, and each
+     * peer's request to ping the node, lowers the threshold. A peer's suspicion alone is never enough: the node's
+     * heartbeat must also be overdue locally.
      */
     private double threshold(Endpoint endpoint) {
         NodeHealth health = endpoint.health();

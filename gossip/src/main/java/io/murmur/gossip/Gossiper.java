@@ -63,7 +63,11 @@ public final class Gossiper implements Liveness {
     private boolean isNotifying;
     private @Nullable Timer nextRound;
 
-    /** @param localState the initial local state; its generation must be higher than that of any earlier start */
+    /**
+     * Creates a gossiper. Its rounds run only after {@link #start}.
+     *
+     * @param localState the initial local state; its generation must be higher than that of any earlier start
+     */
     public Gossiper(
             GossipEnvironment environment, GossipSettings settings, EndpointState localState, GossipListener listener) {
         this.environment = environment;

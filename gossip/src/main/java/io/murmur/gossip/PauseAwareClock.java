@@ -12,7 +12,11 @@ final class PauseAwareClock {
     private long countedNanos;
     private long roundAtNanos;
 
-    /** @param maxGapNanos the maximum time counted between two rounds */
+    /**
+     * Creates a clock that starts at zero.
+     *
+     * @param maxGapNanos the maximum time counted between two rounds
+     */
     PauseAwareClock(long maxGapNanos, long nowNanos) {
         this.maxGapNanos = maxGapNanos;
         this.roundAtNanos = nowNanos;

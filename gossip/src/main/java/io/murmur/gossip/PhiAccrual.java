@@ -32,6 +32,8 @@ final class PhiAccrual {
     private long lastHeartbeatMillis;
 
     /**
+     * Creates a heartbeat history, seeded with two intervals around the expected one.
+     *
      * @param window the number of intervals in the sliding window, at least 2
      * @param expectedMillis the interval assumed before any is measured
      * @param minDeviationMillis the lower bound of the standard deviation

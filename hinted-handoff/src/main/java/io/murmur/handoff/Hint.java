@@ -72,7 +72,10 @@ final class Hint {
         return isDurable;
     }
 
-    /** Returns how a cell for the same key compares with this hint. A hint that may not be durable covers nothing. */
+    /**
+     * Returns whether a cell for the same key is newer than this hint, is made redundant by it, or conflicts with it.
+     * If this hint may not be durable, every cell counts as newer.
+     */
     HintQueue.Comparison compare(Version otherVersion, int otherCellHash) {
         if (!isDurable || otherVersion.isAfter(version)) {
             return HintQueue.Comparison.NEWER;

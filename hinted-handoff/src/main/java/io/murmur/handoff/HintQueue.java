@@ -33,6 +33,8 @@ final class HintQueue {
     }
 
     /**
+     * Creates an empty queue.
+     *
      * @param onReleased called with the segment of each released hint
      * @param onDiscarded called for a hint that this process will not deliver, although no queued hint supersedes it
      */
@@ -157,8 +159,8 @@ final class HintQueue {
     }
 
     /**
-     * Reports a discarded hint unless its replacement covers it. A durable hint can replace a newer one that may not be
-     * durable.
+     * Reports a discarded hint as lost, unless the queued hint has the same or a newer cell. The queued hint can be
+     * older, because a durable hint replaces one that may not be durable.
      */
     private void reportIfNotCovered(Hint hint, Hint queued) {
         if (!queued.covers(hint)) {

@@ -47,7 +47,11 @@ final class HintSegmentWriter {
         record Stopped() implements Outcome {}
     }
 
-    /** @param lastFileNumber the last file number used by this shard */
+    /**
+     * Creates a writer. The first write creates its file.
+     *
+     * @param lastFileNumber the last file number used by this shard
+     */
     HintSegmentWriter(HintEnvironment environment, HintSettings settings, NodeId target, AtomicLong lastFileNumber) {
         this.environment = environment;
         this.settings = settings;

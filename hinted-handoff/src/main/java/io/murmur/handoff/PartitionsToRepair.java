@@ -16,7 +16,11 @@ final class PartitionsToRepair {
     private long mark;
     private boolean isStarted;
 
-    /** @param onRepairNeeded called after {@link #start} when a partition starts to need repair */
+    /**
+     * Creates a tracker with no partitions marked for repair.
+     *
+     * @param onRepairNeeded called after {@link #start} when a partition starts to need repair
+     */
     PartitionsToRepair(IntConsumer onRepairNeeded) {
         this.onRepairNeeded = onRepairNeeded;
     }

@@ -21,7 +21,7 @@ final class EngineConfiguration {
     /** How long to wait for replies when inspecting the replicas of a key. */
     private static final Duration INSPECTION_TIMEOUT = Duration.ofMillis(500);
 
-    /** Requesting a change report costs about as much as reading this number of keys. */
+    /** The cost of requesting one change report, expressed as the number of key reads that cost about the same. */
     private static final int MIN_KEYS_PER_REPORT = 4;
 
     private final NodeConfiguration configuration;

@@ -208,7 +208,8 @@ public final class Node implements NodeView, AutoCloseable {
             teardown.add(this::shutDownLoops);
             long millis = (clock.monotonicNanos() - start) / 1_000_000;
             LOG.info("recovered {} in {} ms as {}", configuration.data(), millis, self);
-            // Poll, because flushes send no notification. The check is cheap while no request is waiting.
+            // Poll whether waiting requests can get memory, because memtable flushes send no notification. The check is
+            // cheap while no request is waiting.
             httpLoop().scheduleWithFixedDelay(requestBytes::grantWaiters, 0, MEMORY_POLL_MILLIS, TimeUnit.MILLISECONDS);
             this.readiness = new Readiness(configuration, self, engine, control, disk, pageThread, stopping::get);
             this.cacheAdmin = new CacheAdmin(engine, caches, clock, httpLoop());

@@ -22,7 +22,11 @@ final class RequestDispatcher implements Receiver {
     private final CacheAdmin caches;
     private final BiConsumer<ClientRequest, ClientReply> onReply;
 
-    /** @param onReply called with each request that the engine has handled, before the reply is sent to the client */
+    /**
+     * Creates a dispatcher.
+     *
+     * @param onReply called with each request that the engine has handled, before the reply is sent to the client
+     */
     RequestDispatcher(Receiver engine, CacheAdmin caches, BiConsumer<ClientRequest, ClientReply> onReply) {
 
         this.engine = engine;

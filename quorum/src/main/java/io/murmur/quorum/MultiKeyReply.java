@@ -21,6 +21,8 @@ final class MultiKeyReply {
     private int pendingResults;
 
     /**
+     * Creates a collector for {@code size} results. Runs the callback immediately if {@code size} is 0.
+     *
      * @param maxBytes the maximum total size of the values; keys beyond this limit fail
      * @param callback receives all results and the trace of the slowest key
      */

@@ -98,7 +98,10 @@ public final class QuorumShard {
         transactions.resolveLock(key, lock);
     }
 
-    /** Returns the promises of this shard's replica, for code that copies cells between replicas. */
+    /**
+     * Returns the Paxos promises of this shard's replica, which anti-entropy must update when it copies cells between
+     * replicas.
+     */
     public PaxosPromises promises() {
         return replica.promises();
     }
@@ -251,12 +254,15 @@ public final class QuorumShard {
                 : unavailabilityReason;
     }
 
-    /** Returns the gate that must be notified of the status of the node's clock. */
+    /**
+     * Returns the component that delays or rejects requests while the node's clock is not trusted. The caller must
+     * report each change of the clock status to it.
+     */
     public ClockGate clockGate() {
         return clockGate;
     }
 
-    /** Returns the time of the greatest version that this shard has issued or observed, since the Unix epoch. */
+    /** Returns the time of the highest version that this shard has issued or observed, in epoch milliseconds. */
     public long highWaterMillis() {
         return context.hybridClock().highWaterMillis();
     }

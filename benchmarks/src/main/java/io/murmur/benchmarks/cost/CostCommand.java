@@ -164,8 +164,8 @@ public final class CostCommand implements Callable<Integer> {
     }
 
     /**
-     * Measures new nodes. The number of requests is fixed, not the time, because the cost falls steeply as they warm
-     * up.
+     * Measures the first SETs after startup. Uses a fixed request count, because the cost falls steeply during JIT
+     * warm-up.
      */
     private void measureColdStarts(Results page) throws IOException, InterruptedException {
         Map<String, List<Sample>> all = new LinkedHashMap<>();

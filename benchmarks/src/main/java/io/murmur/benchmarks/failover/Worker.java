@@ -61,10 +61,9 @@ final class Worker implements Runnable {
     }
 
     /**
-     * @param name the unique prefix of this worker's keys
-     * @param keys the number of keys for plain writes, at least 1
-     * @param perSecond the maximum request rate
-     * @param stats supplies the statistics of the current phase
+     * Creates a worker that sends at most {@code perSecond} requests per second. Its keys start with the unique
+     * {@code name}, and it uses {@code keys} of them, at least 1, for plain writes. {@code stats} supplies the
+     * statistics of the current phase.
      */
     Worker(
             String name,

@@ -31,7 +31,7 @@ final class RedisCache implements AutoCloseable {
         this.emptyBytes = usedBytes();
     }
 
-    /** Searches for the {@code maxmemory} at which Redis holds {@code payloadBytes} of keys and values. */
+    /** Replays the trace with {@code maxmemory} tuned so that Redis holds about {@code payloadBytes} of data. */
     static Replay replayHolding(long payloadBytes, Requests requests, Path folder, int port)
             throws IOException, InterruptedException {
         Replay estimate;

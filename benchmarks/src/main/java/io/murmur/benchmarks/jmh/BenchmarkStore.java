@@ -36,7 +36,7 @@ final class BenchmarkStore {
 
     private static final int VALUE_BYTES = 100;
 
-    /** Coprime to the key counts in use, so that each pass visits every key once. */
+    /** The step between consecutive keys. It is coprime to the key counts, so a pass visits every key once. */
     private static final long STRIDE = 618_033_989;
 
     private final Path folder;

@@ -158,7 +158,7 @@ public final class MemoryCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Collects twice, because memory held by a cleaner is freed only by the second collection. */
+    /** Runs two full GCs in the node, because memory held by a {@code Cleaner} is freed only by the second. */
     private static void collectGarbage(ProcessHandle node) throws IOException, InterruptedException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         for (int run = 0; run < 2; run++) {

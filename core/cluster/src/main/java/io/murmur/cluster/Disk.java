@@ -78,8 +78,8 @@ public interface Disk {
         void sync() throws IOException;
 
         /**
-         * Appends all remaining bytes and makes them durable, {@link #MAX_UNSYNCED_BYTES} at a time. After a throw the
-         * file must not be used again.
+         * Appends all remaining bytes, with an fsync after every {@link #MAX_UNSYNCED_BYTES} bytes and at the end.
+         * After an exception, the file must not be used again.
          */
         default void appendDurably(ByteBuffer bytes) throws IOException {
             int end = bytes.limit();

@@ -22,6 +22,9 @@ public interface PaxosPromises {
      */
     void raiseFloor(int firstSlot, int lastSlot, long timestamp, Consumer<Boolean> callback);
 
-    /** Records a write that does not come from a coordinator. Call it before writing the cell. */
+    /**
+     * Notifies the Paxos acceptor of a write that bypasses the coordinator, such as one from repair. Call it before
+     * writing the cell.
+     */
     void beforeWrite(Key key, Version version);
 }

@@ -34,12 +34,12 @@ public interface Rebuild {
     void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<Storage.ScanOutcome> callback);
 
     /**
-     * Marks the slots as rebuilt, and runs the callback when that is durable and they serve requests again. Waits until
-     * all damaged files are quarantined.
+     * Marks the slots as rebuilt, once all damaged files are quarantined. Runs the callback when the new state is
+     * durable and the slots serve requests again.
      *
-     * <p>Slots damaged since the previous call for them (or since startup) stay damaged, because the rebuild may have
-     * missed the lost cells. The {@link #onRebuildNeeded} listener then runs again after the callback. Damage found at
-     * run time is therefore rebuilt twice; the second pass is cheap.
+     * <p>A slot that was damaged since this method was last called for it (or since startup) stays damaged, because the
+     * rebuild may have missed the lost cells. The {@link #onRebuildNeeded} listener then runs again after the callback.
+     * Damage found at run time is therefore rebuilt twice; the second pass is cheap.
      */
     void markRebuilt(int firstSlot, int lastSlot, Runnable callback);
 }

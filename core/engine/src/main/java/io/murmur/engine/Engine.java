@@ -360,7 +360,10 @@ public final class Engine implements Receiver {
         }
     }
 
-    /** Has no stack trace, because it reports an error in the configuration. */
+    /**
+     * Signals that this node's settings conflict with the cluster's. Has no stack trace, because it is a configuration
+     * error.
+     */
     private static final class SettingsConflictException extends Exception {
         private static final long serialVersionUID = 1L;
 

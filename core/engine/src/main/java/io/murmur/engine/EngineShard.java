@@ -322,7 +322,10 @@ public final class EngineShard {
         }
     }
 
-    /** Applies the result of a comparison of clocks. Expiry and eviction start with the first one. */
+    /**
+     * Applies the result of comparing this node's clock with its peers' clocks. The first result also starts expiry
+     * notifications and eviction.
+     */
     void clockChanged(ClockStatus status) {
         if (quorum.clockGate().isStarting()) {
             cache.ringChanged();

@@ -36,7 +36,11 @@ final class KeyCountEstimator {
 
     private record CachedEstimate(long nanos, CompletableFuture<Map<String, KeyCount>> counts) {}
 
-    /** @param rings supplies the current ring, or null if there is none yet */
+    /**
+     * Creates an estimator for the given shards.
+     *
+     * @param rings supplies the current ring, or null if there is none yet
+     */
     KeyCountEstimator(NodeId self, Clock clock, List<EngineShard> shards, Supplier<@Nullable Ring> rings) {
         this.self = self;
         this.clock = clock;

@@ -153,7 +153,11 @@ public final class Membership {
     /** Nodes that the failure detector has declared dead. Written on the control loop and read by the shards. */
     private final Set<NodeId> convicted = ConcurrentHashMap.newKeySet();
 
-    /** @throws IOException if the stored ring state is corrupt */
+    /**
+     * Loads the stored ring state and creates the membership components. Performs blocking I/O.
+     *
+     * @throws IOException if the stored ring state is corrupt
+     */
     public Membership(Environment environment, Settings settings, MembershipListener listener) throws IOException {
         this.environment = environment;
         this.settings = settings;
@@ -430,7 +434,7 @@ public final class Membership {
         }
     }
 
-    /** Reports that {@code node} has a newer ring than this node. */
+    /** Fetches the ring from a node that is known to have a newer one. */
     public void newerAt(NodeId node) {
         consensus.newerAt(node);
     }

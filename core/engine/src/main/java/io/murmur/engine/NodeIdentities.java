@@ -31,6 +31,8 @@ public final class NodeIdentities {
     private long acceptedNanos;
 
     /**
+     * Creates the identity checks of this node.
+     *
      * @param connected tests whether there is a connection to a node
      * @param gossipUptime returns how long this node has been gossiping
      */
@@ -107,8 +109,8 @@ public final class NodeIdentities {
 
     /**
      * Returns how long this node has been receiving gossip, which peers send only after accepting its handshake. If no
-     * peer has accepted it, counting starts after one identity timeout: after two such timeouts, all nodes are assumed
-     * to have restarted at new addresses.
+     * peer has accepted it, returns the gossip uptime minus {@code IdentityVerifier.RELOCATION_DELAY}, so that nodes
+     * that all restarted at new addresses accept each other after twice that delay.
      */
     Duration timeReceivingGossip() {
         return isAcceptedByPeer

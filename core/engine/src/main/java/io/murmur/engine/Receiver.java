@@ -23,6 +23,6 @@ public interface Receiver {
      */
     void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply);
 
-    /** Prefetches keys that the calling thread is about to read into the CPU cache. */
+    /** Loads the data of these keys into the CPU cache, because the calling thread is about to read them. */
     void prefetch(List<Key> keys);
 }

@@ -71,7 +71,11 @@ public final class ReplicaInspector {
     private final Environment environment;
     private final Duration timeout;
 
-    /** @param timeout how long to wait for replies */
+    /**
+     * Creates an inspector for one shard.
+     *
+     * @param timeout how long to wait for replies
+     */
     ReplicaInspector(Environment environment, Duration timeout) {
         this.environment = environment;
         this.timeout = timeout;

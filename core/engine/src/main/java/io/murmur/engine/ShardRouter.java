@@ -38,7 +38,11 @@ final class ShardRouter {
     private final IntUnaryOperator shardOfSlot;
     private final Supplier<@Nullable Ring> ring;
 
-    /** @param ring supplies the current ring, or null if there is none yet */
+    /**
+     * Creates a router for the given shards.
+     *
+     * @param ring supplies the current ring, or null if there is none yet
+     */
     ShardRouter(List<EngineShard> shards, IntUnaryOperator shardOfSlot, Supplier<@Nullable Ring> ring) {
         this.shards = shards;
         this.shardOfSlot = shardOfSlot;

@@ -26,6 +26,8 @@ final class BallotAttempt {
     private boolean isAccepting;
 
     /**
+     * Creates an attempt in Paxos phase 1.
+     *
      * @param quorumSize the quorum size; any two quorums must intersect
      * @param proposed the ring to propose, unless a voter reports an accepted ring
      */

@@ -39,7 +39,11 @@ public final class BootstrapScheduler {
     private final int concurrency;
     private @Nullable Round round;
 
-    /** @param concurrency maximum number of partitions fetched concurrently, at least 1 */
+    /**
+     * Creates a scheduler, which is idle until {@link #start} is called.
+     *
+     * @param concurrency maximum number of partitions fetched concurrently, at least 1
+     */
     public BootstrapScheduler(
             NodeId self,
             RingConsensus consensus,
@@ -57,7 +61,7 @@ public final class BootstrapScheduler {
         this.concurrency = concurrency;
     }
 
-    /** Starts reacting to the current ring and all later ones. */
+    /** Starts fetching the partitions that the current ring, or any later one, newly assigns to this node. */
     public void start() {
         consensus.onAdopted(this::onRingAdopted);
         Ring ring = consensus.ring();

@@ -106,7 +106,7 @@ public final class ClusterFounding {
         };
     }
 
-    /** Chooses the next action. Has no side effects. */
+    /** Decides whether this node proposes the first ring or keeps waiting. Has no side effects. */
     static Decision decide(NodeId self, InitialSettings settings, Discovered discovered) {
         if (discovered.isRingKnown()) {
             return new Decision.Wait("the cluster has a ring; waiting to receive it");

@@ -12,6 +12,8 @@ final class ConflictBackoff {
     private long ceilingMillis;
 
     /**
+     * Creates a backoff that starts at the initial delay.
+     *
      * @param initialMillis upper bound of the first delay, at least 2
      * @param maxMillis upper bound of all delays
      */

@@ -29,6 +29,8 @@ public final class DiskRingStore implements RingStore {
     private record PendingFile(String name, byte[] content, Runnable onDurable) {}
 
     /**
+     * Creates a store without accessing the disk.
+     *
      * @param blocking the executor for disk I/O; it may reorder tasks
      * @param control the control loop
      */

@@ -104,7 +104,10 @@ public final class IdentityVerifier {
         this.lastId = random.nextLong() >>> 2;
     }
 
-    /** Evaluates a claim. A claimant that gets {@link Verdict#DOUBTED} must retry until the claim is decided. */
+    /**
+     * Decides whether a process that claims a node's id is that node or a copy. A claimant that gets
+     * {@link Verdict#DOUBTED} must retry until the claim is decided.
+     */
     public Verdict verify(NodeId node, IdentityClaim claim, KnownState known) {
         Verdict verdict = verdict(node, claim, known);
         if (verdict == Verdict.HOLDER) {

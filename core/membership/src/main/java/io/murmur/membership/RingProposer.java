@@ -74,7 +74,11 @@ final class RingProposer {
     private Timers.@Nullable Timer ballotTimer;
     private Timers.@Nullable Timer backoffTimer;
 
-    /** @param round the highest ballot round that this node may have used */
+    /**
+     * Creates a proposer with an empty queue.
+     *
+     * @param round the highest ballot round that this node may have used
+     */
     RingProposer(
             NodeId self,
             MembershipSettings settings,
@@ -97,7 +101,7 @@ final class RingProposer {
 
     // ---- proposals
 
-    /** Proposes a step, and reports the result within about {@link MembershipSettings#changeMillis}. */
+    /** Proposes a ring update, and reports the result within about {@link MembershipSettings#changeMillis}. */
     void propose(RingUpdate step, Consumer<RingChangeResult> callback) {
         if (proposals.size() >= MAX_PROPOSALS) {
             callback.accept(
@@ -110,7 +114,7 @@ final class RingProposer {
         advance();
     }
 
-    /** Proposes a step without a timeout, until it is applied or becomes invalid. Ignores duplicates. */
+    /** Proposes a ring update without a timeout, until it is applied or becomes invalid. Ignores duplicates. */
     void proposeUntilApplied(RingUpdate step) {
         if (proposals.stream().noneMatch(proposal -> proposal.deadline == null && proposal.step.equals(step))) {
             proposals.add(new Proposal(step, reply -> {}));

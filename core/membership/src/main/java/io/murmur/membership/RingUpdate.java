@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 sealed interface RingUpdate {
 
-    /** Returns whether {@code ring} already reflects this step or makes it unnecessary. */
+    /** Returns whether {@code ring} already reflects this update or makes it unnecessary. */
     boolean isApplied(@Nullable Ring ring);
 
     /**
-     * Applies this step to {@code ring}, and returns the ring of the next epoch.
+     * Applies this update to {@code ring}, and returns the ring of the next epoch.
      *
-     * @throws RingSteps.Refused if the step is invalid for that ring
+     * @throws RingSteps.Refused if the update is invalid for that ring
      */
     Ring applyTo(@Nullable Ring ring) throws RingSteps.Refused;
 

@@ -17,7 +17,11 @@ final class RingVoter {
     private final Runnable accepted;
     private Vote vote;
 
-    /** @param accepted called each time a ring is accepted */
+    /**
+     * Creates an acceptor that resumes from {@code vote}.
+     *
+     * @param accepted called each time a ring is accepted
+     */
     RingVoter(RingStore store, Network network, Vote vote, Runnable accepted) {
         this.store = store;
         this.network = network;

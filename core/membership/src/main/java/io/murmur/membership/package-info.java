@@ -6,7 +6,7 @@
  * <ul>
  *   <li>{@link RingConsensus} is the entry point and explains the protocol.
  *   <li>{@link RingVoter} is the Paxos acceptor, with its durable state in {@link Vote}.
- *   <li>{@link RingProposer} proposes each {@link Step}, with one {@link Attempt} per ballot, and reports a
+ *   <li>{@link RingProposer} proposes each {@link RingUpdate}, with one {@link BallotAttempt} per ballot, and reports a
  *       {@link RingChangeResult}.
  *   <li>{@link RingFetcher} fetches newer rings from other nodes.
  *   <li>{@link RingStore}, {@link DiskRingStore} and {@link RingFiles} persist the consensus state.

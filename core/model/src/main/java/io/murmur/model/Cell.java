@@ -25,8 +25,8 @@ public sealed interface Cell {
     Version lastChange();
 
     /**
-     * Returns whether the cluster stored this cell without changing the key: to complete a Paxos round, to lock or
-     * unlock the key, or to protect it from eviction.
+     * Returns whether this cell is an internal rewrite, which has a new version but is not a change for clients.
+     * Rewrites complete a Paxos round, lock or unlock the key, or protect it from eviction.
      */
     default boolean isRewrite() {
         return !lastChange().equals(version());
@@ -44,7 +44,7 @@ public sealed interface Cell {
      */
     record Live(Version version, long expiresAtMillis, byte[] value, Version lastChange) implements Cell {
 
-        /** Creates a value that changes its key. */
+        /** Creates the cell for an ordinary write, as opposed to an internal rewrite. */
         public Live(Version version, long expiresAtMillis, byte[] value) {
             this(version, expiresAtMillis, value, version);
         }
@@ -78,7 +78,7 @@ public sealed interface Cell {
     /** A deletion marker, stored so that a delayed older write cannot resurrect the key. */
     record Tombstone(Version version, Version lastChange) implements Cell {
 
-        /** Creates a deletion that changes its key. */
+        /** Creates the tombstone for an ordinary deletion, as opposed to an internal rewrite. */
         public Tombstone(Version version) {
             this(version, version);
         }
@@ -120,7 +120,10 @@ public sealed interface Cell {
         return cell instanceof Live live && wallMillis < live.expiresAtMillis ? live : null;
     }
 
-    /** Returns the {@linkplain #visible visible} value, or else a tombstone with the key's {@link #lastChange}. */
+    /**
+     * Returns the cell if it is an unexpired value. Otherwise returns a tombstone with the version of the key's
+     * {@link #lastChange}.
+     */
     static Cell valueOrTombstone(@Nullable Cell cell, long wallMillis) {
         Live visible = visible(cell, wallMillis);
         return visible != null ? visible : new Tombstone(cell == null ? Version.ZERO : cell.lastChange());
@@ -135,7 +138,9 @@ public sealed interface Cell {
         return -evicted.wallMillis();
     }
 
-    /** Returns whether a cell is a {@linkplain #ghostExpiry ghost}. */
+    /**
+     * Returns whether a cell is a {@linkplain #ghostExpiry ghost entry}, the empty placeholder for an evicted value.
+     */
     static boolean isGhost(@Nullable Cell cell) {
         return cell instanceof Live live && live.expiresAtMillis < 0 && live.value.length == 0;
     }

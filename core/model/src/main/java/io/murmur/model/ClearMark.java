@@ -29,14 +29,14 @@ public final class ClearMark {
     }
 
     /**
-     * Returns the sentinel key that notifies a change-feed consumer that tombstones may have been purged. It is never
-     * stored. It counts as a mark's key, because the consumer restarts as it does after a clear.
+     * Returns the sentinel key that notifies a change-feed consumer that tombstones may have been purged. The key is
+     * never stored. {@link #isKey} accepts it, because the consumer must restart as it does after a clear.
      */
     public static Key purgedTombstonesKey(String cache) {
         return new Key(cache + SUFFIX, EMPTY);
     }
 
-    /** Returns the mark that hides all cells up to a version. */
+    /** Returns the cell of a clear mark that hides all cells up to the given version. */
     public static Cell cell(Version upTo) {
         return new Cell.Live(upTo, Cell.NEVER, EMPTY);
     }

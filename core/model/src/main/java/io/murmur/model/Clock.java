@@ -7,16 +7,22 @@ package io.murmur.model;
  */
 public interface Clock {
 
-    /** Nanoseconds since an arbitrary origin. Never goes back within a process; meaningless in another process. */
+    /**
+     * Returns the nanoseconds since an arbitrary origin. The value never decreases, and is meaningless in another
+     * process.
+     */
     long monotonicNanos();
 
-    /** Milliseconds since the Unix epoch. May jump in either direction, and differs from node to node. */
+    /**
+     * Returns the milliseconds since the Unix epoch. The value may jump in either direction, and differs from node to
+     * node.
+     */
     long wallMillis();
 
     /**
-     * Returns how many milliseconds {@link #wallMillis} is deliberately ahead of the real time. This is 0, except for
-     * the cluster time after the clocks of a whole cluster were set back. Absolute times from and to applications must
-     * be converted by it.
+     * Returns how many milliseconds {@link #wallMillis} is ahead of the real time. This is 0 unless the system clocks
+     * of the whole cluster were set back, which the cluster time does not follow. Add it to absolute times from
+     * applications, and subtract it from times returned to them.
      */
     default long leadMillis() {
         return 0;

@@ -19,7 +19,7 @@ public record Database(String parent, int index) {
     private static final List<String> SUFFIXES =
             IntStream.range(1, COUNT).mapToObj(index -> INFIX + index).toList();
 
-    /** Returns the database that the cache of this name stores. */
+    /** Parses a cache name such as {@code sessions.db3}. A name without a database suffix is database 0. */
     public static Database of(String cache) {
         int at = cache.lastIndexOf(INFIX);
         int index = at > 0 ? SUFFIXES.indexOf(cache.substring(at)) + 1 : 0;
@@ -31,7 +31,7 @@ public record Database(String parent, int index) {
         return index == 0 ? parent : parent + INFIX + index;
     }
 
-    /** Returns another database of the same parent. */
+    /** Returns the Redis database with the given index and the same parent cache. */
     public Database sibling(int otherIndex) {
         return new Database(parent, otherIndex);
     }

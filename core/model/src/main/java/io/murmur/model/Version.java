@@ -26,7 +26,7 @@ public record Version(long timestamp, NodeId node) implements Comparable<Version
         return new Version(timestamp + (millis << COUNTER_BITS), node);
     }
 
-    /** The wall-clock part, in milliseconds since the Unix epoch. */
+    /** Returns the wall-clock part of the timestamp, in milliseconds since the Unix epoch. */
     public long wallMillis() {
         return timestamp >>> COUNTER_BITS;
     }

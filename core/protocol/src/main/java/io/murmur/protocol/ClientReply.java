@@ -40,7 +40,7 @@ public sealed interface ClientReply extends Message.Reply {
      */
     record RingReply(long id, long epoch, Ring ring, long wallMillis, long leadMillis) implements ClientReply {}
 
-    /** The caches that can be used, according to the node's ring. */
+    /** Lists the settings of all open caches in the node's ring. */
     record CachesReply(long id, long epoch, List<CacheSettings> caches) implements ClientReply {}
 
     /**

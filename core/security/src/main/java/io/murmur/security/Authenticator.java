@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Authenticator implements AutoCloseable {
 
-    /** Each check takes about 0.5 s, and clients time out after 10 s. */
+    /** Maximum number of queued password checks. Each takes about 0.5 s, and clients time out after 10 s. */
     private static final int MAX_CHECKS_WAITING = 16;
 
     /** Maximum number of callers that wait for one check of identical credentials. */

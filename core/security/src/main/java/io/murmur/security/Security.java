@@ -89,7 +89,7 @@ public final class Security implements AutoCloseable {
         poller.scheduleWithFixedDelay(this::reloadChangedFiles, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Checks the files once, without waiting for the next periodic check. */
+    /** Checks the certificate and users files for changes once, without waiting for the next periodic check. */
     public CompletableFuture<Void> checkFilesNow() {
         return CompletableFuture.runAsync(this::reloadChangedFiles, poller);
     }

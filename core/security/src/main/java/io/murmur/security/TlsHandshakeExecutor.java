@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class TlsHandshakeExecutor implements AutoCloseable {
 
-    /** Each task takes 1 to 2 ms, and clients time out after 2 s. */
+    /** Maximum number of queued handshake tasks. Each takes 1 to 2 ms, and clients time out after 2 s. */
     static final int MAX_WAITING = 256;
 
     private final ThreadPoolExecutor thread;

@@ -104,7 +104,10 @@ final class CellLookup {
         }
     }
 
-    /** Caches a cell after a row cache miss, and marks it as promoted. */
+    /**
+     * Caches a cell after a row cache miss. Marks it as promoted, so that eviction does not treat it as a new, unused
+     * value.
+     */
     private void cacheAsPromoted(Key key, Cell newest) {
         cache(key, newest);
         cached.setUses(new AccessCounters.AccessCount(key, 0, true));

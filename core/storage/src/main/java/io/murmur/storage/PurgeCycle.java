@@ -47,7 +47,11 @@ final class PurgeCycle {
     /** Non-null while the round waits for segments to be deleted. */
     private Timers.@Nullable Timer retryTimer;
 
-    /** @param onPurgeAllowed called when compaction may use the new boundaries */
+    /**
+     * Creates a cycle, which is idle until a purge boundary is raised.
+     *
+     * @param onPurgeAllowed called when compaction may use the new boundaries
+     */
     PurgeCycle(
             List<ShardStore> shards,
             StoreThreads threads,
@@ -131,7 +135,11 @@ final class PurgeCycle {
         retryTimer = threads.timers().after(RETRY_DELAY, this::releaseOldSegments);
     }
 
-    /** Receives the oldest remaining segment, or {@code Long.MAX_VALUE} if there is none. Thread-safe. */
+    /**
+     * Continues the purge round if the commit log segments that it waits for have been deleted. Thread-safe.
+     *
+     * @param oldestSegment the oldest remaining segment, or {@code Long.MAX_VALUE} if there is none
+     */
     void onSegmentsDeleted(long oldestSegment) {
         threads.runOnShard(0, () -> {
             if (retryTimer != null && oldestSegment > lastOldSegment) {

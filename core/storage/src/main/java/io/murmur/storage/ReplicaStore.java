@@ -145,7 +145,7 @@ public final class ReplicaStore implements AutoCloseable {
         }
     }
 
-    /** Notifies every shard that a damaged table with these slots has been removed. Thread-safe. */
+    /** Notifies every shard that a damaged SSTable covering these slots has been removed. Thread-safe. */
     private void tableLost(int firstSlot, int lastSlot) {
         for (int index = 0; index < shards.size(); index++) {
             ShardStore shard = shards.get(index);
@@ -304,8 +304,8 @@ public final class ReplicaStore implements AutoCloseable {
     }
 
     /**
-     * Schedules a compaction after a clear, with a delay because the marks of other partitions usually follow.
-     * Thread-safe.
+     * Schedules a compaction after a cache was cleared or evicted by age. It is delayed because the clear marks of
+     * other partitions usually follow. Thread-safe.
      */
     private void onCleared(boolean isEviction) {
         AtomicBoolean isDue = isEviction ? evictionIsDue : clearIsDue;

@@ -68,12 +68,15 @@ final class ShardPurgeBoundaries implements PurgeBoundaries {
         return slotMetadata.isDamaged(slot) ? NONE : effective[slot];
     }
 
-    /** Applies {@link PurgeBoundaries#isPurgeable} with the slot's boundary. */
+    /**
+     * Returns whether the cell was deleted or expired before its slot's purge boundary; see
+     * {@link PurgeBoundaries#isPurgeable}.
+     */
     boolean isPast(int slot, Cell cell) {
         return PurgeBoundaries.isPurgeable(cell, highestEver) && PurgeBoundaries.isPurgeable(cell, of(slot));
     }
 
-    /** Applies {@link PurgeBoundaries#isOlder} with the slot's boundary. */
+    /** Returns whether the cell was written before its slot's purge boundary; see {@link PurgeBoundaries#isOlder}. */
     boolean isOlder(int slot, Cell cell) {
         return PurgeBoundaries.isOlder(cell, highestEver) && PurgeBoundaries.isOlder(cell, of(slot));
     }

@@ -89,9 +89,9 @@ final class ShardScans {
     }
 
     /**
-     * One scan, until it has a page. An empty page would not show the caller where to continue, so the scan itself
-     * continues after a run of hidden cells. A page must show the state at the time of the answer, so the scan restarts
-     * if a key changes in the range that it has skipped.
+     * Produces one page of a scan. If all cells read so far are hidden (purged or cleared), it reads on, because an
+     * empty page would give the caller no cursor. It restarts if a skipped key changes, because a page must reflect the
+     * state at the time it is returned.
      */
     private final class Scan {
 

@@ -216,9 +216,9 @@ final class ShardStore implements Storage {
     }
 
     /**
-     * Applies the visibility rules to a lookup result, and rechecks for damage. The lookup may have missed an SSTable
-     * that was quarantined meanwhile. Slots are marked damaged before their SSTable is removed, so this check catches
-     * that (invariant 8).
+     * Hides a purged or cleared cell in a lookup result, and rechecks the slot for damage. The lookup may have missed
+     * an SSTable that was quarantined meanwhile. Slots are marked damaged before their SSTable is removed, so this
+     * check catches that (invariant 8).
      */
     private ReadOutcome visibleOutcome(Key key, ReadOutcome outcome) {
         if (slotMetadata.isDamaged(key.slot())) {
@@ -528,7 +528,7 @@ final class ShardStore implements Storage {
     /** Rebuilds this shard's damaged slots with cells from the other replicas. */
     private final class ShardRebuild implements Rebuild {
 
-        /** Callbacks of rebuilds that ended while the damaged table was still live, and so must be repeated. */
+        /** Callbacks of rebuilds that ended while the damaged SSTable was still live, and so must be repeated. */
         private final List<Runnable> prematureRebuilds = new ArrayList<>();
 
         private @Nullable Runnable whenDue;

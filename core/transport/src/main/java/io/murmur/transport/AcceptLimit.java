@@ -18,7 +18,11 @@ public final class AcceptLimit extends ChannelInboundHandlerAdapter {
     private int open;
     private volatile boolean isFull;
 
-    /** @param capacity returns how many connections the port serves; called on the accepting thread */
+    /**
+     * Creates the connection limit of one port.
+     *
+     * @param capacity returns how many connections the port serves; called on the accepting thread
+     */
     public AcceptLimit(IntSupplier capacity) {
         this.capacity = capacity;
     }

@@ -57,6 +57,8 @@ public final class ClientBuffers {
     }
 
     /**
+     * Creates the output buffer limit that all client connections of a node share.
+     *
      * @param maxBytes the limit for all connections together
      * @param log receives a line for each disconnected client
      */

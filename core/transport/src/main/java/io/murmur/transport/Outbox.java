@@ -126,7 +126,10 @@ public final class Outbox {
         }
     }
 
-    /** Returns the number of the write that carries the start of the last message, or 0 if it is not known yet. */
+    /**
+     * Returns the sequence number of the socket write that carries the start of the last message, or 0 if it is not
+     * known yet.
+     */
     public long lastWrite() {
         return lastWrite;
     }

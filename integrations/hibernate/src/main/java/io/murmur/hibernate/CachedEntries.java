@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stores entries, and validates them against their guards on every read. A failure is a miss. Thread-safe. */
+/**
+ * Stores Hibernate's cache entries, and checks on every read that their data has not been locked or changed since it
+ * was loaded (see {@link Guard}). Cluster failures count as cache misses. Thread-safe.
+ */
 final class CachedEntries {
 
     private static final Logger LOG = LoggerFactory.getLogger(CachedEntries.class);
@@ -31,7 +34,7 @@ final class CachedEntries {
 
     private record Entry(long timestamp, Object value) implements Serializable {}
 
-    /** The last change to a key's data, and the cached value if it was loaded after that change. */
+    /** The logical time of the last change to a key's data, and the cached value if it was loaded after that change. */
     private record Lookup(long changedAt, @Nullable Object value) {}
 
     CachedEntries(MurmurClient client, String name, ClassLoader classes, Guards guards, InstantSource clock) {
@@ -41,12 +44,17 @@ final class CachedEntries {
         this.clock = clock;
     }
 
-    /** Creates the guard of a group ahead of time, so that the first transaction can already store entries. */
+    /**
+     * Creates the {@link Guard} of an entity type, collection role or query region at startup. A missing guard counts
+     * as a change, which would prevent the first transaction from caching entries.
+     */
     void prepare(String group) {
         read(() -> guards.changedAt(group, null), Guard.LOCKED);
     }
 
-    /** Returns a value that is current and has not changed since {@code timestamp}, or null. */
+    /**
+     * Returns the cached value, or null if it is absent or stale, or if its data has changed since {@code timestamp}.
+     */
     @Nullable
     Object get(EntryKey key, long timestamp) {
         Lookup found = lookup(key);
@@ -72,7 +80,10 @@ final class CachedEntries {
         }
     }
 
-    /** Returns the stamp of a guard, or {@link Guard#LOCKED} if it is locked or cannot be read. */
+    /**
+     * Returns the logical time of the last change that a {@link Guard} records, or {@link Guard#LOCKED} if the guard is
+     * locked or cannot be read.
+     */
     long changedAt(String guard) {
         return read(() -> guards.changedAt(guard), Guard.LOCKED);
     }

@@ -13,24 +13,29 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names a cached entry and its guards.
+ * Holds the cache key of a Hibernate entry, and the keys of the {@link Guard}s that invalidate it.
  *
- * <p>The name distinguishes at least as finely as the database, so two rows never share an entry. The row guard
- * distinguishes more coarsely, so all spellings of one id, such as {@code 1.0} and {@code 1.00}, are invalidated
- * together.
+ * <p>Different rows never share a cache key. Ids that the database may treat as equal, such as {@code 1.0} and
+ * {@code 1.00}, share a row guard, so they are invalidated together.
  *
  * @param id the disassembled id or natural id, or the query
- * @param row null for a query, which Hibernate validates against its tables
+ * @param row the key of the row's guard; null for a query, which Hibernate validates against its tables
  */
 record EntryKey(
         Object id, String name, String group, @Nullable String row) {
 
-    /** Guards are never deleted, so the rows of a group share this many. A prime. */
+    /**
+     * Number of guards that the rows of one entity type or collection role are hashed to; a prime. It is bounded
+     * because guards are never deleted.
+     */
     private static final int ROW_GUARDS = 65_521;
 
     private static final Codec<Object> SERIALIZED = Codec.serialized(EntryKey.class.getClassLoader());
 
-    /** Returns the key of a row. JVMs with another {@code layout} of the cached state share only its guards. */
+    /**
+     * Returns the cache key of a database row. JVMs whose mappings have a different {@code layout} use separate
+     * entries, but still invalidate each other's.
+     */
     static EntryKey ofRow(String group, String layout, @Nullable String tenant, Object id) {
         String name = name(group, new Object[] {layout, tenant, id});
         return new EntryKey(id, name, group, group + "#" + Math.floorMod(coarseHash(id), ROW_GUARDS));
@@ -50,7 +55,10 @@ record EntryKey(
         }
     }
 
-    /** Serializes each column separately, so that it does not matter whether two of them are one object. */
+    /**
+     * Adds a key component to the digest. Serializes each column separately, so that the digest does not depend on
+     * object identity.
+     */
     private static void add(@Nullable Object part, MessageDigest digest) {
         if (part instanceof Object[] columns) {
             digest.update((byte) '[');
@@ -63,7 +71,10 @@ record EntryKey(
         }
     }
 
-    /** Returns a hash that is the same in every JVM. Types whose equality in the database is unknown all hash to 0. */
+    /**
+     * Hashes a row id identically in every JVM, ignoring case, trailing spaces and numeric scale. Types whose equality
+     * in the database is unknown all hash to 0.
+     */
     private static long coarseHash(@Nullable Object id) {
         if (id instanceof Object[] columns) {
             return Stream.of(columns)

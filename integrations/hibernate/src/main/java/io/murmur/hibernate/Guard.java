@@ -8,9 +8,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks on some cached data, and the logical time of its last change. Immutable.
+ * The invalidation record of cached rows, queries or a table. It holds the locks of the transactions that are changing
+ * the data, and the logical time of the last change. Immutable.
  *
- * @param stamp a counter value that was issued after the last change was committed or rolled back
+ * @param stamp a value of the cluster-wide counter, issued after the last change was committed or rolled back
  */
 record Guard(long stamp, List<Lease> leases) {
 
@@ -31,14 +32,17 @@ record Guard(long stamp, List<Lease> leases) {
         return leases.stream().anyMatch(lease -> lease.expiresAtMillis() <= nowMillis);
     }
 
-    /** Adds a lease, or renews that of the same owner. */
+    /** Returns a copy with the given lock, which replaces any earlier lock of the same transaction. */
     Guard locked(Lease lease) {
         return new Guard(
                 stamp,
                 Stream.concat(leasesExcept(lease.owner()), Stream.of(lease)).toList());
     }
 
-    /** Removes the lease of an owner and all expired leases, and advances the stamp. */
+    /**
+     * Returns a copy without the lock of {@code owner} and without expired locks, whose time of last change is at least
+     * {@code newStamp}.
+     */
     Guard released(@Nullable UUID owner, long nowMillis, long newStamp) {
         return new Guard(
                 Math.max(stamp, newStamp),

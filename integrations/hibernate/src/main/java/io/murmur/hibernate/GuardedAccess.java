@@ -169,7 +169,10 @@ final class GuardedAccess implements EntityDataAccess, NaturalIdDataAccess, Coll
         guards.unlock(List.of(group), ((GroupLock) lock).owner());
     }
 
-    /** Called for bulk statements. Unlike that of {@link #lockRegion}, this lock is renewed before the commit. */
+    /**
+     * Locks all entries for a bulk statement until the transaction ends. Unlike the lock from {@link #lockRegion}, this
+     * lock is renewed before the commit.
+     */
     @Override
     public void removeAll(SharedSessionContractImplementor session) {
         SessionLocks.of(session).lock(group);

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and changes the guards in the cluster, and the counter that stamps them. The counter, not a clock, orders loads
- * and commits; clocks only end the locks of dead JVMs. Thread-safe.
+ * Reads and updates the {@link Guard} records that lock and invalidate Hibernate's cache entries. A cluster-wide
+ * counter issues the logical timestamps (stamps) that order loads and commits. Wall clocks are used only to expire the
+ * locks of dead JVMs and to initialize the counter. Thread-safe.
  */
 final class Guards {
 
@@ -32,7 +33,7 @@ final class Guards {
     private static final CallOptions WRITE = CallOptions.DEFAULT.withoutExpiry();
     private static final String COUNTER = "counter";
 
-    /** A smaller counter is new, or was cleared. */
+    /** The lowest valid counter value. A lower value means that the counter is new or was cleared. */
     private static final long MIN_STAMP = 1L << 40;
 
     private final Cache<String, Guard> cache;
@@ -56,7 +57,7 @@ final class Guards {
         return highestSeen.get() + 1;
     }
 
-    /** Returns a stamp that is greater than every stamp issued before this call, by any JVM. */
+    /** Returns a logical timestamp that is higher than all those issued before this call, by any JVM. */
     long nextStamp() {
         long stamp;
         while ((stamp = counter.increment(COUNTER, 1, WRITE)) < MIN_STAMP) {
@@ -68,8 +69,8 @@ final class Guards {
     }
 
     /**
-     * Returns the stamp of the last change to an entry, or {@link Guard#LOCKED}. A missing group guard counts as a
-     * change, because the other guards may have been cleared with it.
+     * Returns the logical time of the last change to an entry's data, or {@link Guard#LOCKED}. A missing group guard
+     * counts as a change, because the row guards may have been cleared with it.
      *
      * @param group the guard of all entries of one entity, collection role or query region
      * @param row the guard of the entry itself, if it has one
@@ -80,7 +81,10 @@ final class Guards {
         return Math.max(rowChangedAt, observe(group, ofGroup.join().orElseGet(() -> invalidate(group))));
     }
 
-    /** Returns the stamp of a guard, 0 if it was never used, or {@link Guard#LOCKED}. */
+    /**
+     * Returns the logical time of the last change that a {@link Guard} records, 0 if there was none, or
+     * {@link Guard#LOCKED}.
+     */
     long changedAt(String name) {
         return observe(name, cache.blocking().get(name, READ).orElse(Guard.UNUSED));
     }
@@ -128,7 +132,8 @@ final class Guards {
     }
 
     /**
-     * Invalidates the entries of a guard, including loads in progress, and removes its expired locks.
+     * Invalidates all entries that a {@link Guard} covers, including loads in progress, and removes the guard's expired
+     * locks.
      *
      * @throws CacheException if the cluster fails
      */

@@ -57,7 +57,10 @@ public final class MurmurRegionFactory implements RegionFactory {
     private static final Set<String> SETTINGS =
             Set.of("seeds", "user", "password", "tls", "client", "lock_timeout_seconds");
 
-    /** Hibernate adds the timeout to the timestamp of a table that is being changed. No stamp is this large. */
+    /**
+     * The timeout reported to Hibernate, which adds it to the timestamp of a table that is being changed. It exceeds
+     * every real timestamp, so such a sum identifies a request to lock the table.
+     */
     private static final long TABLE_LOCK_OFFSET = 1L << 62;
 
     private final InstantSource clock;
@@ -257,7 +260,9 @@ public final class MurmurRegionFactory implements RegionFactory {
         public void destroy() {}
     }
 
-    /** Keeps a guard for each table. Hibernate compares its stamp with the timestamp of a cached query result. */
+    /**
+     * Records when each table last changed. Hibernate compares that time with the timestamp of a cached query result.
+     */
     private final class TableRegion extends AbstractRegion implements TimestampsRegion {
         TableRegion(String name) {
             super(name, MurmurRegionFactory.this);
@@ -278,7 +283,7 @@ public final class MurmurRegionFactory implements RegionFactory {
             }
         }
 
-        /** Does nothing: without the stamps, outdated results would be valid again. */
+        /** Does nothing, because deleting the tables' timestamps would make stale query results valid again. */
         @Override
         public void clear() {}
 

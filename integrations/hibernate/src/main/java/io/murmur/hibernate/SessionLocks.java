@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class SessionLocks implements CacheTransactionSynchronization {
 
     /**
-     * Beyond this number of locks, a transaction locks whole groups. This bounds the time to renew and release them.
+     * Beyond this number of locks, a transaction locks whole entity types or collection roles instead of rows. This
+     * bounds the time to renew and release its locks.
      */
     private static final int MAX_ROW_LOCKS = 1000;
 
@@ -45,7 +46,10 @@ final class SessionLocks implements CacheTransactionSynchronization {
         lock(held.size() < MAX_ROW_LOCKS || held.containsKey(row) ? row : group);
     }
 
-    /** Locks a guard until the transaction ends. Idempotent. */
+    /**
+     * Locks the named {@link Guard} until the transaction ends, so that no JVM uses the cache entries that it covers.
+     * Idempotent.
+     */
     void lock(String name) {
         if (!hasCallbacks && session.isTransactionInProgress()) {
             hasCallbacks = true;
@@ -57,7 +61,8 @@ final class SessionLocks implements CacheTransactionSynchronization {
         }
         Guard.Lease lease = held.get(name);
         if (lease == null || guards.needsRenewal(lease)) {
-            // Hibernate ignores some failures to lock. The expired lease then makes the commit try again.
+            // Hibernate ignores some lock failures. Record an expired lease first, so that a failed lock is retried
+            // before the commit.
             held.put(name, new Guard.Lease(owner, 0));
             held.put(name, guards.lock(name, owner));
         }

@@ -19,7 +19,7 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
     private @Nullable EntrySnapshot<V> next;
     private @Nullable K last;
 
-    /** @param removal removes an entry */
+    /** Creates an iterator whose {@code remove} method passes the last returned key to {@code removal}. */
     EntryIterator(
             StoredEntries<K, V> entries, EntryChanges<K, V> changes, CacheCounters counters, Consumer<K> removal) {
         this.keys = entries.keys();

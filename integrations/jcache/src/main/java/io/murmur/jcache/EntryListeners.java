@@ -39,7 +39,7 @@ final class EntryListeners<K, V> {
     /** The queue of asynchronous notifications, which run one at a time. */
     private final List<Runnable> waiting = new ArrayList<>();
 
-    /** Null while there is no listener. */
+    /** The change-feed subscription; null while there is no listener. */
     private @Nullable Subscription subscription;
 
     private record Subscription(RemoteChangeConsumer consumer, KnownEntries known) {}
@@ -123,7 +123,10 @@ final class EntryListeners<K, V> {
         }
     }
 
-    /** Notifies the listeners of a difference that a local operation detected, if any. */
+    /**
+     * Notifies the listeners of an unreported change that a local operation discovered. Does nothing if
+     * {@code difference} is null.
+     */
     void dispatch(K key, @Nullable Difference difference) {
         if (difference != null) {
             dispatch(difference.type(), key, entries.value(difference.value()), previousValue(difference));

@@ -48,7 +48,10 @@ final class JCache<K, V> implements Cache<K, V> {
     private final LeasedLoads<K, V> loads;
     private volatile boolean isClosed;
 
-    /** @param clusterCacheName the cache's name in the cluster */
+    /**
+     * Creates a JCache view of the existing Murmur cache {@code clusterCacheName}, and registers the configured
+     * listeners.
+     */
     JCache(
             JCacheManager manager,
             String name,

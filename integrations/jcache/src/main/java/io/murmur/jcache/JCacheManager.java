@@ -147,7 +147,10 @@ final class JCacheManager implements CacheManager {
         return (Cache<K, V>) caches.get(Objects.requireNonNull(name, "cache name must not be null"));
     }
 
-    /** Stops {@code hibernate-jcache} at startup. Its locks work within one JVM only, and its keys hold hash codes. */
+    /**
+     * Throws if the caller is {@code hibernate-jcache}, so that it fails at startup. It is unsafe with a shared cache:
+     * its locks work within one JVM only, and its keys contain hash codes.
+     */
     private static void rejectHibernate() {
         if (StackWalker.getInstance()
                 .walk(frames -> frames.limit(MAX_CALLER_FRAMES)

@@ -91,7 +91,10 @@ final class KnownEntries {
         }
     }
 
-    /** Rereads a key that this process may have changed. Records and returns the difference like {@link #compare}. */
+    /**
+     * Rereads and records a key that this process may have changed. Returns the change to report to the listeners, or
+     * null.
+     */
     @Nullable
     Difference refresh(Key key, Supplier<@Nullable Stored> read) {
         Stripe stripe = lock(key);
@@ -104,14 +107,17 @@ final class KnownEntries {
         }
     }
 
-    /** Marks the start of a poll. States compared from now on were read after this call. */
+    /**
+     * Marks the start of a change-feed poll, so that {@link #compare} can detect local changes that raced with the
+     * poll.
+     */
     void startPoll() {
         pollNumber.incrementAndGet();
     }
 
     /**
-     * Records a key's polled state and returns the difference. Returns null if there is none, or while the value is
-     * loading.
+     * Records a key's state from the change feed, and returns the change to report to the listeners. Returns null if
+     * the key is unchanged or its value is being loaded.
      *
      * @param found the polled state; null if the key is absent
      * @param readAgain rereads the key if this process may have changed it after the poll started

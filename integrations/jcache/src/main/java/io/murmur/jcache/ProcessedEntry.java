@@ -15,7 +15,11 @@ final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
     private @Nullable V value;
     private EntryStep.Action action = EntryStep.Action.KEEP;
 
-    /** @param original the key's value before processing; null if absent */
+    /**
+     * Creates the entry that is passed to an entry processor.
+     *
+     * @param original the key's value before processing; null if absent
+     */
     ProcessedEntry(K key, @Nullable V original, LoaderAndWriter<K, V> integration) {
         this.key = key;
         this.original = original;

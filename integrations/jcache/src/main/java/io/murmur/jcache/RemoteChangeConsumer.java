@@ -53,7 +53,11 @@ final class RemoteChangeConsumer {
 
     private long maxKeys;
 
-    /** @param cache a raw view of the cache, in which load leases are visible */
+    /**
+     * Creates a consumer without starting it.
+     *
+     * @param cache a raw view of the cache, in which load leases are visible
+     */
     RemoteChangeConsumer(String name, Cache<Key, byte[]> cache, KnownEntries known) {
         this.name = name;
         this.cache = cache;
@@ -61,7 +65,10 @@ final class RemoteChangeConsumer {
         this.feed = cache.changesAfter(ChangeFeed.START);
     }
 
-    /** Reads the initial snapshot, and then reports each difference on a dedicated thread until closed. */
+    /**
+     * Reads a snapshot of the cache, and then starts a thread that reports each later change to {@code listeners} until
+     * this consumer is closed.
+     */
     void start(BiConsumer<Key, Difference> listeners) {
         long lastNanos = System.nanoTime();
         while (ChangePosition.parse(feed.position()).caughtUpToMillis() == 0) {

@@ -49,7 +49,7 @@ final class StoredEntries<K, V> {
     private final Codec<K> keys;
     private final Codec<V> values;
 
-    /** Null while the cache has no listeners. */
+    /** The entry states that were last reported to the listeners; null while the cache has no listeners. */
     private volatile @Nullable KnownEntries known;
 
     /** An entry as it was read. */
@@ -226,7 +226,7 @@ final class StoredEntries<K, V> {
         call(cache::clear);
     }
 
-    /** Skips a key that cannot be decoded, for example because its class has changed: no caller can ask for it. */
+    /** Decodes a stored key. Returns an empty stream if that fails, for example because the key's class has changed. */
     private Stream<K> readableKey(Key stored) {
         try {
             return Stream.of(key(stored));

@@ -23,7 +23,7 @@ record ChangeEvent(SinkRecord record) {
     private static final String UNAVAILABLE_BASE64 =
             Base64.getEncoder().encodeToString(UNAVAILABLE.getBytes(StandardCharsets.UTF_8));
 
-    /** Marks the insert of the delete and insert that Debezium sends for an update of the primary key. */
+    /** Debezium sends a primary key update as a delete and an insert. This header marks the insert. */
     private static final String OLD_KEY_HEADER = "__debezium.oldkey";
 
     /** Matches empty text, and the zero values of JSON, intervals, dates, times, decimals and UUIDs. */
@@ -61,7 +61,10 @@ record ChangeEvent(SinkRecord record) {
         return json.contains(UNAVAILABLE) || json.contains(UNAVAILABLE_BASE64);
     }
 
-    /** Returns whether the new row may have substitutes that {@link #hasUnavailableMarker} cannot find. */
+    /**
+     * Returns whether PostgreSQL may have omitted columns of the new row in a way that {@link #hasUnavailableMarker}
+     * cannot detect.
+     */
     boolean mayLackNewColumns() {
         if (!isFromPostgres()) {
             return false;
@@ -79,7 +82,10 @@ record ChangeEvent(SinkRecord record) {
                                 .anyMatch(column -> mayBeSubstitute(before.field(column.name()))));
     }
 
-    /** Returns whether the old row, and the record key of a delete, may have substitutes. */
+    /**
+     * Returns whether the old row, or the record key of a delete, may contain placeholder values for columns that
+     * PostgreSQL omitted.
+     */
     boolean mayLackOldColumns() {
         if (!isFromPostgres() || hasOldNullableColumn()) {
             return false;
@@ -88,8 +94,9 @@ record ChangeEvent(SinkRecord record) {
         if (key.fields().isEmpty()) {
             return true;
         }
-        // An old row that has the whole primary key and more is taken to be complete. Only an identity index that
-        // extends the primary key looks the same. An update that lacks the old primary key arrives as a delete.
+        // Assume that an old row is complete if it has the primary key and another column. This is wrong only if the
+        // replica identity is an index that extends the primary key. An update that lacks the old primary key arrives
+        // as a delete.
         ConnectData before = before();
         return operation().equals("d")
                 && (mayBeSubstitute(key)
@@ -99,8 +106,8 @@ record ChangeEvent(SinkRecord record) {
     }
 
     /**
-     * Only {@code REPLICA IDENTITY FULL} includes nullable columns, so a value in one proves that the old row is
-     * complete.
+     * Returns whether the old row has a non-default value in a nullable column. That proves that the row is complete,
+     * because only {@code REPLICA IDENTITY FULL} includes such columns.
      */
     private boolean hasOldNullableColumn() {
         ConnectData before = before();
@@ -109,8 +116,8 @@ record ChangeEvent(SinkRecord record) {
     }
 
     /**
-     * Returns whether a value is or contains a substitute for an omitted old column: null, the column's default, or
-     * zero.
+     * Returns whether a value may be, or contain, Debezium's placeholder for an omitted column: null, the column's
+     * default, zero or an empty value.
      */
     static boolean mayBeSubstitute(ConnectData data) {
         if (isNullOrDefault(data)) {

@@ -32,7 +32,11 @@ final class ConnectorSettings extends AbstractConfig {
     private static final String USER = "murmur.user";
     private static final String PASSWORD = "murmur.password";
 
-    /** @throws ConfigException if a setting is invalid */
+    /**
+     * Parses and validates a connector's settings.
+     *
+     * @throws ConfigException if a setting is invalid
+     */
     ConnectorSettings(ConfigDef definition, Map<String, String> given) {
         super(definition, given, false);
     }

@@ -35,7 +35,7 @@ record KeyTemplate(List<String> parts) {
         return new KeyTemplate(List.of(text.split("[<>]")));
     }
 
-    /** Returns whether a placeholder refers to a part of the record, which is {@code "key"} or {@code "value"}. */
+    /** Returns whether this template refers to the given part of a Kafka record, {@code "key"} or {@code "value"}. */
     boolean uses(String part) {
         return placeholders().anyMatch(placeholder -> placeholder.startsWith(part));
     }

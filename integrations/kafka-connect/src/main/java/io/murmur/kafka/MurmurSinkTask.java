@@ -65,7 +65,8 @@ public final class MurmurSinkTask extends SinkTask {
     }
 
     /**
-     * Checks that change events arrive in order if their rows are stored.
+     * Validates the assigned partitions. Refreshing from Debezium events requires a total order, and thus a single
+     * partition.
      *
      * @throws ConnectException if the task refreshes rows from a Debezium topic that has several partitions
      */

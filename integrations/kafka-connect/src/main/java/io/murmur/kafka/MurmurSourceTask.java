@@ -89,8 +89,9 @@ public final class MurmurSourceTask extends SourceTask {
     }
 
     /**
-     * Logs why a full snapshot follows, or fails the task. The group's position is then unchanged, so a restarted task
-     * also fails.
+     * Logs why the change feed restarts with a full snapshot. If deletions may have been missed, fails the task
+     * instead, unless it is configured to warn. A failure leaves the group's position unchanged, so a restarted task
+     * fails again.
      */
     private void startOver(EntryChange.Reason reason) {
         if (reason == EntryChange.Reason.FELL_BEHIND && failsOnMissedDeletions) {

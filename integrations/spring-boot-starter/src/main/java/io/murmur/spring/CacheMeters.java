@@ -14,7 +14,11 @@ final class CacheMeters implements MeterBinder {
     private final @Nullable SpringCaches caches;
     private final MurmurClient client;
 
-    /** @param caches null if the application defines its own cache manager */
+    /**
+     * Creates a meter binder for a client and its caches.
+     *
+     * @param caches the cache manager; null if the application defines its own
+     */
     CacheMeters(@Nullable SpringCaches caches, MurmurClient client) {
         this.caches = caches;
         this.client = client;

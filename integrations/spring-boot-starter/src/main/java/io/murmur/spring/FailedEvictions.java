@@ -44,6 +44,8 @@ final class FailedEvictions implements AutoCloseable {
     private boolean isScheduled;
 
     /**
+     * Creates an empty retry queue for one cache.
+     *
      * @param onRejected receives permanent failures, after which the eviction is abandoned
      * @param retries runs a task after a delay
      */

@@ -252,8 +252,8 @@ final class SpringCache extends AbstractValueAdaptingCache {
     }
 
     /**
-     * Stores the value unless the key has one, as one atomic operation. Without the cluster it stores nothing, and
-     * returns null.
+     * Atomically stores the value if the key is absent. With {@code on-failure=miss}, returns null if the cluster is
+     * unavailable.
      */
     @Override
     public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {

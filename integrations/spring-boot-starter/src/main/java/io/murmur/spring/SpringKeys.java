@@ -52,8 +52,8 @@ final class SpringKeys {
     }
 
     /**
-     * A {@link SimpleKey} serializes the class of its array, such as {@code String[]}, which its {@code equals}
-     * ignores.
+     * Copies a {@link SimpleKey} so that its arguments are in an {@code Object[]}, and returns other keys unchanged.
+     * Equal keys with different array types, such as {@code String[]}, would otherwise serialize differently.
      */
     private static Object withObjectArray(Object key) {
         if (ARGUMENTS != null

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 public final class BackupRepository {
 
     /**
-     * Advice for damaged SSTables. They must be deleted, because a backup to a bucket compares only names and sizes.
+     * Advice to print for damaged SSTables. The user must delete them, because a backup to a bucket skips any file
+     * whose name and size match.
      */
     public static final String REMEDY =
             "delete the damaged files; the next backup fetches them again, if a node still has them";

@@ -35,7 +35,11 @@ final class BucketClient {
     private final String bucket;
     private final S3Client s3;
 
-    /** @throws IOException when there are no credentials, or the settings are wrong */
+    /**
+     * Creates a client for one bucket.
+     *
+     * @throws IOException if no AWS credentials are found, or the AWS settings are invalid
+     */
     BucketClient(String bucket) throws IOException {
         this.bucket = bucket;
         DefaultCredentialsProvider credentials = credentials();
@@ -50,12 +54,13 @@ final class BucketClient {
                     .endpointProvider(parameters -> endpoints.resolveEndpoint(parameters.toBuilder()
                             .forcePathStyle(parameters.endpoint() != null)
                             .build()))
-                    // Many support neither chunked encoding nor the newer checksums. Uploads send Content-MD5 instead.
+                    // Many S3-compatible services support neither chunked encoding nor the newer checksums. Uploads
+                    // send Content-MD5 instead.
                     .serviceConfiguration(
                             settings -> settings.chunkedEncodingEnabled(false).expectContinueEnabled(false))
                     .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                     .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                    // They also require Content-MD5 for batch deletes.
+                    // Such services also require Content-MD5 for batch deletes.
                     .addPlugin(LegacyMd5Plugin.create())
                     .build();
         } catch (RuntimeException e) {

@@ -121,8 +121,8 @@ final class BucketStore implements BackupStore {
     }
 
     /**
-     * Compares only the size. The name already includes the checksum, and comparing content would download every
-     * SSTable for each backup.
+     * Returns whether an object with this name and size exists. The name already includes the checksum, and comparing
+     * content would download every SSTable for each backup.
      */
     @Override
     public boolean has(String name, SavedFile file) throws IOException {

@@ -117,7 +117,7 @@ public final class BulkEntryWriter {
     }
 
     /**
-     * Waits for all writes in flight, and returns the total number of entries written.
+     * Waits for all writes in flight, and returns the total number of entries written or deleted.
      *
      * @throws IOException if a write has failed
      */

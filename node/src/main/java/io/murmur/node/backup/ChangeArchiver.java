@@ -35,7 +35,11 @@ public final class ChangeArchiver implements AutoCloseable {
     private long bytes;
     private boolean startsSnapshot;
 
-    /** @throws IOException if another process holds the archive's lock, or the last segment is damaged */
+    /**
+     * Locks the archive and resumes the change feed after its last segment. An empty archive starts with a snapshot.
+     *
+     * @throws IOException if another process holds the archive's lock, or the last segment is damaged
+     */
     public ChangeArchiver(MurmurClient client, ChangeArchive archive) throws IOException {
         this.archive = archive;
         this.lock = archive.lock();

@@ -67,7 +67,10 @@ final class FolderStore implements BackupStore {
         return sizes;
     }
 
-    /** Compares the checksum too, so the next backup replaces a damaged file. */
+    /**
+     * Returns whether the file exists with the expected size and checksum, so that the next backup replaces a damaged
+     * file.
+     */
     @Override
     public boolean has(String name, SavedFile file) throws IOException {
         return file.matches(root.resolve(name));
@@ -88,7 +91,9 @@ final class FolderStore implements BackupStore {
         }
     }
 
-    /** Uses a unique temporary name, because two processes may write the same file concurrently. */
+    /**
+     * Starts writing a file under a unique temporary name, because two processes may write the same file concurrently.
+     */
     @Override
     public PendingFile create(String name, long bytes) throws IOException {
         Path part = root.resolve(name + "." + UUID.randomUUID() + PART);

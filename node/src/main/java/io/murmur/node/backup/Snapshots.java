@@ -56,8 +56,10 @@ public final class Snapshots {
     public record SnapshotInfo(String id, List<SavedFile> files) {}
 
     /**
+     * Creates the snapshot manager. Performs blocking I/O.
+     *
      * @param data the node's data directory
-     * @param nanos a monotonic clock
+     * @param nanos a monotonic clock in nanoseconds
      */
     public Snapshots(ReplicaStore store, Path data, LongSupplier nanos) {
         this.store = store;
@@ -99,7 +101,7 @@ public final class Snapshots {
 
     /**
      * Recreates a snapshot under the same id, with every write acknowledged so far. The id stays valid after a failure,
-     * so that the backup can still end its pause of transactions.
+     * because the backup needs it to resume the transactions that it paused.
      *
      * @throws IOException if the snapshot does not exist
      */

@@ -19,8 +19,8 @@ final class ConnectionOptions {
     private static final Duration MIN_START_TIMEOUT = Duration.ofSeconds(3);
 
     /**
-     * Password hashing is deliberately slow and serialized, so a login can take seconds on a busy or newly started
-     * node.
+     * Minimum client startup timeout when logging in with a password. A node hashes passwords slowly and one at a time,
+     * so a login can take seconds on a busy or newly started node.
      */
     private static final Duration MIN_START_TIMEOUT_WITH_PASSWORD = Duration.ofSeconds(10);
 

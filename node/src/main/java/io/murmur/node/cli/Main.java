@@ -69,8 +69,8 @@ import picocli.CommandLine.Spec;
 public final class Main implements Callable<Integer> {
 
     /**
-     * A restarted container often gets a new IP address. With the JVM's default DNS cache, other nodes could not reach
-     * it for 30 s.
+     * How long the JVM caches DNS results. A restarted container often gets a new IP address, and with the JVM's
+     * default, other nodes could not reach it for 30 s.
      */
     private static final String DNS_TTL_SECONDS = "1";
 

@@ -84,6 +84,8 @@ public final class TrainingRun implements AutoCloseable {
     private final LongAdder succeeded = new LongAdder();
 
     /**
+     * Creates a training run and reserves a port for each node.
+     *
      * @param folder parent of the nodes' data directories
      * @param calls requests per phase, at least 1
      */

@@ -256,7 +256,10 @@ public final class ConfigurationReader {
                 Arrays.stream(Setting.values()).map(this::settingValue).toList());
     }
 
-    /** Includes the Redis settings even if this node has no Redis port, because it may found the cluster. */
+    /**
+     * Returns the settings that must be equal on all nodes. Includes the Redis settings even if this node has no Redis
+     * port, because its values are stored in the ring if it creates the cluster.
+     */
     private Map<String, String> fixedSettings(RespSettings resp) {
         return Map.of(
                 Setting.HINT_WINDOW.key(), Setting.format(hintWindow()),

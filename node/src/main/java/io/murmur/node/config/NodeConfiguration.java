@@ -66,7 +66,10 @@ public record NodeConfiguration(
     public static final String DEFAULT_REGION = "region-1";
     public static final String DEFAULT_ZONE = "zone-a";
 
-    /** The purge margin allows for clock drift, and for hints that are in flight when the hint window ends. */
+    /**
+     * Caps the purge margin that is derived from the hint window. The margin delays the purging of tombstones, to allow
+     * for clock drift and for hints that are in flight when the window ends.
+     */
     private static final Duration MAX_PURGE_MARGIN = Duration.ofMinutes(10);
 
     private static final Duration MIN_PURGE_MARGIN = Duration.ofSeconds(5);

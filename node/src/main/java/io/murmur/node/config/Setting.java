@@ -222,7 +222,7 @@ public enum Setting {
         return best;
     }
 
-    /** Edit distance (Levenshtein). */
+    /** Returns the Levenshtein edit distance between two strings. */
     private static int distance(String a, String b) {
         int[] row = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

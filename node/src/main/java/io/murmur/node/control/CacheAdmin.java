@@ -64,7 +64,11 @@ public final class CacheAdmin {
         }
     }
 
-    /** @param loop runs polling tasks and callbacks */
+    /**
+     * Creates the cache administration service of a node.
+     *
+     * @param loop runs polling tasks and callbacks
+     */
     public CacheAdmin(Engine engine, Caches caches, Clock clock, ScheduledExecutorService loop) {
         this.engine = engine;
         this.caches = caches;
@@ -80,8 +84,8 @@ public final class CacheAdmin {
     /**
      * Creates a cache. Idempotent: succeeds if the cache already exists with the same settings.
      *
-     * @param assignments the settings; see {@link CacheSettingsParser}. A {@link Database} inherits the others from its
-     *     parent.
+     * @param assignments the settings; see {@link CacheSettingsParser}. A {@link Database} inherits omitted settings
+     *     from its parent cache.
      */
     public CompletableFuture<CacheSettings> create(String name, List<String> assignments) {
         return withRing(ring -> {

@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs gossip and ring consensus on a dedicated event loop with its own peer connections. Tracks the discovered seeds,
- * challenges to this node's identity, and whether clients can be served.
+ * whether peers suspect that another process uses this node's id, and whether clients can be served.
  *
  * <p>Thread-safe, except for the listener methods, which the engine calls on the control loop.
  */
@@ -82,6 +82,8 @@ public final class ControlLoop implements MembershipListener {
     private volatile String joinStatus = "no ring yet";
 
     /**
+     * Creates the control loop without starting it.
+     *
      * @param engine supplies the engine, which must exist before {@link #start} is called
      * @param ringAddresses receives the addresses of the other nodes in each new ring
      */
@@ -216,8 +218,8 @@ public final class ControlLoop implements MembershipListener {
     }
 
     /**
-     * Records a peer's challenge to this node's identity, or clears it if {@code reason} is null. Challenges block
-     * clients only until any peer has accepted this node.
+     * Records that a peer suspects another process of using this node's id, or clears that record if {@code reason} is
+     * null. While there is such a record, clients are rejected, unless some peer has already accepted this node.
      */
     private void identityChallenge(String address, @Nullable String reason) {
         if (reason == null || isAcceptedByPeer) {
@@ -415,7 +417,10 @@ public final class ControlLoop implements MembershipListener {
         fatal.stop(message, new CopiedFolderException());
     }
 
-    /** Has no stack trace, because a copied data directory is an operator error that the message fully explains. */
+    /**
+     * Signals that this node runs on a copy of another node's data directory. Has no stack trace, because the message
+     * fully explains this operator error.
+     */
     private static final class CopiedFolderException extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -39,7 +39,10 @@ public final class LoadMeter {
         }
     }
 
-    /** Measures the load, without bootstrap progress. The future completes on a shard's event loop. */
+    /**
+     * Measures the load since the previous call. The result's bootstrap progress is always 0. The future completes on a
+     * shard's event loop.
+     */
     public CompletableFuture<EndpointLoad> measure() {
         return EngineShard.queryAll(shards, ShardLoad::of).thenApply(this::load);
     }

@@ -42,7 +42,11 @@ final class CacheAsideReplay {
     private int lost;
     private int wrong;
 
-    /** @param maxInFlight number of concurrent requests, at least 1 */
+    /**
+     * Creates a replay of {@code trace} against {@code cache}.
+     *
+     * @param maxInFlight number of concurrent requests, at least 1
+     */
     CacheAsideReplay(AccessTrace trace, Cache<byte[], byte[]> cache, CallOptions options, int maxInFlight) {
         this.trace = trace;
         this.cache = cache;

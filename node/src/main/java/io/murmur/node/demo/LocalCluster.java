@@ -74,6 +74,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
+     * Creates a cluster on the loopback address, without starting any node.
+     *
      * @param founders number of initial nodes
      * @param nodes total number of nodes, including those that may join later
      * @param extraFlags additional command-line flags for every node
@@ -203,8 +205,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Returns this JVM's options, plus the option and the ahead-of-time archive that the launcher provides for nodes
-     * only.
+     * Returns the JVM options for a node process: those of this JVM, plus the node-only options that the launcher
+     * passes in system properties, such as the ahead-of-time archive.
      */
     private static List<String> inheritedJvmFlags() {
         return Streams.concat(

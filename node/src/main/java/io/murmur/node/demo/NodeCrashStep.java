@@ -40,7 +40,7 @@ final class NodeCrashStep {
         return readyAfterMillis;
     }
 
-    /** Advances this step, given the number of completed requests. */
+    /** Kills the node, restarts it or checks its recovery, depending on the number of completed requests. */
     void advance(int done) throws IOException, InterruptedException {
         switch (stage) {
             case BEFORE -> {

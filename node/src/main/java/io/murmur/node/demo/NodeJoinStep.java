@@ -42,7 +42,7 @@ final class NodeJoinStep {
                 ownership);
     }
 
-    /** Advances this step, given the number of completed requests. */
+    /** Starts the new node once enough requests have completed. Later calls check whether it has joined. */
     void advance(int done) throws IOException, InterruptedException {
         switch (stage) {
             case BEFORE -> {

@@ -8,7 +8,10 @@ final class ReplayProgress {
 
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Excluded from the lowest throughput, because JVM warm-up dominates them. */
+    /**
+     * Number of initial seconds that are ignored when tracking the lowest throughput, because JVM warm-up dominates
+     * them.
+     */
     private static final int WARM_UP_SECONDS = 3;
 
     private final int total;

@@ -4,7 +4,8 @@
  * <ul>
  *   <li>{@link io.murmur.node.demo.DemoCommand} drives the demo, and {@link io.murmur.node.demo.LocalCluster} manages
  *       the node processes.
- *   <li>{@link io.murmur.node.demo.Replay} runs an {@link io.murmur.node.demo.AccessTrace} as a cache-aside workload.
+ *   <li>{@link io.murmur.node.demo.CacheAsideReplay} runs an {@link io.murmur.node.demo.AccessTrace} as a cache-aside
+ *       workload.
  *   <li>{@link io.murmur.node.demo.NodeJoinStep} adds a node, and {@link io.murmur.node.demo.NodeCrashStep} kills and
  *       restarts one.
  *   <li>{@link io.murmur.node.demo.ReadBackCheck} verifies the data at the end.

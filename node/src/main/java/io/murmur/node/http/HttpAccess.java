@@ -37,6 +37,8 @@ public class HttpAccess {
     private final @Nullable Security security;
 
     /**
+     * Creates the access check for a node with the given token.
+     *
      * @param tokenLocation describes where to find the token, for error messages
      * @param security null if security is off
      */
@@ -46,7 +48,7 @@ public class HttpAccess {
         this.security = security;
     }
 
-    /** Returns null if security is off and the port uses plaintext. */
+    /** Returns the TLS and user configuration, or null if security is off and the port uses plaintext. */
     @Nullable
     Security security() {
         return security;

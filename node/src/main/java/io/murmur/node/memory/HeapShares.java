@@ -55,8 +55,8 @@ public record HeapShares(long heapBytes, int shards) {
     }
 
     /**
-     * Returns the limit for pub/sub messages queued for other nodes. It exceeds {@link #requestBytes}, which limits the
-     * large messages of waiting publishers.
+     * Returns the limit for pub/sub messages queued for other nodes. It exceeds {@link #requestBytes}, so that the
+     * queue can hold all large messages that publishers have in flight.
      */
     public long pubSubBytes() {
         return heapBytes / 12;

@@ -54,7 +54,7 @@ public final class DescriptorShares {
         return new DescriptorShares(limit, inUse, shards, maxHttp, maxResp, nodes);
     }
 
-    /** Returns the limit of the process, as set by {@code ulimit -n}. */
+    /** Returns the maximum number of file descriptors of the process, as set by {@code ulimit -n}. */
     public int limit() {
         return limit;
     }

@@ -80,7 +80,11 @@ public final class PeerLinks implements Network, Liveness {
         boolean sendToPeer(NodeId to, Message message);
     }
 
-    /** @param isConvicted tests whether the failure detector has declared a node dead; called on the event loop */
+    /**
+     * Creates the peer links of one event loop, without connecting yet.
+     *
+     * @param isConvicted tests whether the failure detector has declared a node dead; called on the event loop
+     */
     public PeerLinks(
             NodeId self,
             EventLoop loop,

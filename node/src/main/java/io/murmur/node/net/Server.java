@@ -97,6 +97,8 @@ public final class Server implements PeerLinks.InboundConnections {
     }
 
     /**
+     * Creates the server without binding its port.
+     *
      * @param ring supplies the current ring, or null if there is none yet
      * @param notServingReason supplies the reason why clients cannot be served yet, or an empty string if they can
      * @param security null if security is off
@@ -180,12 +182,15 @@ public final class Server implements PeerLinks.InboundConnections {
         return new MemoryReservation(requestBytes, loop, MemoryReservation.WaitPolicy.UNLIMITED, listener);
     }
 
-    /** Returns the memory limit for slow clients, which the Redis port shares. */
+    /** Returns the tracker that limits the memory buffered for slow clients, on both this port and the Redis port. */
     public ClientBuffers buffers() {
         return buffers;
     }
 
-    /** Counts a client until its channel closes. Returns the rejection if there are too many clients, or else null. */
+    /**
+     * Counts a client against the connection limit until its channel closes. Returns null if the client is admitted, or
+     * the rejection if the limit is reached.
+     */
     Handshake.@Nullable Rejected admitClient(Channel channel) {
         int max = descriptors.nativeConnections();
         if (clients.incrementAndGet() > max) {

@@ -89,7 +89,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Closes a connection without a handshake. It gets less time when the port is full, because a node may be waiting.
+     * Closes the connection if its handshake is overdue. The timeout is shorter at the connection limit, because
+     * another node may be waiting to connect.
      */
     private void checkHandshakeTimeout(ChannelHandlerContext ctx) {
         long seconds = server.isFull() ? 1 : HANDSHAKE_TIMEOUT_SECONDS;
@@ -330,7 +331,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         abort(ctx, "the remote side rejected this node");
     }
 
-    /** Repeats the cluster check, after either side has learned its cluster id. Thread-safe. */
+    /**
+     * Disconnects the peer if it belongs to another cluster. Called after either side has learned its cluster id.
+     * Thread-safe.
+     */
     void revalidatePeer() {
         Channel currentChannel = channel;
         if (currentChannel == null) {

@@ -77,7 +77,10 @@ public final class ClusterAdapter implements ClusterBackend {
                                 node -> node.equals(self) ? isStopping.getAsBoolean() : links.isConnected(node))));
     }
 
-    /** Combines the ring with gossip. A node that gossip has not reported yet has port 0. */
+    /**
+     * Builds the topology for Redis clients from the ring and gossip. A node that gossip has not reported yet has port
+     * 0.
+     */
     public static RedisTopology topology(ClusterView view, NodeId self) {
         Map<NodeId, RedisTopology.NodeEndpoint> nodes = new LinkedHashMap<>();
         Ring ring = view.ring();

@@ -30,7 +30,11 @@ public final class PubSubAdapter implements PubSubBackend {
     private final PubSubReceiver receiver;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
-    /** @param maxQueuedBytes the limit for publications that wait for other nodes */
+    /**
+     * Creates the adapter without starting it.
+     *
+     * @param maxQueuedBytes maximum total size of the messages queued for other nodes
+     */
     public PubSubAdapter(NodeId self, Engine engine, ShardLinks links, long maxQueuedBytes) {
         this.self = self;
         this.engine = engine;
@@ -98,7 +102,7 @@ public final class PubSubAdapter implements PubSubBackend {
         return sender.capacity();
     }
 
-    /** Sends the queued messages and ends the streams. Blocks for at most a second. */
+    /** Sends the queued messages and notifies the other nodes that no more will follow. Blocks for at most a second. */
     public void stop() {
         sender.close().completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
         engine.onPubSub((from, message) -> {});

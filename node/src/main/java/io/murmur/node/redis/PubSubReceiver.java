@@ -11,9 +11,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Delivers the publications of other nodes in order, and reports possible losses. A loss is reported at a gap in a
- * stream, before any later publication is delivered, and when a stream falls silent without having been ended.
- * Thread-safe.
+ * Delivers pub/sub messages from other nodes in order, and reports possible message loss. Each sender's messages form a
+ * stream with byte offsets. A loss is reported at a gap in the offsets, before any later message is delivered, and when
+ * a stream times out before its sender has closed it. Thread-safe.
  */
 final class PubSubReceiver {
 
@@ -36,7 +36,9 @@ final class PubSubReceiver {
     }
 
     /**
-     * @param network must be thread-safe
+     * Creates a receiver.
+     *
+     * @param network sends acknowledgements; must be thread-safe
      * @param afterDelivery runs a task after the event loops have passed all earlier publications to local subscribers
      * @param onLoss receives the node whose publications may have been lost
      */
@@ -50,7 +52,7 @@ final class PubSubReceiver {
 
     synchronized void receive(NodeId from, PubSubMessage.Data data) {
         Stream stream = advance(from, data.id(), data.offset(), data.acknowledged());
-        // A publication that was overtaken has already been reported as lost.
+        // Skip a duplicate or late message. A late one has already been reported as lost.
         if (stream.offset == data.offset()) {
             stream.offset += data.publication().size();
             onPublication.accept(data.publication());
@@ -73,7 +75,10 @@ final class PubSubReceiver {
         return stream;
     }
 
-    /** Removes the streams that have been silent for {@link PubSubSender#TIMEOUT_TICKS} calls. */
+    /**
+     * Removes the streams that have received nothing for {@link PubSubSender#TIMEOUT_TICKS} ticks, and reports a loss
+     * for each one that its sender had not closed.
+     */
     synchronized void tick() {
         for (Iterator<Stream> all = streams.values().iterator(); all.hasNext(); ) {
             Stream stream = all.next();

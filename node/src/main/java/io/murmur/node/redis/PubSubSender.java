@@ -38,7 +38,10 @@ final class PubSubSender {
      */
     static final int DOWN_TIMEOUT_TICKS = 5;
 
-    /** Well below the limit of a link, which also carries replication. */
+    /**
+     * Limit on unacknowledged bytes per peer. It is well below the send queue limit of a peer connection, which also
+     * carries replication traffic.
+     */
     static final int WINDOW_BYTES = 1 << 20;
 
     private static final int ACK_INTERVAL_BYTES = WINDOW_BYTES / 4;
@@ -59,10 +62,13 @@ final class PubSubSender {
     private boolean isAwaitingDelivery;
 
     /**
+     * Creates a sender.
+     *
      * @param peers returns the other nodes of the cluster
-     * @param network must be thread-safe
+     * @param network sends messages to peers; must be thread-safe
      * @param afterDelivery runs a task after the event loops have passed all earlier publications to local subscribers
-     * @param maxQueuedBytes the limit of each queue; the queues share their publications, so this is also the total
+     * @param maxQueuedBytes the limit of each peer's queue; the queues share their publications, so this is also the
+     *     total
      */
     PubSubSender(
             Supplier<Set<NodeId>> peers,
@@ -117,8 +123,8 @@ final class PubSubSender {
     }
 
     /**
-     * Ends the streams, so that peers keep their subscribers. The future completes when all responsive peers have
-     * confirmed that.
+     * Notifies peers that no more messages will follow, so that they do not assume message loss and disconnect their
+     * subscribers. The future completes when all responsive peers have acknowledged.
      */
     synchronized CompletableFuture<?> close() {
         CompletableFuture<@Nullable Void> done = new CompletableFuture<>();

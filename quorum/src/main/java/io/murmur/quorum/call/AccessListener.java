@@ -6,8 +6,8 @@ import io.murmur.quorum.plan.ReplicaPlan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is notified of the reads and writes that a shard coordinates, so that a cache policy can count them. All methods run
- * on the shard's thread and on the hot path.
+ * Receives events for the reads and writes that a shard coordinates, so that a cache policy can count them. All methods
+ * run on the shard's thread and on the hot path.
  */
 public interface AccessListener {
 

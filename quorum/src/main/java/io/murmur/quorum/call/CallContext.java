@@ -40,7 +40,11 @@ public final class CallContext {
     private AccessListener accessListener = AccessListener.NONE;
     private int pendingCalls;
 
-    /** @param replica the local replica, which is called without the network */
+    /**
+     * Creates the shared services of one shard.
+     *
+     * @param replica the local replica, which is called without the network
+     */
     public CallContext(
             QuorumEnvironment environment,
             QuorumSettings settings,
@@ -183,12 +187,15 @@ public final class CallContext {
         pendingCalls++;
     }
 
-    /** Stops counting an untraced request, because it is about to complete or to get a trace. */
+    /**
+     * Decrements the count of requests in flight. Call it when an untraced request completes or gets a trace, which
+     * counts the request separately.
+     */
     public void requestEnded() {
         pendingCalls--;
     }
 
-    /** Stops counting a traced request that is about to complete. */
+    /** Decrements the count of requests in flight for a traced request, and updates the slow request counter. */
     void requestEnded(TraceRecorder call) {
         requestEnded();
         if (slowCalls.isSlow(call.elapsedNanos())) {

@@ -69,8 +69,8 @@ public final class CallTimes {
     }
 
     /**
-     * Marks a delayed request as a possible retry: while this node was stalled, say, its client may have resent it
-     * elsewhere.
+     * Returns the request's origin, marked as a possible retry if the request arrived late. Its client may have resent
+     * it to another node meanwhile, for example while this node was stalled.
      */
     public @Nullable Origin markRetryIfDelayed(@Nullable Origin clientOrigin) {
         return clientOrigin == null

@@ -32,7 +32,7 @@ public final class ClockGate {
         }
     }
 
-    /** Returns whether the first comparison of clocks is still in progress. */
+    /** Returns whether the node is still comparing its clock with its peers' clocks at startup. */
     public boolean isStarting() {
         return status.state() == ClockStatus.State.STARTING;
     }
@@ -42,7 +42,7 @@ public final class ClockGate {
         return isStarting() && delayed.size() < settings.maxPending();
     }
 
-    /** Runs {@code request} after the first comparison of clocks. */
+    /** Queues {@code request} until the startup check of the node's clock has finished. */
     public void delay(Runnable request) {
         delayed.add(request);
     }

@@ -20,7 +20,11 @@ public final class ReplicaRequests {
     private final Replica replica;
     private final QuorumCounters counters;
 
-    /** @param replica the local replica, which is called without the network */
+    /**
+     * Creates the request sender of one shard.
+     *
+     * @param replica the local replica, which is called without the network
+     */
     ReplicaRequests(QuorumEnvironment environment, Replica replica, QuorumCounters counters) {
         this.environment = environment;
         this.replica = replica;

@@ -14,7 +14,11 @@ public final class SlowCalls {
 
     private final long thresholdNanos;
 
-    /** @param thresholdNanos the minimum duration of a slow request */
+    /**
+     * Creates an empty slow request log.
+     *
+     * @param thresholdNanos the minimum duration of a slow request
+     */
     SlowCalls(long thresholdNanos) {
         this.thresholdNanos = thresholdNanos;
     }

@@ -9,7 +9,10 @@ public final class QuorumFailures {
 
     private QuorumFailures() {}
 
-    /** Returns the rejection to report: a stale ring, because another round may then succeed, otherwise the latest. */
+    /**
+     * Chooses which of two replica failures to report. Keeps an earlier stale-ring failure, because a retry with a
+     * newer ring may succeed; otherwise returns the latest failure.
+     */
     public static Failure mostRelevant(@Nullable Failure previous, Failure latest) {
         return previous instanceof Failure.StaleRing ? previous : latest;
     }

@@ -48,6 +48,8 @@ final class CasBatch {
     private @Nullable TransactionLock lock;
 
     /**
+     * Creates an empty batch that starts from the key's current value.
+     *
      * @param current the key's current cell, or null
      * @param ballot the version of the new cell
      */

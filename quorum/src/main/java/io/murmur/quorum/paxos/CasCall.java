@@ -64,7 +64,10 @@ public final class CasCall<R> {
         return change instanceof TransactionStep<?>;
     }
 
-    /** See {@link ChangeFunction#isRewrite}. */
+    /**
+     * Returns whether the operation preserves the version of the key's last change; see
+     * {@link ChangeFunction#isRewrite}.
+     */
     boolean isRewrite() {
         return change.isRewrite();
     }
@@ -138,7 +141,10 @@ public final class CasCall<R> {
         }
     }
 
-    /** Runs the function. Suppresses its change if the operation has no id and its client may already have retried. */
+    /**
+     * Applies the operation to the current cell, and returns the tentative result. Discards the change if the operation
+     * has no id for deduplication and has waited so long that its client may have retried it.
+     */
     Applied<R> apply(Cell current, long wallMillis, long nowNanos) {
         ChangeFunction.Step<R> step = change.applyToCell(current, wallMillis);
         boolean isTooLate = origin == null

@@ -37,6 +37,8 @@ public final class CasCoordinator {
     private final long writeTimeoutNanos;
 
     /**
+     * Creates the coordinator of one shard's atomic operations.
+     *
      * @param sendBatches sends the batched reads and writes, which an atomic operation must not overtake
      * @param resolveLock tries to finish the transaction that has locked a key; called repeatedly while the lock stays
      */
@@ -119,7 +121,7 @@ public final class CasCoordinator {
                 context.times().markRetryIfDelayed(request.origin()));
     }
 
-    /** Queues an atomic operation that already has a trace behind the other operations on its key. */
+    /** Queues an atomic operation behind the other operations on its key, using a trace that the caller has started. */
     public <R> void change(
             TraceRecorder trace,
             ReplicaPlan plan,

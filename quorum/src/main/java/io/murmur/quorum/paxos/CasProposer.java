@@ -119,7 +119,7 @@ final class CasProposer implements PendingOperation {
 
     private boolean isTimeoutShortened;
 
-    /** @param first the first operation to queue */
+    /** Creates a proposer for {@code key}, and queues its first operation. */
     CasProposer(CallContext context, Shared shared, Key key, ReplicaPlan plan, CasCall<?> first) {
         this.context = context;
         this.shared = shared;

@@ -86,7 +86,7 @@ final class CasQueue {
         waiting.clear();
     }
 
-    /** Resets the late arrivals before a prepare request is sent. */
+    /** Marks all queued operations as having arrived before the next prepare request. */
     void onRoundStart() {
         lateArrivals.clear();
     }
@@ -166,8 +166,8 @@ final class CasQueue {
     }
 
     /**
-     * Returns the origins that the next prepare request must check for duplicates, and marks their operations as
-     * checked.
+     * Returns the ids of the operations that the next prepare request must check for duplicates, and marks these
+     * operations as checked.
      *
      * @param inDoubt operations with an unknown outcome, which are treated as retries
      */

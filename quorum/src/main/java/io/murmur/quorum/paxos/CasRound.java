@@ -43,6 +43,8 @@ final class CasRound {
     private long rejectionEpoch;
 
     /**
+     * Creates a Paxos phase, without sending its request.
+     *
      * @param isAccepting true for the accept phase, false for the prepare phase
      * @param alive the replicas to contact
      */
@@ -162,8 +164,8 @@ final class CasRound {
     }
 
     /**
-     * Returns whether the proposal may still be rejected unanimously. That is worth a short wait, because it leaves
-     * nothing in doubt.
+     * Returns whether all replies so far reject the proposal and more are outstanding. These are worth a short wait: if
+     * all replicas reject the proposal, it certainly had no effect.
      */
     boolean mayAllReject() {
         return isAccepting

@@ -36,7 +36,7 @@ final class InDoubtProposals {
         record Unknown(Set<CasCall<?>> calls) implements Resolution {}
     }
 
-    /** In ascending version order. */
+    /** The proposals with an unknown outcome, in ascending version order. */
     private final List<Proposal> proposals = new ArrayList<>();
 
     boolean isEmpty() {

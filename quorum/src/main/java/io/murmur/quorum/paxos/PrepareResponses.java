@@ -18,7 +18,7 @@ final class PrepareResponses {
     private final List<PeerReply.Promised> promises = new ArrayList<>();
     private int settled;
 
-    /** @param size the number of replicas */
+    /** Creates an empty collector for the promises of {@code size} replicas. */
     PrepareResponses(int size) {
         this.cells = new Cell[size];
     }
@@ -104,8 +104,8 @@ final class PrepareResponses {
     }
 
     /**
-     * Needs evidence from the whole majority, because just one of its replicas may have received the operation's
-     * result.
+     * Returns whether every promise confirms that the operation was not applied before {@code plainWrite}. All must
+     * confirm it, because possibly only one replica of this majority has received the operation's result.
      */
     private boolean isNotAppliedBelow(@Nullable Version plainWrite, Version operationId) {
         return plainWrite != null

@@ -62,7 +62,11 @@ record PreparedBallot(Cell cell, @Nullable Version next, long epoch, boolean isP
             }
         }
 
-        /** Stores a ballot that a majority promised while holding a settled cell, and that no proposal has used. */
+        /**
+         * Saves the unused ballot of a read-only operation, so that the key's next operation can skip the prepare
+         * phase. {@code held} must be settled on the majority that promised the ballot; if it is null, nothing is
+         * saved.
+         */
         void putUnused(Key key, @Nullable Cell held, Version ballot, long epoch) {
             if (held != null) {
                 put(key, new PreparedBallot(held, ballot, epoch, false));

@@ -5,8 +5,8 @@
  * phase, and {@code InDoubtProposals} resolves proposals with an unknown outcome. The acceptor is in the
  * {@code replica} package.
  *
- * <p>An operation waits while its key holds a transaction's {@link io.murmur.quorum.paxos.GroupLock}, unless it is a
- * {@link io.murmur.quorum.paxos.TransactionStep} that may pass the lock.
+ * <p>An operation waits while its key holds a transaction's {@link io.murmur.quorum.paxos.TransactionLock}, unless
+ * it is a {@link io.murmur.quorum.paxos.TransactionStep} that may pass the lock.
  */
 @NullMarked
 package io.murmur.quorum.paxos;

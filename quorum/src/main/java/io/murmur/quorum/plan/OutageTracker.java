@@ -13,7 +13,7 @@ import java.util.Map;
  */
 final class OutageTracker {
 
-    /** Longer than a reconnect takes. */
+    /** Time from the start of an outage during which requests wait for the node; longer than a reconnect takes. */
     private static final long GRACE_PERIOD_NANOS = Duration.ofMillis(500).toNanos();
 
     /** After this long without an observation, the node may have recovered and failed again, so a new outage starts. */

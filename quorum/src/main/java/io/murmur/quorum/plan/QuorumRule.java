@@ -78,12 +78,12 @@ public record QuorumRule(int[] requiredTotal, int[][] requiredPerRegion) {
         return isMetIn(0, replicas, plan);
     }
 
-    /** Returns {@link #counted} for the current replica list only. */
+    /** Returns how many of these replicas count towards the quorum of the current owners, ignoring the next owners. */
     public int countedInCurrentList(int replicas, ReplicaPlan plan) {
         return countedIn(0, replicas, plan);
     }
 
-    /** Returns {@link #required} for the current replica list only. */
+    /** Returns the quorum size among the current owners, ignoring the next owners. */
     public int requiredInCurrentList() {
         return requiredTotal[0];
     }
@@ -110,7 +110,10 @@ public record QuorumRule(int[] requiredTotal, int[][] requiredPerRegion) {
         return countedIn(listWithLargestShortfall(replicas, plan), replicas, plan);
     }
 
-    /** Returns the number of replicas required in the list that {@link #counted} uses. */
+    /**
+     * Returns the quorum size. While the partition moves, uses the owner list (current or next) in which
+     * {@code replicas} are furthest from a quorum.
+     */
     public int required(int replicas, ReplicaPlan plan) {
         return requiredTotal[listWithLargestShortfall(replicas, plan)];
     }
@@ -196,8 +199,9 @@ public record QuorumRule(int[] requiredTotal, int[][] requiredPerRegion) {
     }
 
     /**
-     * Returns the fewest and nearest candidates that reduce the shortfall by one in every list: normally one, and up to
-     * two while the partition moves. Returns 0 if the rule is met or no candidate helps.
+     * Returns the next replicas to contact, as a bit mask: the nearest candidates that add one reply to each unmet
+     * quorum. This is normally one replica, and up to two while the partition moves. Returns 0 if the rule is met or no
+     * candidate helps.
      */
     public int additionalReplicas(int replicas, int candidates, int[] nearest, ReplicaPlan plan) {
         for (int index : nearest) {

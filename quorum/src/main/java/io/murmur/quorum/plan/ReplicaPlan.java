@@ -55,6 +55,8 @@ public final class ReplicaPlan {
     }
 
     /**
+     * Creates a plan for a coordinator that may have left the ring.
+     *
      * @param local the coordinator's last known member record, for its region and zone; null if it was never a member
      */
     ReplicaPlan(Ring ring, int partition, int replicas, NodeId coordinator, @Nullable Member local) {
@@ -196,7 +198,8 @@ public final class ReplicaPlan {
     }
 
     /**
-     * Returns the local replica as a bit mask, or 0. It never gets a hint, which could not fix a local storage failure.
+     * Returns the local replica as a bit mask, or 0 if this node is not a replica. Used to exclude it from hints, which
+     * cannot fix a local storage failure.
      */
     public int localMask() {
         return self < 0 ? 0 : 1 << self;

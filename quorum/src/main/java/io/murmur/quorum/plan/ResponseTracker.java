@@ -8,7 +8,11 @@ public final class ResponseTracker {
     private int acknowledged;
     private int failed;
 
-    /** @param possible the replicas that may reply; all others start as failed */
+    /**
+     * Creates a tracker with no acknowledgements.
+     *
+     * @param possible the replicas that may reply; all others start as failed
+     */
     public ResponseTracker(ReplicaPlan plan, QuorumRule rule, int possible) {
         this.plan = plan;
         this.rule = rule;

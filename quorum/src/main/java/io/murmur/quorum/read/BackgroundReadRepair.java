@@ -32,6 +32,8 @@ final class BackgroundReadRepair implements PendingOperation {
     private @Nullable Timer deadline;
 
     /**
+     * Creates the background repair for a completed read.
+     *
      * @param id the request id of the completed read
      * @param result the cell that the read returned
      * @param holders the replicas that hold this cell or have been sent it

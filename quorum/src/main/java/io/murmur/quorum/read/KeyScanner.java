@@ -52,7 +52,11 @@ public final class KeyScanner {
     private final QuorumSettings settings;
     private final BiConsumer<ClientRequest, Consumer<ClientReply>> reads;
 
-    /** @param reads coordinates a read, and replies exactly once */
+    /**
+     * Creates the key scanner of one shard.
+     *
+     * @param reads coordinates a read, and replies exactly once
+     */
     public KeyScanner(CallContext context, BiConsumer<ClientRequest, Consumer<ClientReply>> reads) {
         this.reads = reads;
         this.context = context;
@@ -225,8 +229,9 @@ public final class KeyScanner {
         }
 
         /**
-         * Reads the locked keys, and ends with the page less those that have no value. A transaction also locks absent
-         * keys, and it is acknowledged before its locks are released, so only a read shows whether such a key exists.
+         * Reads the keys that transactions have locked, removes those without a value from the page, and completes the
+         * listing. A transaction also locks absent keys, and it is acknowledged before its locks are released, so only
+         * a read shows whether such a key exists.
          */
         private void resolveLocks(KeysOutcome.Page page, List<Key> locked) {
             if (locked.isEmpty()) {

@@ -36,7 +36,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemoryReads {
 
-    /** Larger keys would make the batch a large message, which other messages can overtake. */
+    /**
+     * Maximum key size of a batched read. Larger keys would make the batch a large message, which other messages can
+     * overtake.
+     */
     private static final int MAX_KEY_BYTES = 512;
 
     private final ReadContext shared;
@@ -254,8 +257,8 @@ final class MemoryReads {
         }
 
         /**
-         * Detaches all reads because the peer is slow or a deadline has passed. Late replies are still forwarded to
-         * them.
+         * Continues each read of this batch individually, because the peer is slow or a deadline has passed. Late
+         * replies to the batch are still forwarded to the reads.
          */
         private void detachAll(boolean shouldHedge) {
             after(lastDeadlineNanos - context.now(), () -> context.calls().close(id));

@@ -24,7 +24,11 @@ public final class ReadCoordinator {
     private final MemoryReads memoryReads;
     private final Consumer<Key> sendWritesOf;
 
-    /** @param sendWritesOf sends the batched writes of a key, which a read of that key must not overtake */
+    /**
+     * Creates the read coordinator of one shard.
+     *
+     * @param sendWritesOf sends the batched writes of a key, which a read of that key must not overtake
+     */
     public ReadCoordinator(CallContext context, Replica replica, CasCoordinator atomics, Consumer<Key> sendWritesOf) {
         long timeoutNanos = context.settings().readTimeout().toNanos();
         this.context = context;

@@ -201,8 +201,9 @@ final class ReadRepair implements PendingOperation {
     }
 
     /**
-     * Handles a repair that may have arrived below a promised ballot. An atomic operation in flight could miss the
-     * cell, so QUORUM and SERIAL reads switch to Paxos.
+     * Handles a replica that may have promised a Paxos ballot higher than the repaired cell's version. An atomic
+     * operation in flight could miss the cell, so QUORUM and SERIAL reads switch to Paxos; other reads count the reply
+     * as an acknowledgement.
      */
     private void onPreempted(int index) {
         if (call.isOrderedWithPaxos()) {

@@ -22,7 +22,7 @@ final class ReadResponses {
     private int equal;
     private int older;
 
-    /** @param size the number of replicas */
+    /** Creates an empty collector for the replies of {@code size} replicas. */
     ReadResponses(int size) {
         this.size = size;
         this.digests = new Digest[size];

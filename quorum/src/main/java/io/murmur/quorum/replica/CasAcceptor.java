@@ -77,7 +77,7 @@ public final class CasAcceptor implements PaxosPromises {
     private final int[] evictions = new int[Slots.COUNT];
 
     private long highestPromise;
-    /** Oldest promise first. */
+    /** The current promise of each key, oldest first. */
     private final Map<Key, Promise> promises = new LinkedHashMap<>();
     /** Total size of the keys that have a promise. */
     private long bytes;
@@ -133,8 +133,10 @@ public final class CasAcceptor implements PaxosPromises {
     }
 
     /**
-     * @param greatestTimestamp the greatest timestamp that this node's storage has ever held or promised
-     * @param greatestPromise the greatest timestamp that it knows to have been promised
+     * Creates an acceptor that treats every ballot up to {@code greatestPromise} as promised.
+     *
+     * @param greatestTimestamp the highest timestamp that this node's storage has ever held or promised
+     * @param greatestPromise the highest ballot timestamp that may have been promised before this node started
      */
     CasAcceptor(HybridClock clock, Storage storage, long greatestTimestamp, long greatestPromise) {
         this.latest = new SlotMaximums(greatestTimestamp);
@@ -144,7 +146,10 @@ public final class CasAcceptor implements PaxosPromises {
         this.highestPromise = greatestPromise;
     }
 
-    /** Returns the promised ballot or floor that is higher than {@code version}, or null if neither is. */
+    /**
+     * Returns a ballot higher than {@code version} that was, or may have been, promised for the key, or null if there
+     * is none.
+     */
     @Nullable
     Version preemptingBallot(Key key, Version version) {
         Promise promise = promises.isEmpty() ? null : promises.get(key);
@@ -177,15 +182,18 @@ public final class CasAcceptor implements PaxosPromises {
                 : new Version(versionAboveMark, NodeId.GREATEST);
     }
 
-    /** Returns whether a ballot above {@code version} may have been promised and since retired. */
+    /**
+     * Returns whether a ballot above {@code version} may have been promised, and the promise since discarded because a
+     * stored cell made it redundant.
+     */
     boolean mayHaveRetiredPromise(Key key, Version version) {
         return retiredTimestamps != null
                 && Long.compareUnsigned(version.timestamp(), retiredTimestamps[key.slot()]) <= 0;
     }
 
     /**
-     * Returns the highest timestamp of a slot's ballots that this replica has forgotten, or that previous replicas
-     * promised.
+     * Returns the timestamp up to which all ballots of a slot count as promised. It covers the promises that this
+     * replica has forgotten, and those of the slot's previous replicas.
      */
     long floor(int slot) {
         return floors == null ? initialFloor : floors[slot];
@@ -342,7 +350,7 @@ public final class CasAcceptor implements PaxosPromises {
     }
 
     /**
-     * Adds links to the lineage of a key.
+     * Records the parent cell and the operations of each proposed cell in the key's history.
      *
      * @param accepted the version of the cell being accepted, or null if the proposal was rejected
      */
@@ -407,8 +415,8 @@ public final class CasAcceptor implements PaxosPromises {
     }
 
     /**
-     * Returns whether a proposal that skipped the prepare phase, and thus the duplicate check, repeats an operation of
-     * another cell.
+     * Returns whether a proposal contains an operation that another proposal already contained. Checks only proposals
+     * that skipped the prepare phase, which normally detects such duplicates.
      */
     boolean repeatsOperation(Key key, Link link) {
         Promise promise = promises.isEmpty() || link.operations().isEmpty() ? null : promises.get(key);
@@ -456,7 +464,10 @@ public final class CasAcceptor implements PaxosPromises {
                 + 1;
     }
 
-    /** Returns all known links of a key whose timestamp is at least {@code timestamp}. */
+    /**
+     * Returns the key's known proposals, as links from cell to parent cell, whose timestamp is at least
+     * {@code timestamp}.
+     */
     List<Link> linksSince(Key key, long timestamp) {
         return lineages.getOrDefault(key, Collections.emptyNavigableMap()).values().stream()
                 .map(LineageEntry::link)

@@ -32,7 +32,11 @@ public final class DecisionPause implements CellObserver {
     /** Whether no decision has been stored since the pause took effect. */
     private boolean isIntact;
 
-    /** @param serveWaiting serves the delayed requests */
+    /**
+     * Creates a pause that is inactive until {@link #start}.
+     *
+     * @param serveWaiting serves the delayed requests
+     */
     DecisionPause(Storage storage, Timers timers, Runnable serveWaiting) {
         this.storage = storage;
         this.timers = timers;

@@ -40,6 +40,8 @@ final class KeyHistory {
     private final @Nullable Version lastPlainWrite;
 
     /**
+     * Builds a key's history by following each recently received cell back through its ancestors.
+     *
      * @param held the version of the cell that the replica holds, or null if it holds none
      * @param lineage the atomic operations on the key that the replica knows, whether or not it accepted them
      */

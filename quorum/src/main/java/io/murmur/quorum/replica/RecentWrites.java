@@ -115,7 +115,11 @@ final class RecentWrites {
 
     private long forgottenTimestamp;
 
-    /** @param storedTimestamp the greatest timestamp that the storage held when this replica started */
+    /**
+     * Creates an empty write history.
+     *
+     * @param storedTimestamp the greatest timestamp that the storage held when this replica started
+     */
     RecentWrites(Clock clock, Duration maxClockDrift, long storedTimestamp) {
         this.forgottenTimestamp = storedTimestamp;
         this.clock = clock;
@@ -148,18 +152,21 @@ final class RecentWrites {
         add(key, version, 0, clock.monotonicNanos());
     }
 
-    /** Records a copy that met a newer cell. A read that repairs with this copy may still return it. */
+    /**
+     * Records a cell from a read repair or hint that was older than the stored cell. The read that sent the repair may
+     * still return the older cell.
+     */
     void recordSupersededCopy(Key key, Version version, long arrivedNanos) {
         add(key, version, SUPERSEDED_COPY, arrivedNanos);
     }
 
-    /** Returns the timestamp above which {@link #arrivals} is complete. */
+    /** Returns the highest timestamp of any cell that may be missing from this history. */
     long forgottenTimestamp() {
         return forgottenTimestamp;
     }
 
     /**
-     * Returns the arrivals for a key whose timestamp is at least {@code timestamp}.
+     * Returns the cells received for a key whose timestamp is at least {@code timestamp}.
      *
      * @param clearMark the key under which clears of the key's partition are written
      */
@@ -189,8 +196,8 @@ final class RecentWrites {
     }
 
     /**
-     * Records an overtaken write. A delayed attempt has no accurate start time, and would otherwise get a different
-     * reply.
+     * Records that a write counts as applied and immediately overwritten by a concurrent write. A delayed attempt of
+     * the same write has no accurate start time, and would otherwise get a different reply.
      */
     private WriteStatus overtaken(Key key, Version version, Origin origin) {
         Set<WriteId> writes = origin.isRetry() ? overtakenRetries : overtaken;
@@ -311,7 +318,8 @@ final class RecentWrites {
     }
 
     /**
-     * Looks up the history of a write that meets a newer cell.
+     * Determines whether a write that is older than the stored cell can still be acknowledged, for example because an
+     * earlier attempt was.
      *
      * @param version the write's current version, after any restamp
      */

@@ -64,6 +64,8 @@ public final class Replica {
     private final QuorumCounters counters;
 
     /**
+     * Creates the replica of one shard.
+     *
      * @param greatestTimestamp the greatest timestamp that the storage has ever held or promised
      * @param greatestPromise the greatest timestamp of a ballot that this node has ever promised
      */
@@ -191,7 +193,7 @@ public final class Replica {
         }
     }
 
-    /** Returns this replica's promises, for code that writes cells to the storage without going through it. */
+    /** Returns this replica's Paxos promises, for code such as anti-entropy that writes directly to the storage. */
     public PaxosPromises promises() {
         return new PaxosPromises() {
             @Override
@@ -217,7 +219,7 @@ public final class Replica {
         return decisionPause;
     }
 
-    /** See {@link Storage#readFromMemory}. */
+    /** Reads a key without disk I/O, or returns null if that is not possible; see {@link Storage#readFromMemory}. */
     public ReadOutcome.@Nullable Found readFromMemory(Key key, boolean countsAsAccess) {
         AccessCounters.AccessCount before =
                 countsAsAccess ? null : storage.uses().of(key);
@@ -574,7 +576,11 @@ public final class Replica {
         private @Nullable PromiseOutcome promised;
         private @Nullable WriteOutcome written;
 
-        /** @param arrivedNanos the arrival time, on the monotonic clock */
+        /**
+         * Starts tracking an accept request.
+         *
+         * @param arrivedNanos the arrival time, on the monotonic clock
+         */
         PendingAccept(PeerRequest.Accept accept, long epoch, long arrivedNanos, Consumer<PeerReply> reply) {
             this.accept = accept;
             this.epoch = epoch;
@@ -608,8 +614,9 @@ public final class Replica {
         }
 
         /**
-         * Returns false if the stored cell may have arrived later and be derived from this proposal. No reply is sent
-         * then, which leaves the coordinator in doubt.
+         * Returns whether the storage's result shows if the proposal took effect. It does not if the stored cell may
+         * have arrived later and be derived from the proposal. No reply is sent then, so the coordinator treats the
+         * outcome as unknown.
          */
         private boolean isConclusive(WriteOutcome write) {
             return !(write instanceof WriteOutcome.Stored held)

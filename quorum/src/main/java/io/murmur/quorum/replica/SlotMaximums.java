@@ -16,7 +16,7 @@ final class SlotMaximums {
     private final long[] waitingTimestamps = new long[BATCH_SIZE];
     private int waiting;
 
-    /** @param initial the initial timestamp of every slot */
+    /** Creates a tracker in which every slot starts at the timestamp {@code initial}. */
     SlotMaximums(long initial) {
         Arrays.fill(bySlot, initial);
     }

@@ -35,7 +35,11 @@ final class TransactionCall<R> {
     private boolean isCompleted;
     private @Nullable Timer deadline;
 
-    /** @param keys the keys, sorted and distinct */
+    /**
+     * Creates a request that applies {@code change} to several keys.
+     *
+     * @param keys the keys, sorted and distinct
+     */
     TransactionCall(
             List<Key> keys, long deadlineNanos, TransactionFunction<R> change, Consumer<CasOutcome<R>> callback) {
         this.keys = keys;

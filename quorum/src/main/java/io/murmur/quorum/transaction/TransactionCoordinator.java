@@ -126,7 +126,7 @@ public final class TransactionCoordinator {
     private final CallContext context;
     private final CasCoordinator atomics;
     private final Map<Key, SlotState> slotStates = new LinkedHashMap<>();
-    /** Oldest first. */
+    /** The locks that are blocking operations, by key, oldest first. */
     private final Map<Key, BlockingLock> blockingLocks = new LinkedHashMap<>();
 
     public TransactionCoordinator(CallContext context, CasCoordinator atomics) {
@@ -278,7 +278,10 @@ public final class TransactionCoordinator {
         }
     }
 
-    /** Replaces the remaining locks of a decision with the new values, and reports whether all were released. */
+    /**
+     * Replaces the remaining locks of a committed transaction with its new values, and reports whether all locks were
+     * released.
+     */
     private void finish(TransactionDecision decision, Consumer<Boolean> callback) {
         int[] outstanding = {decision.newValues().size()};
         boolean[] isFinished = {true};
@@ -431,6 +434,8 @@ public final class TransactionCoordinator {
         private boolean mustRestart;
 
         /**
+         * Creates a transaction for a batch of requests.
+         *
          * @param slotState the coordinator's state for the slot of the keys
          * @param calls the requests, in arrival order
          */

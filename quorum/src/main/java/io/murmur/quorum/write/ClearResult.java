@@ -22,6 +22,8 @@ public final class ClearResult {
     private boolean mayHaveChanged;
 
     /**
+     * Creates a collector for the partial results of one clear.
+     *
      * @param parts the number of results to expect; if 0, the callback is never called
      * @param callback receives the combined result after the last part
      */

@@ -108,7 +108,11 @@ final class PendingWrite implements PendingOperation {
     private @Nullable Timer nextRoundTimer;
     private @Nullable Timer hintTimer;
 
-    /** @param plan the plan for the current ring, which may be newer than the plan in {@code call} */
+    /**
+     * Creates a write, without sending it.
+     *
+     * @param plan the plan for the current ring, which may be newer than the plan in {@code call}
+     */
     PendingWrite(
             CallContext context,
             TraceRecorder trace,
@@ -313,7 +317,7 @@ final class PendingWrite implements PendingOperation {
         nextRound(Reason.RESTAMP, plan, call.content().of(context.hybridClock().stamp()));
     }
 
-    /** Starts a round with the version that another coordinator restamped this write with. */
+    /** Resends the write with the newer version that another coordinator assigned to an earlier attempt of it. */
     private void adoptVersion(Version version, ReplicaPlan plan) {
         nextRound(Reason.RESTAMP, plan, call.content().of(version));
     }
@@ -512,7 +516,10 @@ final class PendingWrite implements PendingOperation {
             }
         }
 
-        /** Chooses fallback nodes, and returns the replicas that are alive or have one. */
+        /**
+         * Chooses fallback nodes for the replicas that are down, and returns the replicas that are alive or have a
+         * fallback node, as a bit mask.
+         */
         private int possible() {
             int possible = alive;
             for (int index = 0; fallbackNodes != null && index < plan.size(); index++) {
@@ -564,8 +571,8 @@ final class PendingWrite implements PendingOperation {
         }
 
         /**
-         * Returns whether an earlier attempt may have reached a quorum, counting the replicas that have lost its
-         * history.
+         * Returns whether an earlier attempt of this write may have reached a quorum, counting the replicas that no
+         * longer know whether they stored it.
          */
         boolean mayHaveSucceeded() {
             return historyUnknown != 0 && rule.isMetBy(responses.acknowledged() | historyUnknown, plan);
@@ -691,7 +698,10 @@ final class PendingWrite implements PendingOperation {
             }
         }
 
-        /** Treats unresponsive replicas as down. */
+        /**
+         * Stores hints in place of missing replies: on fallback nodes for a sloppy write, otherwise locally for one
+         * unresponsive replica.
+         */
         void hintUnresponsive() {
             int outstanding = plan.all() & ~holders & ~hinted & ~excludedFromHints;
             if (isSloppy) {

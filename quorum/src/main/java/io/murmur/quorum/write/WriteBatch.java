@@ -259,13 +259,16 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
 
     // ---- detaching writes
 
-    /** Detaches a write if necessary, and forwards a reply to it. */
+    /** Removes a write from this batch so that it continues individually, and forwards a reply to it. */
     private void forward(NodeId from, int index, Message.Reply reply) {
         detach(index);
         context.calls().receive(from, reply);
     }
 
-    /** Detaches all writes. {@link PeerCalls} forwards later replies for the batch to the individual writes. */
+    /**
+     * Continues each write of this batch individually. {@link PeerCalls} forwards later replies for the batch to the
+     * individual writes.
+     */
     void detachAll() {
         BatchMasks.forEach(attached, this::detach);
         closeIfEmpty();

@@ -52,7 +52,7 @@ record WriteCall(
         return key.bytes().length + (content instanceof Value value ? value.bytes().length : 0);
     }
 
-    /** Returns the client's origin, or creates one with a new version. */
+    /** Returns the identity that the client assigned to this write, or creates one with a new version. */
     Origin origin(HybridClock clock) {
         return clientOrigin == null ? new Origin(clock.stamp(), startedNanos, false) : clientOrigin;
     }

@@ -45,7 +45,11 @@ public final class WriteCoordinator {
     private final WriteBatcher batches;
     private final long writeTimeoutNanos;
 
-    /** @param sendReads sends the open read batches, which a write must not overtake */
+    /**
+     * Creates the write coordinator of one shard.
+     *
+     * @param sendReads sends the open read batches, which a write must not overtake
+     */
     public WriteCoordinator(CallContext context, Replica replica, CasCoordinator atomics, Runnable sendReads) {
         this.context = context;
         this.replica = replica;

@@ -355,7 +355,10 @@ public final class RespPort implements RespServer.Host {
 
     // ---- the cluster
 
-    /** Returns the topology for Sentinel replies: subscribers are notified when a node in it fails later. */
+    /**
+     * Fetches the topology for a Sentinel reply through the notifier, so that subscribers are notified if one of its
+     * nodes fails later.
+     */
     private CompletableFuture<RedisTopology> sentinelTopology() {
         return masterNotices.refresh();
     }

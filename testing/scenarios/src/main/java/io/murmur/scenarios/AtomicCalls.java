@@ -37,6 +37,8 @@ final class AtomicCalls {
     private final boolean usesSerialGets;
 
     /**
+     * Creates an adapter that runs register actions on {@code engine}.
+     *
      * @param usesSerialGets whether reads are gets at SERIAL. Otherwise they are atomic operations that change nothing
      *     and preempt the operations in flight
      */

@@ -70,12 +70,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the production {@link Engine} as a simulated node with one to three shards. Given a plan, the node discovers its
- * peers and agrees on rings with them. Otherwise it uses the ring and liveness that the simulator provides.
+ * Runs the production {@link Engine} as a simulated node with one to three shards. If it has a
+ * {@code ChangeScenario.Plan}, the node runs gossip and ring consensus. Otherwise the simulator provides its ring and
+ * failure detection.
  */
 final class MurmurProcess implements SimulatedProcess {
 
-    /** Small enough that a few hundred writes cause many log segments, flushes and compactions. */
+    /** The memtable and log segment size, so small that a few hundred writes cause flushes and compactions. */
     private static final int SMALL_FILE_BYTES = 4_000;
 
     private static final int MAX_SHARDS = 3;
@@ -352,10 +353,10 @@ final class MurmurProcess implements SimulatedProcess {
         return (environment, plan) -> new MurmurProcess(environment, mutant, profile, plan);
     }
 
-    /** Longer than any client timeout, so that the client's deadline applies. */
+    /** The node's request timeout. It exceeds every client timeout, so that the client's deadline applies. */
     private static final Duration MAX_REQUEST_TIMEOUT = Duration.ofSeconds(20);
 
-    /** Short enough that repair rounds, and the purges that they allow, overlap with the workload. */
+    /** An anti-entropy interval so short that repairs and tombstone purges overlap with the workload. */
     private static final Duration SHORT_REPAIR_INTERVAL = Duration.ofSeconds(6);
 
     private static final Duration LONG_REPAIR_INTERVAL = Duration.ofSeconds(15);

@@ -99,7 +99,9 @@ enum Mutant {
         }
     },
 
-    /** The cluster time stays behind the versions that a peer has stored. */
+    /**
+     * A node ignores the highest timestamps that its peers report, so its cluster time may lag behind stored versions.
+     */
     IGNORE_HIGH_WATER_MARKS {
         @Override
         Reading mutateClockReading(Reading reading, Clock system) {
@@ -833,7 +835,10 @@ enum Mutant {
         }
     },
 
-    /** An eviction skips the renewal of used values if many values have arrived since the previous eviction. */
+    /**
+     * If many values were written since the last eviction, the next one does not restamp recently used values to
+     * protect them.
+     */
     SKIP_RENEWALS_WHEN_BEHIND(Scenario.BOUNDED) {
         @Override
         Storage mutateStorage(Storage storage) {
@@ -948,7 +953,7 @@ enum Mutant {
         }
     },
 
-    /** Replicas give no evidence about the cells that preceded the last plain write. */
+    /** Replicas omit the key history that shows whether a retried operation was applied before the last plain write. */
     OMIT_KEY_HISTORY(Scenario.ATOMIC) {
         @Override
         void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
@@ -1358,7 +1363,7 @@ enum Mutant {
         return reply;
     }
 
-    /** Passes the reply that the replica sends to a remote coordinator to the callback. */
+    /** Intercepts a replica's reply to a coordinator, and passes the reply to send to {@code callback}. */
     void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
         callback.accept(reply);
     }

@@ -12,9 +12,9 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Injects age-based evictions at the worst moments. An eviction mark must be safe for any version and arrival time.
- * Regular evictions rarely test this: they run at most once per second, and tiny caches hold no values older than the
- * purge boundary.
+ * Injects evictions at the moments most likely to expose bugs. An eviction mark, which evicts all older values of a
+ * slot range, must be safe for any version and arrival time. Regular evictions rarely test this: they run at most once
+ * per second, and tiny caches hold no values older than the purge boundary.
  */
 final class SuddenEvictions {
 
@@ -24,10 +24,13 @@ final class SuddenEvictions {
     /** Each replica misses the eviction mark with a probability of 1 in this number. */
     private static final int MISS_ODDS = 4;
 
-    /** Exceeds the lag of the purge boundary, which is the tombstone retention plus the repair interval. */
+    /**
+     * The age of marks that must be older than the purge boundary. It exceeds the tombstone retention plus the repair
+     * interval.
+     */
     private static final Duration OLD_MARK_AGE = Duration.ofSeconds(30);
 
-    /** Long enough for an eviction mark and a read to overtake the accept request. */
+    /** The maximum delay of a Paxos accept request, long enough for an eviction mark and a read to overtake it. */
     private static final Duration MAX_ACCEPT_DELAY = Duration.ofMillis(20);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -63,6 +63,8 @@ final class AtomicClient {
     }
 
     /**
+     * Creates a client that runs the operations of {@code script}.
+     *
      * @param coordinators supplies the nodes currently available for retries
      * @param allowsRetries whether retries are enabled
      */

@@ -29,7 +29,11 @@ final class CachingClients {
     private final RandomGenerator random;
     private boolean isStopped;
 
-    /** @param history receives a read operation for each cache hit */
+    /**
+     * Creates clients that cache {@code keys} through random nodes.
+     *
+     * @param history receives a read operation for each cache hit
+     */
     CachingClients(World world, List<Key> keys, Supplier<List<NodeId>> nodes, History history, RandomGenerator random) {
         this.world = world;
         this.keys = keys;

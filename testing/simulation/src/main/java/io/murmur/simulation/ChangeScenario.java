@@ -173,12 +173,12 @@ public final class ChangeScenario {
         return coordinators;
     }
 
-    /** Runs a seed once. */
+    /** Runs the scenario for one random seed, with plain reads and writes and the default settings. */
     public static Outcome run(long seed, ClusterFactory factory, Transcript transcript) {
         return run(seed, ScenarioSettings.DEFAULT, factory, transcript);
     }
 
-    /** Runs a seed once. */
+    /** Runs the scenario for one random seed, with plain reads and writes. */
     public static Outcome run(long seed, ScenarioSettings settings, ClusterFactory factory, Transcript transcript) {
         return run(seed, settings, factory, PlainLoad::new, transcript);
     }

@@ -20,7 +20,9 @@ public final class ClusterScenario {
     /** The cache that most requests use. */
     public static final CacheSettings CACHE = CacheSettings.named("cache");
 
-    /** A cache with fewer replicas than a partition has owners. Even seeds store every second cold key in it. */
+    /**
+     * A cache with two replicas instead of three. Runs with an even seed store half of their rarely used keys in it.
+     */
     public static final CacheSettings SMALL =
             new CacheSettings("small", 2, Level.LOCAL_QUORUM, Level.LOCAL_QUORUM, Durability.FSYNC, null);
 
@@ -32,7 +34,7 @@ public final class ClusterScenario {
         return Objects.requireNonNull(CACHES.get(key.cache())).replicas();
     }
 
-    /** Returns the name of the cache that stores every second cold key. */
+    /** Returns the name of the cache that stores half of the rarely used keys in the run with this seed. */
     static String coldCache(long seed) {
         return (seed % 2 == 0 ? SMALL : CACHE).name();
     }
@@ -86,12 +88,12 @@ public final class ClusterScenario {
         this.faults = new FaultSchedule(world, world.newRandom(), maxSkewMillis, false);
     }
 
-    /** Runs a seed once. */
+    /** Runs the scenario for one random seed, with plain reads and writes and the default settings. */
     public static Outcome run(long seed, ProcessFactory factory, Transcript transcript) {
         return run(seed, ScenarioSettings.DEFAULT, factory, transcript);
     }
 
-    /** Runs a seed once. */
+    /** Runs the scenario for one random seed, with plain reads and writes. */
     public static Outcome run(long seed, ScenarioSettings settings, ProcessFactory factory, Transcript transcript) {
         return run(seed, settings, factory, PlainLoad::new, transcript);
     }

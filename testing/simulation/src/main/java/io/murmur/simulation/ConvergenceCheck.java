@@ -35,7 +35,11 @@ final class ConvergenceCheck {
     private final Supplier<@Nullable Ring> rings;
     private String difference = "not checked yet";
 
-    /** @param rings supplies the ring that all nodes use, or null while they disagree */
+    /**
+     * Creates a check of the replicas in {@code world}.
+     *
+     * @param rings supplies the ring that all nodes use, or null while they disagree
+     */
     ConvergenceCheck(World world, Supplier<@Nullable Ring> rings) {
         this.world = world;
         this.rings = rings;

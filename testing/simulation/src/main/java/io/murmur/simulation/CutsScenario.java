@@ -37,7 +37,7 @@ public final class CutsScenario {
     private static final int MAX_CUT_MILLIS = 20_000;
     private static final int MAX_QUIET_MILLIS = 8_000;
 
-    /** A node tries to connect twice a second. */
+    /** The maximum delay before a simulated reconnection. A real node tries to reconnect twice a second. */
     private static final int MAX_RECONNECT_MILLIS = 600;
 
     private static final List<Key> KEYS = IntStream.range(0, 40)

@@ -50,8 +50,11 @@ final class FaultSchedule {
     private boolean isStopped;
 
     /**
+     * Creates a schedule that injects a random subset of the fault kinds.
+     *
      * @param maxSkewMillis the maximum skew of each clock
-     * @param ringsChange whether the ring changes, which enables faults that block ring updates
+     * @param ringsChange whether the ring changes, which enables faults that block ring updates and disables large
+     *     clock steps
      */
     FaultSchedule(World world, RandomGenerator random, long maxSkewMillis, boolean ringsChange) {
         this(world, random, maxSkewMillis, draw(random, ringsChange));
@@ -197,7 +200,8 @@ final class FaultSchedule {
     }
 
     /**
-     * Sets a clock forward or back by up to a day. It is always the same node's, because a majority must stay right.
+     * Temporarily shifts the first node's wall clock by up to a day. No other node is affected, because a majority of
+     * the clocks must stay correct.
      */
     private void stepClock() {
         long millis = random.nextLong(10_000, Duration.ofDays(1).toMillis());

@@ -138,7 +138,7 @@ final class Incarnation {
         return Duration.ofNanos(world.nowNanos() - startNanos);
     }
 
-    /** Sets an error of the wall clock, in addition to the machine's skew, that ends with this process. */
+    /** Offsets the wall clock by {@code millis}, on top of the machine's skew, until this process exits. */
     void stepClock(long millis) {
         clockStepMillis = millis;
     }

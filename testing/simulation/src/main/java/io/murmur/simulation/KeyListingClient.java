@@ -23,7 +23,11 @@ final class KeyListingClient {
     private final List<Listing> listings = new ArrayList<>();
     private boolean isStopped;
 
-    /** @param coordinators supplies the nodes that may currently receive requests */
+    /**
+     * Creates a client that lists the keys of {@code caches}.
+     *
+     * @param coordinators supplies the nodes that may currently receive requests
+     */
     KeyListingClient(World world, List<String> caches, Supplier<List<NodeId>> coordinators, RandomGenerator random) {
         this.world = world;
         this.caches = caches;

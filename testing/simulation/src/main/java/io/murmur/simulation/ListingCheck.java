@@ -23,7 +23,11 @@ final class ListingCheck {
     private final History history;
     private final boolean areValuesEvicted;
 
-    /** @param areValuesEvicted whether the cache evicts values */
+    /**
+     * Creates a check against the writes in {@code history}.
+     *
+     * @param areValuesEvicted whether the cache evicts values
+     */
     ListingCheck(History history, boolean areValuesEvicted) {
         this.history = history;
         this.areValuesEvicted = areValuesEvicted;

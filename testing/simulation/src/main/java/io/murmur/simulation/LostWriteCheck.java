@@ -20,6 +20,8 @@ final class LostWriteCheck {
     private final Function<Operation, String> formatter;
 
     /**
+     * Creates a check of the reads at ALL that start at or after {@code healedNanos}.
+     *
      * @param healedNanos the simulated time by which all replicas must have converged
      * @param purgeAfter the minimum age at which tombstones and expired values are purged
      * @param areValuesEvicted whether the cache evicts values

@@ -81,7 +81,7 @@ final class Machine {
         return incarnation == null && downSinceNanos <= nanos;
     }
 
-    /** Records the ring that the process uses, and returns whether it is another object than at the previous call. */
+    /** Records the process's current ring, and returns whether it is a different instance from the last one. */
     @SuppressWarnings("ReferenceEquality")
     boolean observe(Ring ring) {
         boolean isNew = ring != lastRing;

@@ -45,7 +45,7 @@ public record NodeEnvironment(
         Liveness liveness,
         Supplier<Ring> ring) {
 
-    /** Returns the first of the event loops: the only one of a process of one shard. */
+    /** Returns the first shard's event loop, on which messages arrive. */
     public Loop shard() {
         return shards.get(0);
     }

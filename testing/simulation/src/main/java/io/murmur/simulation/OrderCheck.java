@@ -36,6 +36,8 @@ final class OrderCheck {
     private final boolean areValuesEvicted;
 
     /**
+     * Creates a version-order check for a cache with the given purge and eviction behaviour.
+     *
      * @param quorums returns the quorum that an operation's level guarantees
      * @param purgeAfter the minimum age at which tombstones and expired values are purged
      * @param areValuesEvicted whether the cache evicts values
@@ -95,7 +97,10 @@ final class OrderCheck {
         }
     }
 
-    /** Returns whether a cache clear was concurrent with {@code write}, and so may have removed it. */
+    /**
+     * Returns whether {@code write} was acknowledged and overlapped a cache clear or a failed delete, either of which
+     * may have removed it.
+     */
     private static boolean overlapsClear(List<Operation> all, Operation write) {
         return write.isAcknowledgedWrite()
                 && all.stream()

@@ -19,7 +19,9 @@ final class PurgeRules {
     private final boolean areValuesEvicted;
 
     /**
-     * @param operations the history of one key
+     * Collects the operations on one key whose cells may later be purged.
+     *
+     * @param operations the history of the key
      * @param purgeAfter the minimum age at which tombstones and expired values are purged
      * @param areValuesEvicted whether the cache evicts values
      */

@@ -32,7 +32,11 @@ public final class SeedRunner {
         Outcome run(long seed, Transcript transcript);
     }
 
-    /** @param command the shell command that runs this scenario, printed in replay instructions */
+    /**
+     * Creates a runner that prints its progress and failures to {@code out}.
+     *
+     * @param command the shell command that runs this scenario, printed in replay instructions
+     */
     public SeedRunner(String command, Scenario scenario, PrintStream out) {
         this.command = command;
         this.scenario = scenario;

@@ -60,6 +60,8 @@ final class SimulatedClient {
     private boolean done;
 
     /**
+     * Creates a client and connects it to the simulated network.
+     *
      * @param timeout how long to wait for a reply, which must exceed the coordinator's timeout
      * @param coordinators supplies the nodes currently available for retries
      * @param allowsRetries whether retries are enabled

@@ -32,7 +32,7 @@ final class SimulatedFeedConsumer {
     private static final Duration TIMEOUT = Duration.ofMillis(1_500);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    /** Small, so that node failures often interrupt a sequence of pages. */
+    /** The page size, kept small so that node failures often interrupt a sequence of pages. */
     private static final int MAX_KEYS_PER_PAGE = 5;
 
     /** Long enough for all TTLs to elapse and be reported, even if the responsible replica has died. */

@@ -38,7 +38,7 @@ public final class SimulatedStorage implements Storage {
     private static final String FOLDER = "replica";
     private static final String SUFFIX = ".log";
     private static final int HEADER_BYTES = 8;
-    /** Identifies promise records, because a key and a cell are always longer. */
+    /** The payload size of a promise record. It identifies the record type, because other payloads are longer. */
     private static final int PROMISE_BYTES = 8;
 
     private final NodeEnvironment environment;

@@ -16,6 +16,8 @@ final class SimulatedThread implements Loop {
     private boolean isRunning;
 
     /**
+     * Creates a thread whose tasks run as events of {@code scheduler}.
+     *
      * @param taskNanos supplies the duration of the next task
      * @param taskRunner runs a task in the owning process, or drops it if the process has exited
      */

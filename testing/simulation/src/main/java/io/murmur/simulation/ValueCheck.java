@@ -29,6 +29,8 @@ final class ValueCheck {
     private final Function<Operation, String> formatter;
 
     /**
+     * Creates a check whose expiry rules tolerate the given clock drift and message delay.
+     *
      * @param maxClockDrift the maximum difference between two wall clocks
      * @param maxDelay how long after the client's timeout a request may still arrive
      * @param areValuesEvicted whether the cache evicts values

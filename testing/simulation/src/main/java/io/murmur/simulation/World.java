@@ -75,7 +75,7 @@ public final class World {
         machines.put(id, new Machine(port, new SimulatedDisk(machineRandom.split()), machineRandom));
     }
 
-    /** Adds a client, an endpoint of the same network. */
+    /** Connects a client to the simulated network. {@code receiver} handles the messages sent to it. */
     public ClientEnvironment addClient(NodeId id, String name, BiConsumer<NodeId, Message> receiver) {
         SimulatedPort port = network.port(id, name, false);
         SimulatedClock clock = new SimulatedClock(eventQueue, () -> 0, 0);
@@ -343,8 +343,8 @@ public final class World {
     }
 
     /**
-     * Steps the wall clock of a node that has run for long enough to have compared it with its peers. The result undoes
-     * the step, and so does the end of the process.
+     * Shifts a node's wall clock by {@code millis} until the returned action runs or the process exits. Does nothing if
+     * the node is down, is the only node, or started too recently to have compared clocks with its peers.
      */
     Runnable stepClock(NodeId id, long millis) {
         Incarnation incarnation = machine(id).incarnation();

@@ -29,8 +29,8 @@ public final class ClosedLoop {
     private volatile boolean stopped;
 
     /**
-     * @param source a thread-safe supplier of operations, which returns null when there are no more
-     * @param inFlight the number of concurrent requests, at least 1
+     * Creates a load that keeps {@code inFlight} requests in flight, at least 1. {@code source} must be thread-safe,
+     * and returns null when it has no more operations.
      */
     public ClosedLoop(Target target, Supplier<@Nullable Operation> source, int inFlight) {
         this.target = target;

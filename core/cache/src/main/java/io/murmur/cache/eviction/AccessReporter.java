@@ -15,12 +15,13 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports reads to the replicas that a read did not ask, because any replica may evict a value from all of them. The
- * report is a digest request whose reply is ignored.
+ * Reports each read to the replicas that it did not query. They need to know which values are in use, because any
+ * replica may evict a value from all replicas. The report is a digest request whose reply is ignored.
  *
- * <p>A coordinator that is a replica reports every read until its own counter is saturated. Any other coordinator
- * reports every read to the first live replica, which normally evicts. In addition, both remind all replicas of each
- * value once per second, since a renewal, a restart or a lost message leaves a replica without the count.
+ * <p>A coordinator that is a replica reports every read until its own use count is saturated. Any other coordinator
+ * reports every read to the first live replica, which normally evicts. In addition, one read of each value per second
+ * is reported to all replicas (a "reminder"), because a replica's count may be missing after a renewal
+ * ({@link Evictor}), a restart or a lost message.
  *
  * <p>Use it only on the shard's thread.
  */
@@ -86,7 +87,10 @@ final class AccessReporter {
         }
     }
 
-    /** Returns whether a reminder is due for this version of the key, and if so counts it. */
+    /**
+     * Returns whether to report this read to all replicas, and if so records that. Each version of a key gets at most
+     * one such reminder per period.
+     */
     private boolean takeReminder(Key key, Cell value) {
         if (reminders == MAX_REMINDERS) {
             return false;

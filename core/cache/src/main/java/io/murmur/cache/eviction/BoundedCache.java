@@ -15,7 +15,8 @@ import java.util.stream.IntStream;
 
 /**
  * Estimates the size of one shard's part of a cache, and starts evictions when it exceeds the cache's or the node's
- * size limit. Confined to the shard's thread.
+ * size limit. Before an eviction by age, recently used values are renewed: they get a new version, so that they survive
+ * ({@link Evictor}). Confined to the shard's thread.
  */
 final class BoundedCache {
 
@@ -135,7 +136,8 @@ final class BoundedCache {
     }
 
     /**
-     * Returns whether eviction is urgent, or single evictions have recently failed to keep the cache within its limit.
+     * Returns whether eviction cannot keep up with writes: the cache is far over its size limit, or has recently
+     * exceeded it although individual values were being evicted.
      */
     boolean isBehind() {
         return isUrgent || (isEvictedSingly() && nowNanos() - overLimitNanos < GRACE_NANOS);
@@ -209,7 +211,9 @@ final class BoundedCache {
                         || usedAlone(node) > Math.max(URGENT_USAGE, MAX_GROWTH * minUsage));
     }
 
-    /** Like {@link #used}, but assumes that other caches have evicted all their evictable values. */
+    /**
+     * Returns the used fraction of the size limit like {@link #used}, but ignores the evictable values of other caches.
+     */
     private double usedAlone(NodeUsage node) {
         return Math.max(shareOfShardLimit(entries, bytes, node), (bytes - pinnedBytes) / node.remainingBytes);
     }
@@ -268,7 +272,10 @@ final class BoundedCache {
         return nowNanos() - progressNanos > STUCK_NANOS;
     }
 
-    /** Limits renewals so that they finish soon, and keep less than the amount by which the cache exceeds its limit. */
+    /**
+     * Returns how many recently used values an urgent eviction may renew instead of evicting them. The limit keeps the
+     * eviction short, and the renewed values smaller than the amount by which the cache exceeds its size limit.
+     */
     private int maxUrgentRenewals(EvictionChoice.Sample sample, double used) {
         List<Value> hot = sample.values().stream()
                 .filter(value -> environment.storage().uses().of(value.key()).uses() > 0)

@@ -54,7 +54,7 @@ final class CacheSample {
         }
     }
 
-    /** Drops every second value: the stride has doubled. */
+    /** Drops every second retained value. Call it when the sampling stride doubles. */
     void halve() {
         List<Value> half = new ArrayList<>();
         for (int index = 0; index < retained.size(); index += 2) {

@@ -129,8 +129,8 @@ record EvictionChoice(List<Value> singles, double shareByAge) {
     }
 
     /**
-     * Returns whether nearly all the values are in the main queue. If so, their first use was already spent on
-     * surviving the small queue.
+     * Returns whether nearly all the values are in S3-FIFO's main queue, which means that they have been used since
+     * insertion.
      */
     static boolean areInMainQueue(List<Value> values, Predicate<Value> isOnProbation) {
         return values.stream().filter(isOnProbation.negate()).count() >= NEARLY_ALL * values.size();

@@ -20,7 +20,10 @@ final class EvictionScheduler {
 
     private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
 
-    /** Sampling interval while values are evicted individually, since only sampled values can be. */
+    /**
+     * Sampling interval while values are evicted individually. It is shorter because only sampled values can be evicted
+     * that way.
+     */
     private static final Duration SHORT_SAMPLE_INTERVAL = Duration.ofMillis(200);
 
     /** Minimum pause after a sample, as a multiple of the time that sampling took. */
@@ -117,7 +120,7 @@ final class EvictionScheduler {
                         enforceLimits(found, startNanos, partitions(ring));
                     }
                     long tookNanos = environment.clock().monotonicNanos() - startNanos;
-                    // The shorter of two durations, so that a stall during one sample does not multiply into a long
+                    // Use the shorter of the last two sampling times, so that one stalled sample does not cause a long
                     // pause.
                     environment.timers().after(pause(Math.min(tookNanos, lastSampleNanos)), this::sample);
                     lastSampleNanos = tookNanos;

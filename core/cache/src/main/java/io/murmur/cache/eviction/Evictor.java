@@ -51,8 +51,8 @@ final class Evictor {
     private static final int MAX_RENEWAL_CANDIDATES = 150_000;
 
     /**
-     * Leaves room to count the next read, so that {@link AccessReporter} reports it to the replicas whose count the
-     * renewal has reset.
+     * Highest use count that a renewed value keeps. It is below saturation, so that {@link AccessReporter} reports the
+     * next read to the other replicas, whose counts the renewal has reset.
      */
     private static final int MAX_USES_AFTER_RENEWAL = AccessCounters.MAX_USES - 2;
 
@@ -142,7 +142,9 @@ final class Evictor {
                 callback);
     }
 
-    /** Rechecks the cache's settings, which may have changed since the value was selected. */
+    /**
+     * Returns whether the cache's settings still allow evicting the value. They may have changed since it was selected.
+     */
     private boolean mayEvict(Key key, Cell.Live value) {
         CacheSettings cache = settings.caches().get(key.cache());
         return cache != null
@@ -160,9 +162,11 @@ final class Evictor {
     record Renewals(int renewed, BitSet failedSlots) {}
 
     /**
-     * Gives a new version to the used values in {@code slots} that are not newer than a timestamp, the most used first.
+     * Protects recently used values from an eviction by age, by giving them a new version. Renews the values in
+     * {@code slots} that are not newer than {@code upToTimestamp}, the most used first.
      *
-     * @param isMainQueue whether they have outlived the values that came with them and were never used
+     * @param isMainQueue whether the values are in S3-FIFO's main queue, where the use that promoted them no longer
+     *     counts
      * @param limit the maximum number of renewals; may change while they run
      */
     void renewUsed(

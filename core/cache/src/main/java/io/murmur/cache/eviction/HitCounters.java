@@ -48,8 +48,8 @@ final class HitCounters {
     }
 
     /**
-     * Records the cell that a miss found. A live cell means that the value has expired. Call this before
-     * {@link #recordRead}.
+     * Records whether a miss was caused by expiry or deletion, given the cell that the read found. A live cell means
+     * that the value has expired. Call this before {@link #recordRead}.
      */
     void missed(Key key, @Nullable Cell cell) {
         if (cell == null || Cell.isGhost(cell) || ReservedKey.isReserved(key)) {
@@ -59,7 +59,7 @@ final class HitCounters {
         if (cell instanceof Cell.Live) {
             stats.expired++;
         }
-        // A tombstone whose version has no author comes from an eviction, not from a deletion.
+        // A tombstone with a synthetic version comes from an eviction, not from a deletion.
         if (stats.forecast != null && !cell.version().isSynthetic()) {
             stats.forecast.recordRemoval(key);
         }

@@ -55,7 +55,11 @@ final class HitRatioForecast {
         }
     }
 
-    /** @param entries number of entries that fit within the size limit */
+    /**
+     * Creates a forecast with no recorded accesses.
+     *
+     * @param entries number of entries that fit within the size limit
+     */
     HitRatioForecast(double entries) {
         resize(entries);
     }

@@ -21,7 +21,11 @@ public final class ShardEviction implements AccessListener {
     private final AccessReporter accessReporter;
     private final EvictionScheduler scheduler;
 
-    /** @param shares the same instance for all shards of the node */
+    /**
+     * Creates the eviction components of a shard. Eviction starts with {@link #cachesChanged}.
+     *
+     * @param shares the same instance for all shards of the node
+     */
     public ShardEviction(
             QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum, SizeLimitShares shares) {
         this.accessReporter = new AccessReporter(environment, settings, quorum.plans());

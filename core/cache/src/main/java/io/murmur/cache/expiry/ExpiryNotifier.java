@@ -44,7 +44,10 @@ public final class ExpiryNotifier implements CellObserver {
 
     private static final Duration HORIZON = Duration.ofMinutes(10);
 
-    /** Long enough to detect that a node is down. */
+    /**
+     * Delay after which another replica checks whether it must report an expiry. Long enough to detect that the first
+     * replica is down.
+     */
     private static final Duration TAKE_OVER_AFTER = Duration.ofSeconds(10);
 
     /** Delay before a failed quorum read is retried. */
@@ -85,7 +88,11 @@ public final class ExpiryNotifier implements CellObserver {
      */
     private record Check(long atMillis, Key key, boolean isTakeover) {}
 
-    /** @param reporter knows which caches have change-feed consumers, and receives their expiries */
+    /**
+     * Creates a notifier, which is idle until {@link #cachesChanged} is called.
+     *
+     * @param reporter knows which caches have change-feed consumers, and receives their expiries
+     */
     public ExpiryNotifier(
             QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum, ChangeReporter reporter) {
         this.environment = environment;
@@ -166,7 +173,7 @@ public final class ExpiryNotifier implements CellObserver {
         checksByKey.put(due.key(), due);
     }
 
-    /** Scans the shard page by page, and schedules the expiries within the horizon. */
+    /** Scans the shard page by page, and schedules a check for each value that expires within {@link #HORIZON}. */
     private void scan() {
         long nowMillis = environment.clock().wallMillis();
         page(null, nowMillis, () -> {
@@ -175,7 +182,7 @@ public final class ExpiryNotifier implements CellObserver {
         });
     }
 
-    /** Repeats the scan, after checking whether consumers have left. */
+    /** Scans the shard again for upcoming expiries, skipping caches that no longer need expiry events. */
     private void rescan() {
         int startGeneration = generation;
         cachesChanged();

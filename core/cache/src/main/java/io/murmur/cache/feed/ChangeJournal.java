@@ -74,7 +74,7 @@ final class ChangeJournal implements ChangeTracker.Listener {
         allReportingMillis = clock.wallMillis();
     }
 
-    /** Records that all live nodes are currently reporting. */
+    /** Records that all live nodes are currently sending change reports. */
     void markAllReporting() {
         allReportingMillis = clock.wallMillis();
     }
@@ -139,8 +139,8 @@ final class ChangeJournal implements ChangeTracker.Listener {
     }
 
     /**
-     * Estimates the number of keys in the reply. Returns 0 if the tracker has already discarded the reports of all of
-     * them.
+     * Estimates how many keys {@link #poll} would return for the request. Returns 0 if they all changed so long ago
+     * that the tracker no longer has their values.
      */
     long recentKeysFor(ClientRequest.GetChanges request) {
         int shares = Integer.bitCount(request.shares() & ((1 << ConsumerGroupState.SHARES) - 1));

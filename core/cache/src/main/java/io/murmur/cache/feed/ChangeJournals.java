@@ -24,7 +24,10 @@ import java.util.random.RandomGenerator;
  */
 public final class ChangeJournals {
 
-    /** Long enough for a consumer to restart and resume from its position. */
+    /**
+     * Time without a poll after which a journal is discarded. Long enough for a consumer to restart and resume from its
+     * position.
+     */
     static final Duration IDLE_TIMEOUT = Duration.ofMinutes(15);
 
     private final Clock clock;

@@ -240,12 +240,15 @@ public final class ChangeTracker {
         reads.onReport(report.asOf(), reportsReceived);
     }
 
-    /** Returns whether every live node is reporting. */
+    /** Returns whether every live node is sending change reports to this tracker. */
     boolean areAllReporting() {
         return isOpen && haveAllReplied();
     }
 
-    /** Returns whether at most half of the nodes are reporting, so that the others may accept writes unnoticed. */
+    /**
+     * Returns whether at most half of the nodes are sending change reports, in which case this tracker may miss writes
+     * that the others accept.
+     */
     boolean isIsolated() {
         Ring ring = rings.get();
         return isOpen

@@ -168,7 +168,10 @@ final class KeyReports {
         return firstReportNumber;
     }
 
-    /** Returns a bit mask, by index in the plan, of the given nodes whose latest report confirms the cell. */
+    /**
+     * Returns which of the given nodes store {@link #cell()} according to their latest report, as a bit mask by index
+     * in the replica plan.
+     */
     int holdersAmong(Set<NodeId> nodes) {
         int mask = 0;
         for (int left = holders; left != 0; left &= left - 1) {

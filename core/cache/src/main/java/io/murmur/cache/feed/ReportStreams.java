@@ -69,12 +69,12 @@ final class ReportStreams {
         return byNode.values().stream().mapToInt(Map::size).sum();
     }
 
-    /** Returns whether any shard of a node is reporting. */
+    /** Returns whether any shard of a node is sending change reports. */
     boolean isAnyShardReporting(NodeId node) {
         return byNode.containsKey(node);
     }
 
-    /** Returns whether all shards of a node are reporting. */
+    /** Returns whether all shards of a node are sending change reports. */
     boolean areAllShardsReporting(NodeId node) {
         return allShardsMatch(node, stream -> true);
     }

@@ -25,12 +25,18 @@ public interface ChangeFunction<R> {
         return apply(Cell.visible(current, wallMillis), wallMillis);
     }
 
-    /** Returns whether the cell that this function stores is a {@linkplain Cell#isRewrite rewrite}. */
+    /**
+     * Returns whether this function only {@linkplain Cell#isRewrite rewrites} the key's cell with a new version, which
+     * clients do not see as a change.
+     */
     default boolean isRewrite() {
         return false;
     }
 
-    /** A function that needs the {@linkplain Cell#lastChange last change} of a key, even of one without a value. */
+    /**
+     * A change function that also receives tombstones, so that it can see when an absent key
+     * {@linkplain Cell#lastChange last changed}.
+     */
     @FunctionalInterface
     interface OfCell<R> extends ChangeFunction<R> {
 
@@ -79,7 +85,7 @@ public interface ChangeFunction<R> {
          */
         record Remove<R>(R answer, boolean isAlwaysChange) implements Step<R> {
 
-            /** Deletes the value if there is one. */
+            /** Creates a deletion that has no effect on an absent key. */
             public Remove(R answer) {
                 this(answer, false);
             }

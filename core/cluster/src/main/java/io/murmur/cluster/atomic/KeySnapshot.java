@@ -20,13 +20,15 @@ public record KeySnapshot(Version lastChange, boolean hasValue, int checksum, lo
     }
 
     /**
-     * Returns whether a key that now has this {@linkplain Cell#valueOrTombstone value or tombstone} is unchanged. A
-     * clear changes absent keys too, because it hides whether they were written before it.
+     * Returns whether the key is unchanged since this snapshot, given its current
+     * {@linkplain Cell#valueOrTombstone value or tombstone}. Clearing the cache counts as a change even for an absent
+     * key, because the key may have been written before the clear.
      */
     public boolean matches(Cell cell) {
         Version change = cell.lastChange();
         boolean isPurged = change.equals(Version.ZERO);
-        // Eviction by age gives every absent key its version, but can only hide writes older than that version.
+        // Absent keys report the version of the last bulk eviction. An eviction older than the snapshot cannot hide a
+        // write made after it.
         boolean isOlderEviction = change.isSynthetic() && change.wallMillis() < takenMillis;
         if (!hasValue && cell instanceof Cell.Tombstone && (isPurged || isOlderEviction)) {
             return true;

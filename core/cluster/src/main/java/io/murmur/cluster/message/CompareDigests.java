@@ -19,7 +19,7 @@ public record CompareDigests(long id, long epoch, long deadlineNanos, List<Read>
     /** Maximum batch size, limited by the width of the reply's bit masks. */
     public static final int MAX_READS = Long.SIZE;
 
-    /** One of the reads; see {@link PeerRequest.ReadDigest}. */
+    /** One digest read in the batch; see {@link PeerRequest.ReadDigest}. */
     public record Read(long id, long epoch, Key key, boolean countsAsAccess, Digest expected) {}
 
     /** Converts one read of this batch to a standalone request. */

@@ -7,7 +7,7 @@ import io.murmur.protocol.Message;
  * request.
  *
  * @param matching the reads that found the expected digest in a cell that is not
- *     {@linkplain PeerReply.Standing#UNSETTLED unsettled}
+ *     {@linkplain PeerReply.SettledState#UNSETTLED unsettled}
  * @param others the reads that get individual replies
  */
 public record DigestsCompared(long id, long epoch, long matching, long others) implements PeerMessage, Message.Reply {}

@@ -40,7 +40,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      */
     record ReadReply(long id, long epoch, @Nullable Cell cell, SettledState settledState) implements PeerReply {
 
-        /** Creates a reply for a settled cell. */
+        /** Creates a reply for a settled cell, which no concurrent atomic operation can have missed. */
         public ReadReply(long id, long epoch, @Nullable Cell cell) {
             this(id, epoch, cell, SettledState.SETTLED);
         }
@@ -66,7 +66,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      */
     record DigestReply(long id, long epoch, @Nullable Digest digest, SettledState settledState) implements PeerReply {
 
-        /** Creates a reply for a settled cell. */
+        /** Creates a reply for a settled cell, which no concurrent atomic operation can have missed. */
         public DigestReply(long id, long epoch, @Nullable Digest digest) {
             this(id, epoch, digest, SettledState.SETTLED);
         }
@@ -109,7 +109,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      */
     record History(@Nullable Version lastPlainWrite, List<NotApplied> notApplied) {
 
-        /** No evidence. */
+        /** The history of a replica that has no evidence about any operation. */
         public static final History NONE = new History(null, List.of());
     }
 
@@ -140,7 +140,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      */
     record Link(Version version, @Nullable Version basis, List<AppliedOperation> operations) {
 
-        /** Creates a link without retryable operations. */
+        /** Creates a lineage step that records no retryable client operations. */
         public Link(Version version, @Nullable Version basis) {
             this(version, basis, List.of());
         }
@@ -155,7 +155,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      */
     record AppliedOperation(Version name, boolean hasFullResult, byte @Nullable [] value) {}
 
-    /** Maximum size of a result stored in a {@link AppliedOperation}. */
+    /** Maximum size of a result stored in an {@link AppliedOperation}. */
     int MAX_RESULT_BYTES = 256;
 
     /** Maximum number of links in one message. */

@@ -16,7 +16,7 @@ public sealed interface PubSubMessage extends PeerMessage {
     /**
      * Carries one publication.
      *
-     * @param acknowledged the offset of the last {@link Ack}, at which a receiver starts that does not know the stream
+     * @param acknowledged the offset of the last {@link Ack}; a receiver that does not know the stream yet starts there
      */
     record Data(long id, long offset, long acknowledged, Publication publication) implements PubSubMessage {
         @Override

@@ -51,7 +51,7 @@ public sealed interface RingMessage extends PeerMessage {
     record FetchRing(long id, long epoch) implements RingMessage {}
 
     /**
-     * Carries a decided ring. Sent as an announcement, or in reply to an {@link FetchRing} or an outdated Prepare or
+     * Carries a decided ring. Sent as an announcement, or in reply to a {@link FetchRing} or an outdated Prepare or
      * Accept.
      */
     record Decided(long id, Ring ring) implements RingMessage {}

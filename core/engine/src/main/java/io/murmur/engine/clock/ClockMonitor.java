@@ -26,14 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares this node's system clock with those of the ring's members (Cristian 1989), and adjusts the cluster time.
- *
+ * Compares this node's system clock with those of the ring's members (Cristian 1989), and adjusts the cluster time
+ * ({@link ClusterClock}).
  * <ul>
- *   <li>If a majority agrees with the system clock, the cluster time moves forward to it. It does not move back to it,
- *       but keeps a lead.
+ *   <li>If a majority agrees with the system clock, the cluster time moves forward to it. A cluster time that is ahead
+ *       does not move back; the difference is called the lead.
  *   <li>If the system clock is outvoted, the node takes the cluster time from a synchronized peer.
- *   <li>The cluster time moves forward to any member's high-water mark that is far ahead of it, so that every stored
- *       version can be overwritten.
+ *   <li>If a member's high-water mark (its newest stored timestamp) is far ahead, the cluster time moves forward to it,
+ *       so that every stored version can be overwritten.
  * </ul>
  *
  * <p>Use it only on the control loop, unless a method is documented as thread-safe.
@@ -111,8 +111,8 @@ public final class ClockMonitor {
     }
 
     /**
-     * Returns a clock for code that discards data by age. It shows the high-water mark until the cluster time is known,
-     * so it is not ahead even if the node has started with a wrong system clock. Thread-safe.
+     * Returns a clock for code that discards data by age. Until the cluster time is known, it returns the newest stored
+     * timestamp, so that a wrong system clock at startup cannot discard data early. Thread-safe.
      */
     public Clock retentionClock() {
         return new Clock() {
@@ -128,7 +128,7 @@ public final class ClockMonitor {
         };
     }
 
-    /** Returns the result of the latest comparison. Thread-safe. */
+    /** Returns the result of the latest comparison with the peers' clocks. Thread-safe. */
     public ClockStatus status() {
         return status;
     }
@@ -138,7 +138,7 @@ public final class ClockMonitor {
         highWaterMillis.accumulateAndGet(millis, Math::max);
     }
 
-    /** Switches to the members of {@code ring}. */
+    /** Sets the peers to compare clocks with to the members of {@code ring}. The first call starts the monitor. */
     public void ringChanged(Ring ring) {
         boolean isFirst = members == 0;
         members = ring.members().size();
@@ -244,7 +244,7 @@ public final class ClockMonitor {
         } else if (isOutvoted(now, support, disagreeingPeers)) {
             follow(now, disagreeingPeers.getFirst());
         } else if (support > 0 || (!isSet && !isStarting && !agreeing.isEmpty() && disagreeing.isEmpty())) {
-            // No majority is reachable, and the nodes that are reachable give no reason for doubt.
+            // No majority agrees, but the reachable nodes do not outvote this clock.
             synchronize(now, agreeingPeers);
         } else {
             remainUndecided(now, disagreeing);
@@ -271,14 +271,20 @@ public final class ClockMonitor {
                 .toList();
     }
 
-    /** In a tie the clock that is ahead loses, because late expiry does less harm than early expiry. */
+    /**
+     * Returns whether more synchronized nodes disagree with the system clock than support it. In a tie the clock that
+     * is ahead loses, because late expiry does less harm than early expiry.
+     */
     private static boolean isOutvoted(Snapshot now, int support, List<Sample> disagreeingPeers) {
         return disagreeingPeers.size() > support
                 || (disagreeingPeers.size() == support
                         && disagreeingPeers.stream().anyMatch(peer -> peer.aheadMillis(now) > 0));
     }
 
-    /** Accepts the system clock as right, and adopts the greatest lead of the nodes that have done the same. */
+    /**
+     * Accepts the system clock as correct, and adopts the greatest cluster time offset among the synchronized nodes
+     * that agree with it.
+     */
     private void synchronize(Snapshot now, List<Sample> agreeingPeers) {
         boolean wasSynchronized = isSynchronized(now);
         long lead = wasSynchronized || (isSet && agreeingPeers.isEmpty()) ? now.offsetMillis() : 0;
@@ -312,7 +318,10 @@ public final class ClockMonitor {
         }
     }
 
-    /** Continues with the cluster time if it is known, and otherwise with the system time. */
+    /**
+     * Handles an inconclusive clock comparison: keeps the cluster time if it is known, and otherwise uses the system
+     * time.
+     */
     private void remainUndecided(Snapshot now, List<Sample> disagreeing) {
         long offset = coverHighWater(now, isSet ? now.offsetMillis() : 0);
         if (!clock.adjust(now, offset, isSet ? now.leadMillis() : offset) || (!isSet && isStarting)) {
@@ -326,7 +335,10 @@ public final class ClockMonitor {
         }
     }
 
-    /** Returns {@code offset}, or a greater one if a high-water mark is further ahead than drift can explain. */
+    /**
+     * Returns {@code offset}, raised to reach the newest timestamp stored on any node if that is further ahead than
+     * clock drift can explain.
+     */
     private long coverHighWater(Snapshot now, long offset) {
         long highest = earlierHighWaterMillis;
         for (Sample sample : samples.values()) {

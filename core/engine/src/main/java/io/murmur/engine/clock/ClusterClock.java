@@ -30,7 +30,11 @@ final class ClusterClock implements Clock {
     private final Runnable onStep;
     private final AtomicReference<Snapshot> latest;
 
-    /** @param onStep called on the thread that detects a step */
+    /**
+     * Creates a clock that starts at the system time.
+     *
+     * @param onStep called on the thread that detects a step (a sudden jump) of the system clock
+     */
     ClusterClock(Clock system, long toleranceMillis, Runnable onStep) {
         this.system = system;
         this.toleranceMillis = toleranceMillis;
@@ -55,7 +59,10 @@ final class ClusterClock implements Clock {
         return latest.get().leadMillis();
     }
 
-    /** Reads both clocks, and compensates for a step since the previous reading. */
+    /**
+     * Reads the system and monotonic clocks. If the system clock has jumped since the previous reading, changes the
+     * offset to compensate.
+     */
     Snapshot read() {
         while (true) {
             Snapshot last = latest.get();
@@ -81,7 +88,10 @@ final class ClusterClock implements Clock {
         }
     }
 
-    /** Sets the offset and the lead. Returns false, and has no effect, if the clock has stepped since {@code basis}. */
+    /**
+     * Sets the offset from the system time, and the offset that nodes with a correct clock use. Returns false, and has
+     * no effect, if the system clock has jumped since {@code basis}.
+     */
     boolean adjust(Snapshot basis, long offsetMillis, long leadMillis) {
         Snapshot result = latest.updateAndGet(last -> last.steps() == basis.steps()
                 ? new Snapshot(last.nanos(), last.systemMillis(), offsetMillis, leadMillis, last.steps())

@@ -116,13 +116,19 @@ public final class Caches {
         return current.open.containsKey(name) ? null : current.inherited(name);
     }
 
-    /** Returns a cache or an {@linkplain #unusedDatabase unused database}, or null if the name is neither. */
+    /**
+     * Returns the settings of an open cache, or of a Redis database that
+     * {@linkplain #unusedDatabase has not been created yet}. Returns null for any other name.
+     */
     public @Nullable CacheSettings getOrUnusedDatabase(String name) {
         CacheSettings cache = get(name);
         return cache == null ? definitions.inherited(name) : cache;
     }
 
-    /** Returns the existing databases that have the same parent as this cache, in the order of their indexes. */
+    /**
+     * Returns the settings of the existing Redis databases that share the named cache's parent, ordered by database
+     * index.
+     */
     public List<CacheSettings> databases(String name) {
         Database database = Database.of(name);
         return IntStream.range(0, Database.COUNT)

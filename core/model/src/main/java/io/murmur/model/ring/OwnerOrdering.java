@@ -109,8 +109,8 @@ final class OwnerOrdering {
     }
 
     /**
-     * Returns whether the owner at index {@code choice} may move to the given position. Among the remaining owners, its
-     * zone must be one of the least used in the earlier positions.
+     * Returns whether the owner at index {@code choice} may move to the given position in a partition's owner list. No
+     * other remaining owner may be in a zone that occurs less often before that position.
      */
     private boolean mayOccupy(int partition, int position, int choice) {
         int[] owners = order[partition];
@@ -134,14 +134,17 @@ final class OwnerOrdering {
     }
 
     /**
-     * Returns by how much a node exceeds its fair share of the positions up to this one, in units of 1 /
-     * {@link Region#replicas}.
+     * Returns how much more often than its fair share a node occurs in owner lists up to {@code position}, in units of
+     * 1 / {@link Region#replicas}.
      */
     private long surplus(int node, int position) {
         return (long) prefixCounts[node] * region.replicas() - (long) owned[node] * (position + 1);
     }
 
-    /** Returns whether transferring one position between the two nodes improves their balance. */
+    /**
+     * Returns whether the balance improves if node {@code source} occupies this position in one owner list fewer, and
+     * node {@code target} in one more.
+     */
     private boolean improvesBalance(int source, int target, int position) {
         return surplus(source, position) - surplus(target, position) > region.replicas();
     }
@@ -164,8 +167,8 @@ final class OwnerOrdering {
     }
 
     /**
-     * Transfers one position to the nearest node for which that improves the balance, possibly through a chain of
-     * swaps. Returns false if there is no such node.
+     * Moves node {@code source} out of this position in one owner list, in favour of a less loaded node. Uses the
+     * shortest chain of swaps, and returns false if no chain improves the balance.
      */
     private boolean transfer(int source, int position) {
         indexByOwner(position);

@@ -64,7 +64,9 @@ final class PartitionQuotas {
         return quota[node];
     }
 
-    /** Returns the node's tie group, or {@link #NONE}. */
+    /**
+     * Returns the group of equally ranked nodes with which this node competes for an extra partition, or {@link #NONE}.
+     */
     int tieGroup(int node) {
         return tieGroup[node];
     }
@@ -109,7 +111,7 @@ final class PartitionQuotas {
         return byRank != 0 ? byRank : Integer.compare(a, b);
     }
 
-    /** Compares (owned + 1/2) / weight, without fractions. */
+    /** Compares the loads of two nodes, (owned + 1/2) / weight, in integer arithmetic. */
     private int compareRank(int a, int ownedByA, int b, int ownedByB) {
         return Long.compare((2L * ownedByA + 1) * region.weight(b), (2L * ownedByB + 1) * region.weight(a));
     }
@@ -125,7 +127,10 @@ final class PartitionQuotas {
         return last;
     }
 
-    /** Returns whether a node of the zone ties with the reference node for its last or next partition. */
+    /**
+     * Returns whether any node in the zone received its last partition, or could receive its next one, at the same load
+     * as the reference node.
+     */
     private boolean isAtLevel(int zone, int reference, int ownedByReference) {
         int[] nodes = region.nodesOf(zone);
         int last = last(nodes);
@@ -139,8 +144,8 @@ final class PartitionQuotas {
     }
 
     /**
-     * Puts the nodes that tie with the reference node into a tie group, and turns the partitions that they won in the
-     * tie into shared ones.
+     * Groups the nodes whose load equals that of the reference node. Partitions that they received only by tie-breaking
+     * move from their quotas to the group's shared count.
      */
     private void formTieGroup(int group, int[] nodes, int reference, int ownedByReference) {
         for (int node : nodes) {

@@ -53,7 +53,7 @@ final class Region {
         floating = replicas - placedInRounds(complete);
     }
 
-    /** Returns how many replicas the given number of rounds places on distinct nodes. */
+    /** Returns how many replicas of a partition fit on distinct nodes if each zone takes at most {@code roundCount}. */
     private int placedInRounds(int roundCount) {
         int placed = 0;
         for (int[] inZone : nodesOf) {

@@ -161,7 +161,7 @@ public final class Ring {
         return new Ring(this, cluster, byName, new TreeSet<>(closedNames), fixedSettings);
     }
 
-    /** Returns the same ring with these {@link #fixedSettings}. */
+    /** Returns a copy with the given {@link #fixedSettings}. */
     public Ring withFixedSettings(Map<String, String> settings) {
         return new Ring(this, cluster, caches, closed, new TreeMap<>(settings));
     }

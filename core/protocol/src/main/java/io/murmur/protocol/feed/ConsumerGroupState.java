@@ -47,7 +47,7 @@ public record ConsumerGroupState(SortedMap<String, Long> members, List<Share> sh
         }
     }
 
-    /** Returns the index of the share that contains a key. */
+    /** Returns the index of the share (slot range) that contains a key. */
     public static int shareOf(Key key) {
         return key.slot() * SHARES / Slots.COUNT;
     }

@@ -16,7 +16,7 @@ public final class CellCodec {
     private static final int LIVE_WITH_EXPIRY = 2;
     private static final int ABSENT = 3;
 
-    /** Precedes a rewritten cell, together with its last change. */
+    /** Tag that precedes an internally rewritten cell. The version of the key's last change follows the tag. */
     private static final int REWRITE = 4;
 
     private static final int MAX_CACHE_BYTES = 65;

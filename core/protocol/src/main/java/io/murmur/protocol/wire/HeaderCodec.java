@@ -37,7 +37,8 @@ public final class HeaderCodec {
     }
 
     /**
-     * Writes an origin, omitting its version if it equals the cell's.
+     * Writes the {@link Origin} that identifies a write across retries. Omits its version if that equals the cell's
+     * version.
      *
      * @param cell the version of the accompanying cell, or null
      */

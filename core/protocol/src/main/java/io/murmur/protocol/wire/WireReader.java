@@ -148,7 +148,7 @@ public final class WireReader {
         }
     }
 
-    /** Throws unless everything has been read. */
+    /** Throws a {@link MalformedException} if unread bytes remain. */
     public void expectEnd() {
         if (position != end) {
             throw new MalformedException((end - position) + " unexpected trailing bytes");

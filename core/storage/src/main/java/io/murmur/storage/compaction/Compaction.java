@@ -37,7 +37,11 @@ final class Compaction {
     private final SsTableWriter writer;
     private final MergingIterator entries;
 
-    /** @param inputs the input SSTables, which {@link #start} has acquired and which stay open until the last step */
+    /**
+     * Opens the output SSTable and an iterator over the inputs.
+     *
+     * @param inputs the input SSTables, which {@link #start} has acquired and which stay open until the last step
+     */
     private Compaction(SsTableSet tables, List<SsTable> inputs, TombstonePurge purge, StoreCounters counters)
             throws IOException {
         this.tables = tables;

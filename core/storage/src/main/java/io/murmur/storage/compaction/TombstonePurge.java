@@ -52,7 +52,7 @@ public final class TombstonePurge {
         purgeBoundaries.set(slot, purgeBoundary);
     }
 
-    /** Starts a round in which all the given SSTables are candidates again. */
+    /** Starts a purge round, in which each of the given SSTables may be rewritten once. */
     public synchronized void startRound(List<SsTable> tables) {
         candidates.clear();
         tables.forEach(table -> candidates.add(table.number()));

@@ -1,11 +1,10 @@
 /**
  * Background jobs that write SSTables, and the rules for which cells they drop.
- *
  * <ul>
  *   <li>{@code Flush} writes a frozen memtable as an SSTable.
  *   <li>{@code CompactionStrategy} selects SSTables by size tier, and runs one {@code Compaction} at a time.
- *   <li>{@code Purge} decides which tombstones and expired cells can be dropped. {@code ClearMarkIndex} tracks the
- *       version up to which each cache has been cleared.
+ *   <li>{@code TombstonePurge} decides which tombstones and expired cells can be dropped. {@code ClearMarkIndex} tracks
+ *       the version up to which each cache has been cleared.
  * </ul>
  */
 @NullMarked

@@ -1,5 +1,5 @@
 /**
- * Files that identify a data directory: the node id ({@link io.murmur.storage.identity.Identity}), and the generation
+ * Files that identify a data directory: the node id ({@link io.murmur.storage.identity.NodeIdFile}), and the generation
  * history ({@link io.murmur.storage.identity.GenerationHistory}) that reveals a copied directory.
  */
 @NullMarked

@@ -74,6 +74,8 @@ public final class CommitLog {
     private ByteBuffer buffer = ByteBuffer.allocateDirect(INITIAL_BUFFER_BYTES);
 
     /**
+     * Creates a log that continues after the replayed segments. The first append starts a new segment.
+     *
      * @param segmentBytes size at which a new segment is started
      * @param freeDiskFloor fraction of the disk, 0 to 1, that must be free for writes to be accepted
      * @param replayed the existing segments, and the valid length of the last one

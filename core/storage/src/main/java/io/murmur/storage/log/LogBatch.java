@@ -123,7 +123,7 @@ public final class LogBatch {
         return needsSync;
     }
 
-    /** Returns the greatest timestamp promised in this batch, or 0. */
+    /** Returns the highest timestamp of the Paxos promises in this batch, or 0 if there are none. */
     long promised() {
         return promised;
     }

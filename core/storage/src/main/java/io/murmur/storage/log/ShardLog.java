@@ -44,7 +44,11 @@ public final class ShardLog {
 
     private boolean isSubmitScheduled;
 
-    /** @param onSubmitted called after {@link #oldestUnapplied} has changed */
+    /**
+     * Creates the write queue of a shard. Nothing is logged before {@link #start} is called.
+     *
+     * @param onSubmitted called when a batch is submitted to the commit log, which may change {@link #oldestUnapplied}
+     */
     public ShardLog(int index, StoreThreads threads, long maxPendingBytes, Runnable onSubmitted) {
         this.index = index;
         this.threads = threads;

@@ -33,7 +33,7 @@ public final class Memtables {
         return cell;
     }
 
-    /** Prefetches the records of keys that are about to be written into the CPU cache. */
+    /** Loads the records of these keys into the CPU cache before the keys are written. */
     public void prefetch(List<Key> keys) {
         active.prefetch(keys);
         frozen.forEach(memtable -> memtable.prefetch(keys));

@@ -29,7 +29,11 @@ final class SortedRecords {
 
     private int index;
 
-    /** @param records reads the keys of records */
+    /**
+     * Creates an empty collection.
+     *
+     * @param records decodes and compares the keys of records
+     */
     SortedRecords(PackedCells records) {
         this.records = records;
     }

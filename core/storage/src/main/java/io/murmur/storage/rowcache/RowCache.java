@@ -36,7 +36,11 @@ public final class RowCache {
     /** Accumulates prefetch results, so that the JIT compiler cannot eliminate the loads. */
     long prefetchSink;
 
-    /** @param maxBytes approximate memory limit; a cell larger than a tenth of it is not cached */
+    /**
+     * Creates an empty row cache.
+     *
+     * @param maxBytes approximate memory limit; a cell larger than a tenth of it is not cached
+     */
     public RowCache(long maxBytes, PackedCells records) {
         this.maxBytes = Math.min(maxBytes, Slabs.MAX_BYTES);
         this.records = records;
@@ -146,7 +150,8 @@ public final class RowCache {
     }
 
     /**
-     * Adds a cache's used values in one index segment to {@code found}.
+     * Searches one index segment for a cache's recently used values that are not newer than {@code upToTimestamp}, and
+     * adds their use counts to {@code found}.
      *
      * @param from 0 for the first segment, then the result of the previous call
      * @return the cursor of the next segment, or 0 at the end

@@ -75,7 +75,7 @@ public final class StoreCounters {
         return sstableFaults.sum();
     }
 
-    /** Returns the number of dead or cleared cells that compactions have dropped. */
+    /** Returns the number of tombstones, expired cells and cleared cells that compactions have dropped. */
     public long purged() {
         return purged.sum();
     }

@@ -26,7 +26,11 @@ public final class MergingIterator implements Iterator<Entry> {
         this(tables.stream().map(table -> table.iterateFrom(from, inclusive)).toList());
     }
 
-    /** @param sources entries of each table, in order */
+    /**
+     * Creates an iterator that merges the given sources.
+     *
+     * @param sources the entries of each SSTable, in key order
+     */
     public MergingIterator(List<Iterator<SsTable.LazyEntry>> sources) {
         sources.forEach(this::push);
     }

@@ -21,7 +21,10 @@ import org.mapdb.volume.Volume;
 final class PagedVolume extends Volume {
     static final int PAGE_BYTES = 32 << 10;
 
-    /** MapDB writes at the end of its data, at the end of its index, and in its header. */
+    /**
+     * Maximum number of cached pages. A few suffice, because MapDB writes at the end of its data, at the end of its
+     * index, and in its header.
+     */
     static final int MAX_PAGES = 8;
 
     private final Path path;

@@ -163,8 +163,8 @@ public final class SsTable {
     }
 
     /**
-     * Returns a key's cell, or null. Converts all runtime exceptions, since MapDB may throw any of them for a corrupt
-     * file.
+     * Returns a key's cell, or null. Converts every runtime exception to an {@code IOException}, since MapDB may throw
+     * any of them for a corrupt file.
      */
     public @Nullable Cell get(Key key) throws IOException {
         try {

@@ -25,7 +25,7 @@ public final class SsTableReads {
     private int inFlight;
     private long lostTables;
 
-    /** A blocking read of the live tables. */
+    /** A blocking read of the live SSTables. */
     @FunctionalInterface
     public interface Read<T> {
         T from(SsTableSet tables) throws IOException;
@@ -53,12 +53,15 @@ public final class SsTableReads {
         return inFlight + " SSTable reads are pending";
     }
 
-    /** Records that a damaged table has been removed. */
+    /** Records that a damaged SSTable has been removed. */
     public void tableLost() {
         lostTables++;
     }
 
-    /** Returns the number of tables lost so far. A read that overlaps a change of this number must be repeated. */
+    /**
+     * Returns the number of damaged SSTables removed so far. A read must be repeated if this number changes while it
+     * runs.
+     */
     public long lostTables() {
         return lostTables;
     }

@@ -204,7 +204,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
         change.put("events", events.isEmpty() ? "none" : events);
         double seconds = saved.path("timeToLiveSeconds").asDouble();
         change.put("ttl", seconds == 0 ? "none" : Math.round(seconds * 1000) + "ms");
-        // A database would otherwise inherit the limits of its parent.
+        // Set the limits explicitly: the cache of a numbered Redis database would otherwise inherit those of its parent
+        // cache.
         change.put("max-bytes", "none").put("max-entries", "none");
         if (saved.path("maxBytes").isNumber()) {
             change.put("max-bytes", saved.path("maxBytes").asLong() + "B");

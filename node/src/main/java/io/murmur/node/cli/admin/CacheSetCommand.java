@@ -56,8 +56,8 @@ final class CacheSetCommand implements Callable<Integer> {
     }
 
     /**
-     * Explains the effect of a new size limit. Only size-limited caches are measured, so the node cannot yet know
-     * whether a first limit is exceeded.
+     * Returns a message that explains the effect of a new size limit. Only size-limited caches are measured, so if the
+     * cache had no limit before, the node cannot yet know whether it exceeds the new one.
      */
     private static String notice(JsonNode cache) {
         if (!cache.has("eviction")) {

@@ -49,14 +49,16 @@ final class ClusterSnapshots implements AutoCloseable {
         }
     }
 
-    /** Request to one node. */
+    /** Sends one node the request for one step of the snapshot procedure. */
     private interface Step<T> {
         Snapshot take(T target) throws IOException, InterruptedException;
     }
 
     /**
+     * Creates the snapshot coordinator for one backup.
+     *
      * @param grace how long to wait for slow nodes once enough others have responded. To tolerate a hung node, twice
-     *     this time must fit into the pause, which nodes end after 5 s
+     *     this time must be less than 5 s, after which nodes resume transactions by themselves
      * @param isCompleteWithout tests whether the backup is complete without the named nodes
      */
     ClusterSnapshots(AdminHttpClient node, Duration grace, Predicate<Set<String>> isCompleteWithout) {

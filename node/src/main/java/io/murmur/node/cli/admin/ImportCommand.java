@@ -124,7 +124,9 @@ public final class ImportCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Returns the cache for a database of the file, or null if that database is left out. */
+    /**
+     * Returns the target cache for a Redis database number in the RDB file, or null if that database is not imported.
+     */
     private @Nullable String target(long index) {
         if (database != null) {
             return index == database ? cache : null;

@@ -65,6 +65,8 @@ final class RepairRun {
     }
 
     /**
+     * Prepares a repair, and determines which members can coordinate it.
+     *
      * @param ring the response of {@code /ring}
      * @param cache a cache whose existence the nodes verify, or null
      */

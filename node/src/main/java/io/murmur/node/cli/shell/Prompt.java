@@ -35,6 +35,8 @@ final class Prompt {
     private final LineReader reader;
 
     /**
+     * Creates a prompt on the given terminal.
+     *
      * @param history the history file, or null to save no history
      * @param shells creates the interpreter for a given output stream
      */
@@ -147,7 +149,7 @@ final class Prompt {
             return words.size() - 1;
         }
 
-        /** Names of commands and options need no quotes. */
+        /** Returns the completion unchanged, because names of commands and options need no quotes. */
         @Override
         public CharSequence escape(CharSequence candidate, boolean isComplete) {
             return candidate;

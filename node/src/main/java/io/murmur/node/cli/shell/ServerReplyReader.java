@@ -24,7 +24,11 @@ final class ServerReplyReader {
 
     private final InputStream in;
 
-    /** @param in the input, which should be buffered because it is read byte by byte */
+    /**
+     * Creates a reply parser.
+     *
+     * @param in the input, which should be buffered because it is read byte by byte
+     */
     ServerReplyReader(InputStream in) {
         this.in = in;
     }

@@ -34,6 +34,8 @@ final class Shell {
     private boolean timed;
 
     /**
+     * Creates an interpreter that sends commands through {@code session}.
+     *
      * @param out receives replies
      * @param err receives the shell's errors and, in raw format, error replies and timings
      */

@@ -35,7 +35,7 @@ final class ShellConnection implements Closeable {
 
     private static final int CONNECT_MILLIS = 2_000;
 
-    /** Generous, because password hashing is slow. */
+    /** Timeout for the TLS handshake and login. It is long because password hashing is slow. */
     private static final int HANDSHAKE_TIMEOUT_MILLIS = 10_000;
 
     private final Socket socket;

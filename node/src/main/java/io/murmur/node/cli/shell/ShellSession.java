@@ -51,8 +51,10 @@ final class ShellSession implements Closeable {
     private volatile boolean interrupted;
 
     /**
+     * Creates a session without connecting yet.
+     *
      * @param first the node to try first
-     * @param onNotice receives one-line notices, such as of a failover
+     * @param onNotice receives one-line messages for the user, for example about a failover
      */
     ShellSession(Address first, Connector connector, Consumer<String> onNotice) {
         this.currentAddress = first;

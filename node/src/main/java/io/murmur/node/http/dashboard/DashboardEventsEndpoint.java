@@ -61,6 +61,8 @@ public final class DashboardEventsEndpoint implements HttpEndpointGroup {
     private long previousEpoch;
 
     /**
+     * Creates the endpoint.
+     *
      * @param loop the HTTP event loop
      * @param tick interval between updates
      */

@@ -75,7 +75,10 @@ final class BackupEndpoints implements HttpEndpointGroup {
                 .thenCompose(made -> made));
     }
 
-    /** Runs the work only if the snapshot id is current, so that one backup cannot end another's pause. */
+    /**
+     * Runs {@code work} if the requested snapshot exists, and otherwise responds with 404. This stops one backup from
+     * resuming transactions that another has paused.
+     */
     private void withSnapshot(EndpointRequest request, HttpResponder responder, SnapshotWork work) {
         String id = request.variable("id");
         runOnWorker(

@@ -19,7 +19,8 @@ final class ConsumerGroupsJson {
     private ConsumerGroupsJson() {}
 
     /**
-     * Returns {@code groups} and {@code setAside}, or {@code followersUnknown} with the error if they cannot be read.
+     * Returns a JSON object with the consumer groups ({@code groups}) and the keys whose write-behind failed
+     * ({@code setAside}). If they cannot be read, it contains only the error ({@code followersUnknown}).
      */
     static CompletableFuture<ObjectNode> of(NodeView node, String cache) {
         return read(node, ConsumerStateEntry.groups(cache))
@@ -56,7 +57,8 @@ final class ConsumerGroupsJson {
     }
 
     /**
-     * Builds the JSON without error messages: database errors may quote values, and this endpoint requires no token.
+     * Builds the JSON. Omits the write-behind error messages: database errors may quote values, and with security off
+     * this endpoint requires no token.
      */
     private static ObjectNode page(ArrayNode groups, List<WriteBehindRetry> keys) {
         ObjectNode page = JsonNodeFactory.instance.objectNode();

@@ -12,7 +12,9 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 /** Serves {@code /changes/{cache}}: a cache's change feed as server-sent events. */
 final class FeedEndpoints implements HttpEndpointGroup {
 
-    /** Limits memory use: each slow consumer retains the values of one batch. */
+    /**
+     * Maximum number of concurrent HTTP change-feed consumers. Each slow consumer keeps one batch of values in memory.
+     */
     private static final int MAX_CONSUMERS = 8;
 
     private final NodeView node;

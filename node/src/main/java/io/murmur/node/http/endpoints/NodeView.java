@@ -93,7 +93,7 @@ public interface NodeView {
     /** Returns the event loop that serves HTTP. */
     EventLoop httpLoop();
 
-    /** Returns the thread that renders responses, so that no event loop has to. */
+    /** Returns the worker thread that renders HTTP responses and performs their blocking I/O off the event loops. */
     Executor pageThread();
 
     /**

@@ -50,7 +50,9 @@ final class ProcessEndpoints implements HttpEndpointGroup {
     private @Nullable Dump last;
 
     /**
-     * @param pageThread a single-threaded executor
+     * Creates the endpoints.
+     *
+     * @param pageThread the single-threaded executor that takes thread dumps
      * @param nanos a monotonic clock in nanoseconds
      */
     ProcessEndpoints(Executor pageThread, LongSupplier nanos) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestedRepairs {
 
-    /** Each shard repairs one batch at a time, so more concurrent repairs would not be faster. */
+    /** Maximum number of concurrent repairs. Each shard repairs one batch at a time, so more would not be faster. */
     static final int MAX_CONCURRENT = 4;
 
     private static final int MAX_REMEMBERED = 16;
@@ -109,7 +109,11 @@ final class RequestedRepairs {
     /** Starts at a random value, so that an id from before a restart does not match a new repair. */
     private long lastId = ThreadLocalRandom.current().nextLong(1L << 40);
 
-    /** @param caches the cache definitions; a partition's repair coordinator must be a replica for all caches */
+    /**
+     * Creates the repair tracker of a node.
+     *
+     * @param caches the cache definitions, used to explain why a partition was not repaired
+     */
     RequestedRepairs(NodeId self, Caches caches, List<EngineShard> shards) {
         this.self = self;
         this.caches = caches;

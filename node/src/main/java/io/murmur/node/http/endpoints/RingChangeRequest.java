@@ -143,7 +143,7 @@ final class RingChangeRequest {
         return new RingChange.Abort(transition.change().subject());
     }
 
-    /** Rejects any other field, since it may be a typo. */
+    /** Rejects the request if it has a field other than {@code change} and the given ones, since that may be a typo. */
     private void allowFields(String... fields) throws InvalidException {
         Set<String> known = new TreeSet<>(List.of(fields));
         for (Iterator<String> names = body.fieldNames(); names.hasNext(); ) {

@@ -49,7 +49,10 @@ final class Scrape {
         metrics.metricSnapshot(counter.build());
     }
 
-    /** Reports a negative value as 0. The library rejects it, which would fail the whole scrape. */
+    /**
+     * Creates a counter sample. Replaces a negative value with 0, because the Prometheus library would reject it and
+     * fail the whole scrape.
+     */
     private static CounterDataPointSnapshot counterPoint(Labels labels, double value) {
         return CounterDataPointSnapshot.builder()
                 .labels(labels)

@@ -16,8 +16,8 @@ public record CacheCounts(long hits, long misses, long expired, long evicted) {
     }
 
     /**
-     * Returns these counts as a baseline for {@code later}. A counter that has decreased was restarted, so its baseline
-     * is 0.
+     * Returns the counts to subtract from a later reading. They equal these counts, except that a counter that is lower
+     * in {@code later} has been restarted and gets a baseline of 0.
      */
     public CacheCounts asBaselineFor(CacheCounts later) {
         return new CacheCounts(

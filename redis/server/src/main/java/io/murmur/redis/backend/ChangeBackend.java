@@ -20,10 +20,13 @@ public interface ChangeBackend {
     /** Stops tracking all caches if {@code isIdle}, which is evaluated on the listener's thread, returns true. */
     void stopIf(BooleanSupplier isIdle);
 
-    /** Reports writes of this node's clients early, before the replicas do, and then runs {@code callback}. */
+    /**
+     * Passes writes coordinated by this node to the change tracker without waiting for the replicas to report them, and
+     * then runs {@code callback}.
+     */
     void written(List<Write> writes, Runnable callback);
 
-    /** Receives the changes. */
+    /** Receives notifications of changed keys and cleared caches. */
     interface Listener {
 
         /** Called when keys have been written or deleted. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads and writes the cluster's keys, with this node as the coordinator.
  *
- * <p>All methods are thread-safe and do not block. A {@code home} parameter is the caller's event loop, on which the
+ * <p>All methods are thread-safe and do not block. An executor parameter is the caller's event loop, on which the
  * callback runs. {@code sinceNanos} and {@code deadlineNanos} are readings of {@link System#nanoTime}: when the request
  * began, and when it times out.
  */

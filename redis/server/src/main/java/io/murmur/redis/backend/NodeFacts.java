@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface NodeFacts {
 
-    /** Returns the facts that do not change while the node runs. */
+    /** Returns the node's identity and the settings that do not change while it runs. */
     Profile profile();
 
     Clock clock();
@@ -38,10 +38,10 @@ public interface NodeFacts {
     /** Returns how many reads of this node's storage went to a file. */
     long memoryMisses();
 
-    /** Returns the keys that this node stores, by cache name. */
+    /** Returns the estimated number and size of the keys stored on this node, by cache name. */
     CompletableFuture<Map<String, StoredKeys>> keys();
 
-    /** Returns how the caches have been used through this node, by cache name. */
+    /** Returns this node's hit, miss, expiry and eviction counts and cache sizes, by cache name. */
     CompletableFuture<Map<String, Usage>> uses();
 
     /** Returns the number of requests in flight that this node coordinates. */
@@ -81,7 +81,7 @@ public interface NodeFacts {
     }
 
     /**
-     * The use of one cache since the node started.
+     * The usage statistics of one cache since the node started.
      *
      * @param bytes the size that eviction compares with the cache's limit; 0 for a cache without a limit
      */

@@ -24,7 +24,10 @@ public final class CallKeyspace implements Keyspace {
         return call.stage() instanceof StagedKeyspace staged ? staged : cluster;
     }
 
-    /** Creates the command's database if necessary, and runs an operation. GET and SET avoid allocating the lambda. */
+    /**
+     * Runs an operation on the command's keyspace, first creating its database if necessary. {@link #get} and
+     * {@link #put} bypass this method when the database exists, to avoid allocating a lambda.
+     */
     private void run(CommandCall call, Consumer<Keyspace> operation) {
         if (!call.isStaged() && databases.needsCreation(call)) {
             databases.create(call, () -> operation.accept(cluster));

@@ -171,7 +171,10 @@ public final class ClusterKeyspace implements Keyspace {
         readAll(call, keys, (cell, index) -> count[0] += cell == null ? 0 : 1, () -> callback.accept(count[0]));
     }
 
-    /** Passes each value and the index of its key to {@code each}, in any order. */
+    /**
+     * Reads keys in batches, passes each value and its key's index to {@code each} in any order, and then runs the
+     * callback.
+     */
     private void readAll(
             CommandCall call, List<byte[]> keys, ObjIntConsumer<Cell.@Nullable Live> each, Runnable callback) {
         List<Key> all = keys.stream().map(bytes -> key(call, bytes)).toList();
@@ -339,9 +342,11 @@ public final class ClusterKeyspace implements Keyspace {
             if (failure == null && pending.isEmpty()) {
                 callback.run();
             } else if (failure == null) {
-                // All requested values are read, so request only about as many as fit into a reply.
+                // The cluster reads every requested value even if the reply is full, so request only about as many as
+                // fit.
                 int size = succeeded < results.size() ? succeeded : Math.min(2 * succeeded, ClientRequest.MAX_BATCH);
-                // A new task, because replies from memory arrive synchronously and would overflow the stack.
+                // Continue in a new task, because replies from memory arrive synchronously and recursion would overflow
+                // the stack.
                 call.session()
                         .loop()
                         .execute(() -> call.runStep(() -> batch(call, pending, size, request, each, callback)));

@@ -31,7 +31,9 @@ public final class Databases {
     private final Map<String, CompletableFuture<Optional<String>>> creations = new ConcurrentHashMap<>();
 
     /**
-     * @param creator see {@link io.murmur.redis.backend.ClusterBackend#createDatabase}
+     * Creates the mapping from database numbers to caches.
+     *
+     * @param creator creates the cache of a database; see {@link io.murmur.redis.backend.ClusterBackend#createDatabase}
      * @param router returns the cache of a key for a connection that has selected the given cache
      */
     public Databases(
@@ -44,9 +46,9 @@ public final class Databases {
     }
 
     /**
-     * Returns another database of the cache that a connection has selected.
+     * Returns the settings of database number {@code index} of the selected cache. The database need not exist yet.
      *
-     * @throws CommandException if there is no database of this index
+     * @throws CommandException if the index is out of range or the database's cache name would be too long
      */
     public CacheSettings get(CacheSettings selected, long index) {
         if (index < 0 || index >= Database.COUNT) {
@@ -74,9 +76,9 @@ public final class Databases {
     }
 
     /**
-     * Returns whether a command runs in the database of this index.
+     * Returns whether a command runs in database number {@code index}.
      *
-     * @throws CommandException if it does not and is part of a script
+     * @throws CommandException if the command is part of a script that runs in another database
      */
     public static boolean isCurrent(CommandCall call, long index) {
         boolean isCurrent = Database.of(call.cache().name()).index() == index;
@@ -86,7 +88,7 @@ public final class Databases {
         return isCurrent;
     }
 
-    /** Returns whether a {@code MOVE} or {@code COPY} names a database other than {@code cache}. */
+    /** Returns whether a request is a {@code MOVE}, or a {@code COPY} to a database other than {@code cache}. */
     public static boolean targetsOtherDatabase(CacheSettings cache, CommandRequest request) {
         if (request.name().equals("copy")) {
             String current = Integer.toString(Database.of(cache.name()).index());
@@ -123,7 +125,8 @@ public final class Databases {
     }
 
     /**
-     * Creates the database of a command and runs {@code callback} on the connection's loop, or answers with an error.
+     * Creates the command's database and runs {@code callback} on the connection's event loop. Replies with an error if
+     * the creation fails.
      */
     void create(CommandCall call, Runnable callback) {
         String name = call.cache().name();
@@ -131,7 +134,7 @@ public final class Databases {
         creation.thenAcceptAsync(
                 failure -> call.runStep(() -> {
                     creations.remove(name, creation);
-                    // The creation also fails if another node was first.
+                    // Ignore the failure if another node has created the database in the meantime.
                     if (failure.isPresent() && needsCreation(call)) {
                         throw new CommandException("CLUSTERDOWN cache '" + name
                                 + "' could not be created for this database: " + failure.get());

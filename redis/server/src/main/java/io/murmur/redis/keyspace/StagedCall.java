@@ -62,9 +62,9 @@ final class StagedCall<R> {
     private int workerAttempts;
 
     /**
-     * Creates a transaction.
+     * Creates a transaction, which {@link #start} runs.
      *
-     * @param declaredKeys the declared keys
+     * @param declaredKeys the keys named in the command's arguments
      */
     StagedCall(
             ClusterKeyspace keyspace,

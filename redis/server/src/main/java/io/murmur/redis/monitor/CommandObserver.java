@@ -97,7 +97,10 @@ public final class CommandObserver {
         return tickNanos;
     }
 
-    /** Returns how many commands may be timed as one batch: 1 if the threshold is too low for the coarse clock. */
+    /**
+     * Returns how many consecutive commands may share one clock reading. Returns 1 if the slow log or latency threshold
+     * is so low that {@link #currentTick} could miss a slow command.
+     */
     public int maxBatchSize() {
         return minThresholdNanos < TimeUnit.MILLISECONDS.toNanos(2 * TICK_MILLIS) ? 1 : MAX_BATCH_SIZE;
     }
@@ -108,8 +111,8 @@ public final class CommandObserver {
     }
 
     /**
-     * Records a completed command, or the last command of a timed batch, if it was slow. Runs on the connection's event
-     * loop.
+     * Adds a completed command to the slow log and the latency monitor if its duration reaches their thresholds. For
+     * commands that were timed together, pass the last one. Runs on the connection's event loop.
      */
     public void onCompleted(ResolvedCommand command, ClientSession session, long durationNanos) {
         if (durationNanos >= minThresholdNanos) {

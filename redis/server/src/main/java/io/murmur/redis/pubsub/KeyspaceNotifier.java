@@ -149,7 +149,10 @@ public final class KeyspaceNotifier {
         new Notification(subscriberCache, key.cache(), key.bytes(), enabledEvents).publish(KeyEvent.EXPIRED, "expired");
     }
 
-    /** Returns the database of a command as its client sees it, also if a key's prefix has chosen another cache. */
+    /**
+     * Returns the cache whose subscribers are notified about a command: the command's database of the client's selected
+     * cache, even if prefix routing stores the key in another cache.
+     */
     private static String subscriberCache(CommandCall call) {
         int index = Database.of(call.cache().name()).index();
         return Database.of(call.session().cache().name()).sibling(index).cache();

@@ -3,7 +3,7 @@ package io.murmur.redis.rdb;
 /** Computes the checksum of RDB files and DUMP payloads: CRC-64/Jones, reflected, with initial value 0. */
 final class Crc64 {
 
-    /** 0xad93d23594c935a9 with its bits in reverse. */
+    /** The Jones polynomial, 0xad93d23594c935a9, with its bits reversed. */
     private static final long POLYNOMIAL = 0x95ac9329ac4bc9b5L;
 
     private static final long[] TABLE = table();

@@ -10,7 +10,7 @@ import java.util.List;
  */
 final class ElementCollector {
 
-    /** Equal to the maximum number of arguments in a request. */
+    /** The maximum number of elements in a value, equal to the maximum number of arguments in a request. */
     static final int MAX_ELEMENTS = 1 << 20;
 
     private final List<byte[]> elements = new ArrayList<>();

@@ -51,7 +51,10 @@ final class RdbSkipper {
         }
     }
 
-    /** Skips two settings, the producers with their message ids and entry ids, and two counters. */
+    /**
+     * Skips a stream's idempotent-producer state: two settings, the producers with their message and entry ids, and two
+     * counters.
+     */
     private void idempotentProducers() throws IOException {
         lengths(2);
         for (long producers = in.readLength(); producers > 0; producers--) {

@@ -6,7 +6,7 @@ final class RdbType {
     static final int STRING = 0;
     static final int LIST = 1;
     static final int SET = 2;
-    /** Scores are written as text. */
+    /** A sorted set whose scores are stored as text. */
     static final int SORTED_SET_OF_TEXT = 3;
 
     static final int HASH = 4;

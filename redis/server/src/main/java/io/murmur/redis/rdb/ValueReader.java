@@ -12,7 +12,7 @@ import java.util.List;
 /** Decodes RDB values in all encodings up to Redis 8 and Valkey 9, except streams, arrays and module values. */
 final class ValueReader {
 
-    /** A field and its value, or a member and its score. */
+    /** The number of elements in a field-value or member-score pair. */
     private static final int PAIR = 2;
 
     /** This and the next two length bytes encode scores that are not finite. */

@@ -45,7 +45,10 @@ final class DoubleFormat {
             return new PowerOfTen(decimal, rounded, surplus - precision);
         }
 
-        /** Returns a power that scales a 64-bit number times 2^exponent into the range of fraction bits. */
+        /**
+         * Returns a power of ten that turns a 64-bit significand with the given binary exponent into a fixed-point
+         * number with 32 to 60 fraction bits.
+         */
         static PowerOfTen scaling(int exponent) {
             // Two powers may fit. Starting from Redis' estimate selects the same one.
             int index = ((int) (-(exponent + POWERS.size()) * Math.log10(2)) - FIRST_POWER) / POWER_STEP;
@@ -62,7 +65,10 @@ final class DoubleFormat {
             return -(exponent + binary + Long.SIZE);
         }
 
-        /** Returns the rounded upper half of the unsigned product. */
+        /**
+         * Multiplies the significand by {@code factor}, both unsigned, and returns the upper 64 bits of the product,
+         * rounded.
+         */
         long times(long factor) {
             return Math.unsignedMultiplyHigh(significand, factor) + ((significand * factor) >>> 63);
         }
@@ -92,8 +98,8 @@ final class DoubleFormat {
     }
 
     /**
-     * Scales a positive value and the midpoints to its neighbours to fixed-point numbers, and picks digits between
-     * them.
+     * Converts a positive double to a short decimal that parses back to it. The decimal is chosen between the midpoints
+     * to the two adjacent doubles.
      */
     private static BigDecimal toDecimal(double value) {
         int exponent = Math.max(Math.getExponent(value), Double.MIN_EXPONENT) - FRACTION_BITS;
@@ -109,8 +115,9 @@ final class DoubleFormat {
     }
 
     /**
-     * Returns the shortest decimal that is at most {@code width} below {@code upper}, as close as possible to
-     * {@code target} below it. All three are unsigned fixed-point numbers with {@code point} fraction bits.
+     * Returns the decimal with the fewest digits between {@code upper - width} and {@code upper}, preferring the one
+     * closest to {@code upper - target}. All three parameters are unsigned fixed-point numbers with {@code point}
+     * fraction bits.
      */
     private static BigDecimal shortest(long upper, long width, long target, int point) {
         long unit = 1L << point;

@@ -39,7 +39,10 @@ final class ScriptStore {
         }
     }
 
-    /** All databases of a cache share the scripts that are stored in database 0. */
+    /**
+     * Returns a child execution on database 0, which stores the scripts for all databases of a cache. Inside a
+     * transaction, returns {@code call} itself.
+     */
     private static CommandCall inParent(CommandCall call) {
         return call.isStaged()
                 ? call

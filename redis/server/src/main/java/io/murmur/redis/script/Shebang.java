@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Shebang(List<String> tokens, byte[] text) {
 
-    /** No quote is open. */
+    /** The tokenizer's quote character while it is outside a quoted string. */
     private static final char NONE = 0;
 
     /** Returns whether source code starts with a shebang. */

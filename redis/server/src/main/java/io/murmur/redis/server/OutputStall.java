@@ -15,10 +15,17 @@ final class OutputStall {
     private final Runnable onChange;
     private @Nullable Future<?> timer;
 
-    /** Counted in checks, so that a pause of this process is not blamed on the client. */
+    /**
+     * How long the output buffer has been full. Each periodic check adds a fixed amount, so that a pause of this
+     * process does not count against the client.
+     */
     private long stalledMillis;
 
-    /** @param onChange called when {@link #isStalled} or {@link #isTimedOut} becomes true */
+    /**
+     * Creates a stall detector for a client's channel.
+     *
+     * @param onChange called when {@link #isStalled} or {@link #isTimedOut} becomes true
+     */
     OutputStall(Channel channel, Runnable onChange) {
         this.channel = channel;
         this.onChange = onChange;

@@ -22,7 +22,9 @@ final class PendingCommand implements Consumer<Reply> {
     private boolean areKeysIndexed;
 
     /**
-     * @param resolved the command, or null for a request that was rejected before it began
+     * Creates the pipeline entry for a request.
+     *
+     * @param resolved the command, or null for a request that was rejected before it started
      * @param isReplyWanted false if the client has turned replies off
      */
     PendingCommand(
@@ -69,7 +71,7 @@ final class PendingCommand implements Consumer<Reply> {
         return reservedBytes;
     }
 
-    /** Returns the size of the request on the wire, or 0 if no command began. */
+    /** Returns the RESP-encoded size of the request in bytes, or 0 if this entry is a rejected request or a task. */
     long wireBytes() {
         return resolved == null ? 0 : resolved.request().wireBytes();
     }

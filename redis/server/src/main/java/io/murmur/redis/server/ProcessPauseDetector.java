@@ -27,8 +27,8 @@ public final class ProcessPauseDetector {
     /** Checks whether a client has disconnected. */
     interface DisconnectCheck {
         /**
-         * Returns whether the client has closed the connection, and has sent nothing since this time of
-         * {@link System#nanoTime}.
+         * Returns whether the client has closed the connection and has sent nothing since {@code sinceNanos}, a
+         * {@link System#nanoTime} reading.
          */
         boolean hasDisconnected(Channel client, long sinceNanos);
     }

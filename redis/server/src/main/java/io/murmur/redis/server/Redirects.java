@@ -27,7 +27,10 @@ public final class Redirects {
     /** How long a shutdown waits for an idle client to send a command that can be redirected. */
     private static final long IDLE_NANOS = 2_000_000_000;
 
-    /** Number of keys skipped after a conclusive sample, to reduce the cost per command. */
+    /**
+     * Number of keys to skip between samples once a client is classified as cluster-aware or not. Reduces the cost per
+     * command.
+     */
     private static final int SKIPPED_KEYS = 7;
 
     /**

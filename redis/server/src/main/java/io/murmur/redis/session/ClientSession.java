@@ -511,8 +511,8 @@ public final class ClientSession {
         }
 
         /**
-         * Discards the count for evicted writes after {@code WAIT} has reported it. It can never increase, so it would
-         * cap all later results.
+         * Resets {@link #minEvictedAcks} after {@code WAIT} has reported it. That count can never increase, so it would
+         * otherwise limit the result of every later {@code WAIT}.
          */
         public void clearEvicted() {
             minEvictedAcks = Integer.MAX_VALUE;

@@ -153,7 +153,7 @@ public record Command(
         return new Command(name, arity, all, keys, permissions, since, summary, subcommands, handler);
     }
 
-    /** Returns a copy of this command whose handler is made by {@code wrapper} from this command. */
+    /** Returns a copy of this command with the handler that {@code wrapper} creates for it. */
     public Command wrappedBy(Function<Command, Handler> wrapper) {
         return new Command(name, arity, flags, keys, permissions, since, summary, subcommands, wrapper.apply(this));
     }

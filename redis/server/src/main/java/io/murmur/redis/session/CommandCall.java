@@ -95,7 +95,7 @@ public final class CommandCall {
         return staged != null;
     }
 
-    /** Returns the stage of the enclosing transaction or script, or null for a command that runs on its own. */
+    /** Returns the staging area of the enclosing transaction or script, or null if there is none. */
     public @Nullable StagingArea stage() {
         return staged;
     }

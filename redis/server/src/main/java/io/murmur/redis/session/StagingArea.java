@@ -7,11 +7,11 @@ public interface StagingArea {
     void afterCommit(Runnable task);
 
     /**
-     * Declares that slow work follows. If the stage runs on a shard's event loop, this method throws, and the whole
-     * transaction or script restarts on a worker thread.
+     * Ensures that slow work runs on a worker thread. On a shard's event loop, throws an exception that restarts the
+     * whole transaction or script on a worker thread.
      */
     void requireWorkerThread();
 
-    /** Returns the recorder for the commands that {@code session} runs on this stage. */
+    /** Returns the recorder that collects the commands of this transaction or script for statistics and monitoring. */
     CommandRecorder recorderFor(ClientSession session);
 }

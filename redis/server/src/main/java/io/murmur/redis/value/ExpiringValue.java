@@ -46,7 +46,10 @@ public record ExpiringValue(byte[] bytes, long expiresAtMillis) {
         return (kind == TaggedValue.Kind.HASH || kind == TaggedValue.Kind.EXPIRING_SET) && value[FLAG_OFFSET] != 0;
     }
 
-    /** Writes the flag and the times for a key without a TTL. */
+    /**
+     * Writes the expiry header of a hash or set. If all elements expire, the header includes the last element's expiry
+     * time and a placeholder for the key's, which {@link #of} fills in.
+     */
     static void writeHeader(WireWriter out, long lastElementExpiresAtMillis) {
         out.writeByte(lastElementExpiresAtMillis == Cell.NEVER ? 0 : 1);
         if (lastElementExpiresAtMillis != Cell.NEVER) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** A decoded Redis set. Each member has an optional expiry time. */
 public final class MemberSet extends ExpiringElements<Long> {
 
-    /** One object for all members that never expire. */
+    /** A boxed expiry time shared by all members that never expire, to save memory. */
     private static final Long NEVER = Cell.NEVER;
 
     /** Decodes a cell, omitting expired members. Returns an empty set if the cell is null. */

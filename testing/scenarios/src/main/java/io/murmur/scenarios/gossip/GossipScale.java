@@ -21,7 +21,7 @@ import java.util.concurrent.Future;
 public final class GossipScale {
 
     private static final int TRIALS = 10;
-    /** Large enough that the nodes that raise the epoch are distinct from the nodes that are crashed. */
+    /** The minimum cluster size, which ensures that the trials raise the epoch and crash on different nodes. */
     private static final int MIN_NODES = 4 * TRIALS;
 
     private static final long PAUSE_MILLIS = 2000;
@@ -117,7 +117,7 @@ public final class GossipScale {
                 + row("messages sent per node per second", messagesEach);
     }
 
-    /** Counts false convictions while no node crashes and each pauses for two seconds about once per minute. */
+    /** Counts how often live nodes are marked dead while each node pauses for two seconds about once per minute. */
     private String measureFalseConvictions(int nodes, double loss) {
         GossipSimulation cluster = new GossipSimulation(
                 seed,

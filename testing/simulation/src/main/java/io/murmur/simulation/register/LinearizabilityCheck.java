@@ -46,7 +46,11 @@ public final class LinearizabilityCheck {
     private final int maxConfigurations;
     private final CacheSizeLimit.Eviction eviction;
 
-    /** @param drift the maximum difference between the clocks that decide expiry, including rounding errors */
+    /**
+     * Creates a check for a cache without eviction.
+     *
+     * @param drift the maximum difference between the clocks that decide expiry, including rounding errors
+     */
     public LinearizabilityCheck(Duration drift) {
         this(drift, CacheSizeLimit.Eviction.NONE);
     }

@@ -67,7 +67,9 @@ record CacheInfo(
         }
     }
 
-    /** Adds a line for each database of the client's cache that has keys. */
+    /**
+     * Adds an INFO keyspace line for each database of the selected cache that is not empty and that the user may read.
+     */
     void addKeyspace(Map<String, Object> lines) {
         for (CacheSettings cache : caches.databases(selected.name())) {
             StoredKeys keys = storedKeys(cache);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlotMasters {
 
-    /** Two passes leave an imbalance of only one or two partitions. */
+    /** The number of rebalancing passes. Two passes leave an imbalance of only one or two partitions. */
     private static final int BALANCING_PASSES = 2;
 
     /** The imbalance, in partitions, that justifies splitting a range. Smaller differences can result from rounding. */
@@ -109,8 +109,8 @@ final class SlotMasters {
     }
 
     /**
-     * Moves partitions away from overloaded masters. Late in the sweep, all candidates may already have had their
-     * share.
+     * Moves partitions from overloaded masters to less loaded owners. {@link #sweep} overloads a node when all owners
+     * of a partition have already reached their target share.
      */
     private void balance() {
         for (int partition = 0; partition < masters.length; partition++) {

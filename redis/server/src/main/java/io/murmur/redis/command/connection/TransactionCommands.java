@@ -156,8 +156,8 @@ public final class TransactionCommands implements CommandGroup {
         final CacheSettings cache;
 
         /**
-         * {@link #NO_SLOT} for a command with no keys or with keys in several slots, which runs as it would outside
-         * MULTI.
+         * The slot of this part's keys. It is {@link #NO_SLOT} for a command with no keys, or with keys in several
+         * slots or databases; such a command runs as it would outside MULTI.
          */
         final int slot;
 
@@ -190,7 +190,10 @@ public final class TransactionCommands implements CommandGroup {
         }
     }
 
-    /** Groups commands by slot. A command without a single slot is a barrier, because it may affect any key. */
+    /**
+     * Groups commands by cache and slot. No command is moved ahead of a command that has no single slot, because that
+     * command may affect any key.
+     */
     private static List<Part> parts(List<ResolvedCommand> commands) {
         List<Part> parts = new ArrayList<>();
         int barrier = 0;

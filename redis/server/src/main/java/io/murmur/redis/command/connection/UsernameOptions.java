@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 record UsernameOptions(Levels levels, @Nullable CacheSettings cache) {
 
     /**
-     * Returns the user name without options. Options are parsed only after authentication, so their errors leak
-     * nothing.
+     * Returns the user name without its options. Does not validate the options, because an error could reveal cache
+     * names to an unauthenticated client.
      */
     static String user(String userWithOptions) {
         int mark = userWithOptions.indexOf('?');

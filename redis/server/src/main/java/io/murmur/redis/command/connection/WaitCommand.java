@@ -159,8 +159,8 @@ public final class WaitCommand implements CommandGroup {
         }
 
         /**
-         * Returns whether polling can stop for a write: the count meets the target, or older writes already cap the
-         * result.
+         * Returns whether a write with {@code count} confirmed replicas needs no more polling. That is so if WAIT's
+         * target is met, or if an older write, which can no longer be polled, limits the reply to this count anyway.
          */
         private boolean suffices(int count) {
             return count > requiredReplicas || count >= minAcksOfOlderWrites;

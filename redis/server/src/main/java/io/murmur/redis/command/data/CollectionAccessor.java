@@ -101,7 +101,10 @@ final class CollectionAccessor<C extends RedisCollection> {
         };
     }
 
-    /** Stores a collection with the TTL of {@code current}, or with the cache's default TTL if that is null. */
+    /**
+     * Returns the step that stores a collection, or deletes the key if the collection is empty. The key keeps the TTL
+     * of {@code current}, or gets the cache's default TTL if that is null.
+     */
     private static <R> Step<R> store(
             CommandCall call, RedisCollection collection, Cell.@Nullable Live current, long nowMillis, R answer) {
         if (collection.size() == 0) {
@@ -113,14 +116,14 @@ final class CollectionAccessor<C extends RedisCollection> {
 
     // ---- keys in a transaction
 
-    /** Returns a copy of the collection at a staged key. */
+    /** Reads a key within a transaction, and returns a mutable copy of its collection. */
     C readStaged(StagedKeyspace staged, CommandCall call, byte[] key) {
         Cell.@Nullable Live[] found = {null};
         staged.get(call, key, cell -> found[0] = cell);
         return decoder.of(found[0], staged.wallMillis());
     }
 
-    /** Writes a collection back to its staged key if it has changed. The key keeps its expiry. */
+    /** Writes a collection back to its key within a transaction, if it has changed. The key keeps its expiry. */
     void put(StagedKeyspace staged, CommandCall call, byte[] key, C collection) {
         if (!collection.isChanged()) {
             return;
@@ -128,7 +131,7 @@ final class CollectionAccessor<C extends RedisCollection> {
         staged.change(call, key, (current, now) -> store(call, collection, current, now, Reply.OK), done -> {});
     }
 
-    /** Overwrites a staged key with a collection, regardless of the key's current type. */
+    /** Overwrites a key with a collection within a transaction, regardless of the key's current type. */
     void replace(StagedKeyspace staged, CommandCall call, byte[] key, C collection) {
         staged.change(call, key, (current, now) -> replacement(call, collection, now, Reply.OK), done -> {});
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DecodedCollections {
 
-    /** Decoding a smaller value is as fast as a cache lookup. */
+    /** The minimum size of a cached value. Decoding a smaller value is as fast as a cache lookup. */
     private static final int MIN_VALUE_BYTES = 1 << 10;
 
     /** The approximate memory limit of the cache. */

@@ -21,7 +21,10 @@ import java.util.List;
 /** Implements DUMP and RESTORE, which transfer values between servers in Redis' serialization format. */
 public final class DumpCommands implements CommandGroup {
 
-    /** Twice the value limit, because some encodings double the size of small elements. */
+    /**
+     * The maximum size of a decoded payload: twice the value limit, because some encodings double the size of small
+     * elements.
+     */
     private static final int MAX_DECODED_BYTES = 2 * Limits.VALUE_CEILING_BYTES;
 
     /** The assumed compression ratio, used to estimate the cost of decoding a payload. */

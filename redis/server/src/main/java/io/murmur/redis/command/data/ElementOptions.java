@@ -98,7 +98,7 @@ final class ElementOptions {
         hasExpiryOption = true;
     }
 
-    /** Returns whether the request has an option about expiry. */
+    /** Returns whether the request has an EX, PX, EXAT, PXAT, KEEPTTL or PERSIST option. */
     boolean hasExpiryOption() {
         return hasExpiryOption;
     }

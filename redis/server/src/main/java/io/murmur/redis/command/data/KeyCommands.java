@@ -155,7 +155,10 @@ public final class KeyCommands implements CommandGroup {
         });
     }
 
-    /** Returns the part of a command that writes the destination key. */
+    /**
+     * Creates the child execution that writes the destination key of COPY or MOVE. Rejects a destination that is the
+     * same as the source.
+     */
     private static CommandCall target(CommandCall call, CacheSettings cache, byte[] key) {
         if (cache.name().equals(call.cache().name())
                 && Arrays.equals(call.request().argument(1), key)) {
@@ -164,7 +167,10 @@ public final class KeyCommands implements CommandGroup {
         return call.child(cache, call::reply);
     }
 
-    /** Takes the same steps as a {@linkplain #move rename} between slots. */
+    /**
+     * Handles MOVE. Copies the key to the other database unless it exists there, and then deletes the source if it is
+     * unchanged. The two steps are not atomic.
+     */
     private void moveToDatabase(CommandCall call) {
         byte[] key = call.request().argument(1);
         CommandCall target =

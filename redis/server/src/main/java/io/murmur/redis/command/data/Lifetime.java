@@ -23,7 +23,11 @@ sealed interface Lifetime {
         return timeToLive == null ? new At(Cell.NEVER) : new In(timeToLive.toMillis());
     }
 
-    /** Returns the lifetime that ends at a time given by a client, converted to cluster time. */
+    /**
+     * Returns a lifetime that ends at a Unix time given by a client, in milliseconds.
+     *
+     * @param leadMillis how far the cluster's clock is ahead of Unix time
+     */
     static Lifetime atUnixTime(long millis, long leadMillis) {
         return new At(Math.min(millis, Cell.NEVER - 1 - leadMillis) + leadMillis);
     }

@@ -19,7 +19,7 @@ record LongDouble(@Nullable BigDecimal value, boolean negative) {
 
     static final LongDouble ZERO = new LongDouble(BigDecimal.ZERO, false);
 
-    /** Longer input is rejected. */
+    /** The maximum length of a number's text. Longer input is rejected. */
     private static final int MAX_CHARACTERS = 5 * 1024 - 1;
 
     private static final int SIGNIFICAND_BITS = 64;

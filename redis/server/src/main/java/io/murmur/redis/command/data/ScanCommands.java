@@ -220,8 +220,8 @@ public final class ScanCommands implements CommandGroup {
         }
 
         /**
-         * Lists slot ranges concurrently and processes the results in order. Concurrency doubles while ranges are
-         * sparse.
+         * Lists several slot ranges concurrently and processes the results in slot order. If they do not fill the
+         * reply, continues with twice the concurrency, up to a limit.
          */
         private void listFrom(int slot, @Nullable Key after, int concurrency) {
             List<RangeResult> batch = new ArrayList<>();

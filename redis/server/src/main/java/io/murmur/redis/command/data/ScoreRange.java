@@ -21,7 +21,7 @@ final class ScoreRange {
 
     private ScoreRange() {}
 
-    /** Parses a number or an infinity. Returns null if the word is neither, or overflows or underflows a double. */
+    /** Parses a number or an infinity. Returns null if the argument is neither, or overflows or underflows a double. */
     static @Nullable Double number(byte[] word) {
         return parse(new String(word, ISO_8859_1), true);
     }

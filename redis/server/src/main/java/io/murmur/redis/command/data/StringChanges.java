@@ -56,7 +56,7 @@ final class StringChanges {
         return current == null || TaggedValue.kindOf(current.value()) == null;
     }
 
-    /** Puts a value, or removes the key when the value would have expired by now. */
+    /** Returns a step that stores a value, or that deletes the key if the expiry time has already passed. */
     static <R> Step<R> put(byte[] value, long expiresAtMillis, long nowMillis, R reply) {
         return expiresAtMillis <= nowMillis ? new Step.Remove<>(reply) : new Step.Put<>(value, expiresAtMillis, reply);
     }

@@ -272,7 +272,10 @@ public final class StringCommands implements CommandGroup {
         }
     }
 
-    /** Uses a plain write if it can express the lifetime, and an atomic operation otherwise. */
+    /**
+     * Sets the command's key unconditionally. Uses a plain write, or an atomic operation if the expiry is an absolute
+     * time or a TTL of more than 100 years.
+     */
     private void write(CommandCall call, byte[] value, @Nullable Lifetime lifetime) {
         long timeToLive = lifetime == null
                 ? ClientRequest.TTL_CACHE_DEFAULT

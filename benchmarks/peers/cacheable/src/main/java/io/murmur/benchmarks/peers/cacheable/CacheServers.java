@@ -58,7 +58,7 @@ final class CacheServers implements Closeable {
         return manager;
     }
 
-    /** Starts three fsyncing nodes with one shard each, as they share the cores. Near-cache staleness is 1 s. */
+    /** Starts three Murmur nodes with fsync and one shard each. The optional near cache may be 1 s stale. */
     static CacheServers murmur(Path folder, int port, ConsistencyLevel reads, boolean isNear) throws Exception {
         return new CacheServers(parts -> {
             LocalCluster cluster =

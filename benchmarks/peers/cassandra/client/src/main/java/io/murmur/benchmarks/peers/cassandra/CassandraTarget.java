@@ -25,7 +25,7 @@ final class CassandraTarget implements Target {
     /** The client timeout. It exceeds the server timeouts, so that the servers decide when a request fails. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** High enough that requests never queue in the client. The default is 1024. */
+    /** Maximum requests in flight per connection, raised from 1024 so that it never limits the load. */
     private static final int REQUESTS_FOR_EACH_CONNECTION = 32_768;
 
     private final CqlSession session;
