@@ -248,17 +248,32 @@ class FaultTest {
 
         bench.disk.flipBit(table, bench.size(table) - 1, 0);
         assertThat(bench.store.damage()).isEmpty();
-        bench.threads.advance(Duration.ofDays(1));
-        for (int step = 0; step < 100; step++) {
-            bench.threads.runUntilIdle();
-            bench.threads.advance(Duration.ofMillis(50));
-        }
+        scrub();
 
         assertThat(bench.store.damage()).hasSize(1);
         assertThat(bench.store.counters().tablesScrubbed()).isEqualTo(tables.size() - 1);
         assertThat(IntStream.range(0, 100).mapToObj(number -> bench.read(key(number))))
                 .as("the keys in that table's range of slots")
                 .anySatisfy(outcome -> assertThat(faultOf(outcome)).isEqualTo(StorageFault.DAMAGED));
+    }
+
+    @Test
+    void scrubClosesUnreadableFile() throws IOException {
+        bench.fill(100, 100);
+        bench.faults.failReadsOf(bench.files("tables", ".mapdb").get(0));
+
+        scrub();
+
+        assertThat(bench.store.damage()).hasSize(1);
+        assertThat(bench.faults.openUnreadableSources()).isZero();
+    }
+
+    private void scrub() {
+        bench.threads.advance(Duration.ofDays(1));
+        for (int step = 0; step < 100; step++) {
+            bench.threads.runUntilIdle();
+            bench.threads.advance(Duration.ofMillis(50));
+        }
     }
 
     @Test

@@ -18,6 +18,8 @@ final class FaultyDisk extends ForwardingDisk {
     private @Nullable String failing;
     private @Nullable String dying;
     private boolean isOutOfDescriptors;
+    private @Nullable String unreadableFile;
+    private int openUnreadableSources;
 
     FaultyDisk(Disk disk) {
         super(disk);
@@ -36,6 +38,15 @@ final class FaultyDisk extends ForwardingDisk {
     /** Makes the next append in a directory fail after writing half its bytes. */
     void failNextAppend(String folder) {
         failing = folder;
+    }
+
+    /** Makes reads fail whenever this file is opened from now on. */
+    void failReadsOf(String file) {
+        unreadableFile = file;
+    }
+
+    int openUnreadableSources() {
+        return openUnreadableSources;
     }
 
     /** Sets whether opening a folder to sync it fails. */
@@ -66,6 +77,32 @@ final class FaultyDisk extends ForwardingDisk {
                     throw new IOException("No space left on device: " + name);
                 }
                 super.append(bytes);
+            }
+        };
+    }
+
+    @Override
+    public Source open(String name) throws IOException {
+        Source source = super.open(name);
+        if (!name.equals(unreadableFile)) {
+            return source;
+        }
+        openUnreadableSources++;
+        return new Source() {
+            @Override
+            public int read(long position, ByteBuffer into) throws IOException {
+                throw new IOException("Input/output error: " + name);
+            }
+
+            @Override
+            public long size() throws IOException {
+                return source.size();
+            }
+
+            @Override
+            public void close() throws IOException {
+                openUnreadableSources--;
+                source.close();
             }
         };
     }

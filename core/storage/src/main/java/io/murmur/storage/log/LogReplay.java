@@ -83,6 +83,7 @@ public final class LogReplay {
                     damage.add("log segments " + (segment + 1) + " to " + (following - 1) + " are missing");
                 }
             }
+            long previousLength = validLengthOfLast;
             int damagesBefore = damage.size();
             validLengthOfLast = replaySegment(segment, bytes, lengthInNextHeader);
             boolean isIntact = damage.size() == damagesBefore;
@@ -92,7 +93,12 @@ public final class LogReplay {
             if (i + 1 < segments.size() || !isIntact) {
                 disk.sync(CommitLog.nameOf(segment));
             } else {
-                rewriteSegment(disk, segment, ByteBuffer.wrap(bytes, 0, (int) validLengthOfLast));
+                // Replace a torn header, which must carry the highest promise once the older segments are deleted.
+                ByteBuffer valid = validLengthOfLast == 0
+                        ? LogFormat.header(segment, previousLength, promised)
+                        : ByteBuffer.wrap(bytes, 0, (int) validLengthOfLast);
+                validLengthOfLast = valid.remaining();
+                rewriteSegment(disk, segment, valid);
             }
         }
         return new Replayed(
@@ -123,9 +129,11 @@ public final class LogReplay {
     /**
      * Quarantines the damaged segments and deletes the others. Call it once all readable writes are in SSTables and the
      * loss is durably recorded. Segments are removed oldest first, with an fsync after each, so that a crash leaves no
-     * gap.
+     * gap. An empty segment is written first, to preserve the highest promise.
      */
     public static Replayed discardSegments(Disk disk, Replayed replayed) throws IOException {
+        long next = replayed.lastSegment + 1;
+        rewriteSegment(disk, next, LogFormat.header(next, replayed.validLengthOfLast, replayed.promised));
         for (long segment : replayed.segments) {
             if (replayed.damaged.contains(segment)) {
                 Quarantine.move(disk, CommitLog.FOLDER, CommitLog.nameOf(segment));
@@ -134,12 +142,7 @@ public final class LogReplay {
             disk.syncFolder(CommitLog.FOLDER);
         }
         return new Replayed(
-                List.of(),
-                replayed.lastSegment,
-                replayed.validLengthOfLast,
-                replayed.damage,
-                replayed.damaged,
-                replayed.promised);
+                List.of(next), next, LogFormat.HEADER_BYTES, replayed.damage, replayed.damaged, replayed.promised);
     }
 
     /** Replays a segment, and returns the length of its valid prefix. */

@@ -93,8 +93,6 @@ public final class Scrub {
             if (read == STEP_BYTES) {
                 return;
             }
-            progress = null;
-            current.source().close();
             SsTable.FileChecksum sum = new SsTable.FileChecksum(
                     current.read()[0], (int) current.crc().getValue());
             if (!sum.matches(table.stats())) {
@@ -102,8 +100,13 @@ public final class Scrub {
             }
             counters.recordTableScrubbed();
         } catch (IOException e) {
-            progress = null;
             damageHandler.report(table.number(), "SSTable " + table.number() + " is damaged: " + e.getMessage());
+        }
+        progress = null;
+        try {
+            current.source().close();
+        } catch (IOException ignored) {
+            // The file was only read, so no data is lost.
         }
     }
 

@@ -91,6 +91,27 @@ class LogReplayTest {
     }
 
     @Test
+    void promiseSurvivesDiscardedSegments() throws IOException {
+        write(LogFormat.header(1, -1, 5_000), LogFormat.HEADER_BYTES);
+
+        LogReplay.discardSegments(disk, LogReplay.replay(disk, (segment, write) -> {}));
+        disk.crash();
+
+        assertThat(LogReplay.replay(disk, (segment, write) -> {}).promised()).isEqualTo(5_000);
+    }
+
+    @Test
+    void promiseSurvivesTornHeaderOfLastSegment() throws IOException {
+        write(LogFormat.header(1, -1, 5_000), LogFormat.HEADER_BYTES);
+        disk.create(CommitLog.nameOf(2)).close();
+
+        replay();
+        disk.delete(CommitLog.nameOf(1));
+
+        assertThat(LogReplay.replay(disk, (segment, write) -> {}).promised()).isEqualTo(5_000);
+    }
+
+    @Test
     void toleratesRandomCorruption() throws IOException {
         Random random = new Random(2);
         for (int round = 0; round < 300; round++) {
