@@ -163,6 +163,10 @@ public class ShardTestBench {
 
         @Override
         public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+            if (fault != null) {
+                callback.accept(new ScanOutcome.Refused(fault, "injected fault"));
+                return;
+            }
             callback.accept(new ScanOutcome.Page(
                     held.entrySet().stream()
                             .filter(entry -> entry.getKey().slot() >= firstSlot

@@ -175,6 +175,11 @@ public final class ReplicaPlan {
         return lists[index];
     }
 
+    /** Returns whether all replicas are in the coordinator's region, so that LOCAL_QUORUM is the same as QUORUM. */
+    public boolean isWithinLocalRegion() {
+        return regionMasks.length == 1;
+    }
+
     int regionCount() {
         return regionMasks.length;
     }

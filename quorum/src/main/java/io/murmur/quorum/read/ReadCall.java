@@ -191,7 +191,8 @@ final class ReadCall {
         return trace.level() instanceof Level.Named named
                 && switch (named) {
                     case QUORUM, SERIAL -> true;
-                    case ANY, ONE, TWO, THREE, ALL, LOCAL_ONE, LOCAL_QUORUM, EACH_QUORUM -> false;
+                    case LOCAL_QUORUM -> plan.isWithinLocalRegion();
+                    case ANY, ONE, TWO, THREE, ALL, LOCAL_ONE, EACH_QUORUM -> false;
                 };
     }
 

@@ -202,7 +202,7 @@ final class ReadRepair implements PendingOperation {
 
     /**
      * Handles a replica that may have promised a Paxos ballot higher than the repaired cell's version. An atomic
-     * operation in flight could miss the cell, so QUORUM and SERIAL reads switch to Paxos; other reads count the reply
+     * operation in flight could miss the cell, so majority reads switch to Paxos; other reads count the reply
      * as an acknowledgement.
      */
     private void onPreempted(int index) {

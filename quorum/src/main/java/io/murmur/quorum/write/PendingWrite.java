@@ -271,21 +271,21 @@ final class PendingWrite implements PendingOperation {
         end(new Written(round.cell.version(), acknowledged, round.responses.required(), hintedAcks));
     }
 
-    /**
-     * Restamps a superseded write whose remaining replies take too long. Skips client retries, which may already have
-     * succeeded on the outstanding replicas and been overwritten since.
-     */
+    /** Restamps a superseded write whose remaining replies take too long. */
     private void onRestampTimeout() {
         nextRoundTimer = null;
         Version superseding = round.superseding();
-        if (!hasEnded
-                && superseding != null
-                && rounds < MAX_ROUNDS
-                && round.restamped() == null
-                && !round.isAnyHistoryUnknown()
-                && !origin.isRetry()) {
+        if (!hasEnded && superseding != null && rounds < MAX_ROUNDS && canRestampEarly()) {
             restamp(superseding, round.plan);
         }
+    }
+
+    /**
+     * Returns whether the write may be restamped without the remaining replies. A write that its client has retried may
+     * already have succeeded on the outstanding replicas and been overwritten since.
+     */
+    private boolean canRestampEarly() {
+        return !origin.isRetry() && round.restamped() == null && !round.isAnyHistoryUnknown();
     }
 
     /**
@@ -341,7 +341,7 @@ final class PendingWrite implements PendingOperation {
         rounds = 0;
         if (round.restamped() != null) {
             adoptVersion(round.restamped(), currentPlan);
-        } else if (round.superseding() != null) {
+        } else if (round.superseding() != null && canRestampEarly()) {
             restamp(round.superseding(), currentPlan);
         } else {
             nextRound(Reason.RING_CHANGE, currentPlan, round.cell);

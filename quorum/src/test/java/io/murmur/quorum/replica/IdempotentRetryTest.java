@@ -31,6 +31,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Origin;
+import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
 import java.util.List;
@@ -279,6 +280,20 @@ class IdempotentRetryTest {
 
         assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Effect.UNKNOWN);
         assertThat(bench.sentTo(SECOND, Write.class)).hasSize(1);
+    }
+
+    @Test
+    void ringChangeDoesNotRestampRetryThatMayHaveSucceeded() {
+        Version first = version(NOW, SECOND);
+        bench.storage.isSlow = true;
+        put(first, true);
+        bench.supersede(THIRD, version(NOW + 1, THIRD));
+
+        bench.adopt(Layouts.atEpoch(2, bench.ring));
+
+        assertThat(bench.sentTo(SECOND, Write.class))
+                .extracting(write -> write.cell().version())
+                .containsExactly(first, first);
     }
 
     @Test
