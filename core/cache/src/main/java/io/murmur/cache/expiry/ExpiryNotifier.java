@@ -50,7 +50,7 @@ public final class ExpiryNotifier implements CellObserver {
      */
     private static final Duration TAKE_OVER_AFTER = Duration.ofSeconds(10);
 
-    /** Delay before a failed quorum read is retried. */
+    /** Delay before a failed quorum read or scan is retried. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private static final int MAX_READS_IN_FLIGHT = 256;
@@ -194,9 +194,11 @@ public final class ExpiryNotifier implements CellObserver {
     private void page(@Nullable Key after, long scanMillis, Runnable callback) {
         long startNanos = environment.clock().monotonicNanos();
         environment.storage().scan(0, Slots.COUNT - 1, after, PAGE_SIZE, outcome -> {
-            // The storage reports damage itself. A later scan covers the rebuilt slots.
-            if (!(outcome instanceof Storage.ScanOutcome.Page page)
-                    || page.entries().isEmpty()) {
+            if (!(outcome instanceof Storage.ScanOutcome.Page page)) {
+                runLater(RETRY_DELAY, () -> page(after, scanMillis, callback));
+                return;
+            }
+            if (page.entries().isEmpty()) {
                 callback.run();
                 return;
             }

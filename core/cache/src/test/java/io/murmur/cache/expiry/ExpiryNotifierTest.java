@@ -6,6 +6,7 @@ import static io.murmur.quorum.ShardTestBench.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cache.CacheBench;
+import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.model.CacheSettings;
@@ -186,6 +187,21 @@ class ExpiryNotifierTest {
 
         bench.dead.clear();
         bench.advance(Duration.ofSeconds(2));
+        replyFromAll(value);
+
+        assertThat(notified).containsExactly(key);
+    }
+
+    @Test
+    void retriesRejectedScan() {
+        Key key = keyOwned(0);
+        Cell.Live value = expiringIn(Duration.ofMinutes(12));
+        bench.storage.held.put(key, value);
+
+        bench.storage.fault = StorageFault.OVERLOADED;
+        bench.advance(Duration.ofMinutes(6));
+        bench.storage.fault = null;
+        bench.advance(Duration.ofMinutes(6).plusMillis(100));
         replyFromAll(value);
 
         assertThat(notified).containsExactly(key);
