@@ -58,6 +58,8 @@ class MutantsTest {
                 Mutant.SKIP_RENEWALS_WHEN_BEHIND,
                 // Killed by LockedKeyListingTest.
                 Mutant.LIST_LOCKS_AS_VALUES,
+                // Killed by EvictionRaceTest.
+                Mutant.EVICTION_BYPASSES_ACCEPTOR,
                 // Killed by OldHintTest.
                 Mutant.ACCEPT_EXPIRED_HINT,
                 // Killed by DurablePromiseTest.

@@ -126,6 +126,8 @@ final class PlainLoad implements Load {
         Duration purgeAfter = context.settings().purgeAfter();
         boolean areEvicted = context.settings().areValuesEvicted();
         List<Violation> violations = new ArrayList<>();
+        // Consumers finish first, because they add reads to the history.
+        consumers.forEach(consumer -> violations.addAll(consumer.finishAndCheck()));
         violations.addAll(new OrderCheck(context.quorums(), purgeAfter, areEvicted, formatter).check(history));
         violations.addAll(new ValueCheck(
                         ClusterScenario.MAX_CLOCK_DRIFT,
@@ -133,7 +135,6 @@ final class PlainLoad implements Load {
                         areEvicted,
                         formatter)
                 .check(history));
-        consumers.forEach(consumer -> violations.addAll(consumer.finishAndCheck()));
         violations.addAll(new ListingCheck(history, areEvicted).check(lister.listings()));
         if (context.isRingFixed()) {
             violations.addAll(new LostWriteCheck(healedNanos, purgeAfter, areEvicted, formatter).check(history));
