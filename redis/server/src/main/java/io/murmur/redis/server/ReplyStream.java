@@ -131,7 +131,10 @@ final class ReplyStream {
         flushWriter();
         isClosed = true;
         // Input is discarded from now on. A client may not start to read until it has sent everything.
-        channel.config().setAutoRead(true);
+        // Resuming after the end of input would make Netty's epoll transport close the channel before the flush.
+        if (!(channel instanceof DuplexChannel duplex && duplex.isInputShutdown())) {
+            channel.config().setAutoRead(true);
+        }
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> shutdownOutput());
     }
 

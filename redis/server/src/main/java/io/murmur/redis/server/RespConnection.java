@@ -73,8 +73,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     private boolean isAbandoned;
     private String lastCommand = "NULL";
-    /** The time at which input was last received. */
-    private long lastReadNanos = openedNanos;
+    /** The time at which input was last received or reading last resumed, on the event loop's clock. */
+    private long quietSinceNanos;
 
     private boolean isPaused;
     private boolean isProcessing;
@@ -113,6 +113,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     RespConnection(RespServer server, long id, Channel channel) {
         this.server = server;
         this.channel = channel;
+        this.quietSinceNanos = loopNanos();
         this.session = new ClientSession(id, channel.eventLoop(), server.host().cache(), this);
         this.requests = new RequestStream(
                 server.boundsOf(session), server.requestBytes(), channel.eventLoop(), new RequestListener());
@@ -224,7 +225,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
      * still complete. After a longer wait the client has presumably timed out, so the connection is closed.
      */
     private void onInputShutdown() {
-        if (replies.isDrained() || server.pauseDetector().exceedsThreshold(System.nanoTime() - lastReadNanos)) {
+        if (replies.isDrained() || server.pauseDetector().exceedsThreshold(loopNanos() - quietSinceNanos)) {
             channel.close();
         } else {
             isDraining = true;
@@ -255,7 +256,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     public void channelRead(ChannelHandlerContext context, Object read) {
         ByteBuf bytes = (ByteBuf) read;
         server.statistics().read(bytes.readableBytes());
-        lastReadNanos = System.nanoTime();
+        quietSinceNanos = loopNanos();
         if (isClosing) {
             bytes.release();
             return;
@@ -329,8 +330,16 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         boolean shouldStopReading = isDraining || isClosing || (stall.isStalled() ? isBacklogFull() : isBusy);
         if (channel.config().isAutoRead() == shouldStopReading && !isClosed) {
             channel.config().setAutoRead(!shouldStopReading);
+            if (!shouldStopReading) {
+                // A half-close may have been waiting unread, so the time under backpressure does not make it late.
+                quietSinceNanos = loopNanos();
+            }
         }
         closeIfDone();
+    }
+
+    private long loopNanos() {
+        return channel.eventLoop().ticker().nanoTime();
     }
 
     private long maxBacklogBytes() {

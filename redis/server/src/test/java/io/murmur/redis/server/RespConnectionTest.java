@@ -861,6 +861,22 @@ class RespConnectionTest {
     }
 
     @Test
+    void repliesAfterHalfCloseDelayedByBackpressure() {
+        send("set a 1", "set a 2", "set a 3");
+        assertThat(channel.config().isAutoRead()).isFalse();
+        channel.advanceTimeBy(2, TimeUnit.DAYS);
+        complete("set a 1");
+        assertThat(channel.config().isAutoRead()).isTrue();
+        halfClose(channel);
+        assertThat(channel.isOpen()).isTrue();
+        complete("set a 2");
+        complete("set a 3");
+
+        assertThat(replies()).isEqualTo("$7|set a 1|$7|set a 2|$7|set a 3|");
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
     void dropsQueuedCommandsAfterLateHalfClose() {
         EmbeddedChannel client = new EmbeddedChannel();
         client.pipeline().addLast(server(10, null, pauseDetector(Duration.ZERO)).connection(client));
