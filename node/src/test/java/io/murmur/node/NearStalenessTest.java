@@ -9,6 +9,7 @@ import io.murmur.client.MurmurException;
 import io.murmur.client.NearCache;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.junit.jupiter.api.Tag;
@@ -42,14 +43,14 @@ class NearStalenessTest {
                     writing.cache("default", Codec.string(), Codec.decimal()).blocking();
             NearCache<String, Long> near =
                     reading.cache("default", Codec.string(), Codec.decimal()).near(1 << 20, MAX_STALENESS);
-            Thread writer = new Thread(() -> write(cache), "writer");
-            writer.start();
-            Thread faults = new Thread(() -> stopAndStart(cluster), "faults");
-            faults.start();
+            CompletableFuture<Void> writer =
+                    CompletableFuture.runAsync(() -> write(cache), task -> new Thread(task, "writer").start());
+            CompletableFuture<Void> faults =
+                    CompletableFuture.runAsync(() -> stopAndStart(cluster), task -> new Thread(task, "faults").start());
 
             long maxStalenessNanos = 0;
             long reads = 0;
-            while (reads < READS || faults.isAlive()) {
+            while (reads < READS || !faults.isDone()) {
                 long before = System.nanoTime();
                 try {
                     long found = near.get("k").orElse(0L);
@@ -63,6 +64,7 @@ class NearStalenessTest {
             }
             isStopped.set(true);
             writer.join();
+            faults.join();
 
             assertThat(Duration.ofNanos(maxStalenessNanos)).isPositive().isLessThan(MAX_STALENESS);
         }

@@ -36,8 +36,11 @@ import net.javacrumbs.shedlock.provider.redis.spring.RedisLockProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.redisson.Redisson;
 import org.redisson.api.RLock;
@@ -89,9 +92,16 @@ import redis.clients.jedis.csc.CacheConfig;
  */
 @Tag("redis")
 @Timeout(180)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 // Locks are deliberately held across node failures, and are discarded with the cluster.
 @SuppressWarnings("LockNotBeforeTry")
 class LibrariesTest {
+
+    /**
+     * The order of tests that wait for a published message. Nodes disconnect their subscribers several seconds after a
+     * publishing node fails, so these tests run first and inject no faults.
+     */
+    private static final int BEFORE_FAULTS = 0;
 
     private static final int LIMIT = 20;
     /** Redisson retries a command after a timeout, so it can consume a permit without granting it. */
@@ -239,6 +249,17 @@ class LibrariesTest {
         Lock others = registry().obtain("job");
         mine.lock();
         repeatCheck("locks:job", () -> assertThat(others.tryLock()).isFalse());
+        mine.unlock();
+        assertThat(others.tryLock()).isTrue();
+    }
+
+    @Test
+    @Order(BEFORE_FAULTS)
+    void springIntegrationUnlockWakesWaiter() throws Exception {
+        Lock mine = registry().obtain("handover");
+        Lock others = registry().obtain("handover");
+        mine.lock();
+        assertThat(others.tryLock()).isFalse();
         CompletableFuture<Void> waiting = CompletableFuture.runAsync(others::lock);
         mine.unlock();
         waiting.get(WAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -285,7 +306,18 @@ class LibrariesTest {
     }
 
     @Test
-    void springSessionIndexesByUserAndPublishesExpiry() throws Exception {
+    void springSessionIndexesByUser() throws Exception {
+        RedisIndexedSessionRepository sessions = new RedisIndexedSessionRepository(template(spring()));
+        int[] saved = {0};
+        repeatCheck("spring:session:index:" + FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, () -> {
+            save(sessions, "ada", Duration.ofMinutes(30));
+            assertThat(sessions.findByPrincipalName("ada")).hasSize(++saved[0]);
+        });
+    }
+
+    @Test
+    @Order(BEFORE_FAULTS)
+    void springSessionPublishesExpiry() throws Exception {
         RedisConnectionFactory factory = spring();
         try (RedisConnection connection = factory.getConnection()) {
             new ConfigureNotifyKeyspaceEventsAction().configure(connection);
@@ -303,11 +335,6 @@ class LibrariesTest {
         channels.afterPropertiesSet();
         channels.start();
         clients.add(0, channels::stop);
-        int[] saved = {0};
-        repeatCheck("spring:session:index:" + FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, () -> {
-            save(sessions, "ada", Duration.ofMinutes(30));
-            assertThat(sessions.findByPrincipalName("ada")).hasSize(++saved[0]);
-        });
 
         String brief = save(sessions, "bob", Duration.ofSeconds(1));
 
