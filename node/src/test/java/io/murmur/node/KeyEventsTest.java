@@ -109,6 +109,13 @@ class KeyEventsTest {
             blpop {t}q 1                          | lpop {t}q, del {t}q
             zadd {t}zq 1 a                        | new {t}zq, zadd {t}zq
             bzpopmin {t}zq 1                      | zpopmin {t}zq, del {t}zq
+            zadd min 1 incr 2 b                   | new min, zadd min
+            zadd min INCR CH 1 b                  | zincr min
+            zadd min NX INCR 1 c                  | zincr min
+            zmpop 1 min max                       | zpopmax min
+            bzmpop 1 1 min min count 2            | zpopmin min, del min
+            rpush left a                          | new left, rpush left
+            lmpop 1 left right                    | rpop left, del left
             """;
 
     /** Commands newer than Redis 7.0, with the events expected from the Redis documentation and tests. */

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -80,6 +81,8 @@ public final class KeyspaceNotifier {
     }
 
     private static final Set<String> REPLACING_EVENTS = Set.of("set", "copy_to", "restore", "rename_to");
+
+    private static final Set<String> OTHER_ZADD_OPTIONS = Set.of("nx", "xx", "gt", "lt", "ch");
 
     private static final Event DELETED = new Event(KeyEvent.GENERIC, "del");
 
@@ -171,22 +174,26 @@ public final class KeyspaceNotifier {
                 isFirst
                         ? new Event(KeyEvent.LIST, request.is(3, "left") ? "lpop" : "rpop")
                         : new Event(KeyEvent.LIST, request.is(4, "left") ? "lpush" : "rpush");
-            case "lmpop", "blmpop" -> new Event(KeyEvent.LIST, hasTrailingOption(request, "left") ? "lpop" : "rpop");
-            case "zmpop", "bzmpop" ->
-                new Event(KeyEvent.SORTED_SET, hasTrailingOption(request, "min") ? "zpopmin" : "zpopmax");
-            case "zadd" -> new Event(KeyEvent.SORTED_SET, hasTrailingOption(request, "incr") ? "zincr" : "zadd");
+            case "lmpop", "blmpop" -> new Event(KeyEvent.LIST, popsFrom(request, "left") ? "lpop" : "rpop");
+            case "zmpop", "bzmpop" -> new Event(KeyEvent.SORTED_SET, popsFrom(request, "min") ? "zpopmin" : "zpopmax");
+            case "zadd" -> new Event(KeyEvent.SORTED_SET, hasIncrOption(request) ? "zincr" : "zadd");
             default -> BY_COMMAND.get(request.name());
         };
     }
 
-    /** Returns whether an option is among the last three arguments of a request. */
-    private static boolean hasTrailingOption(CommandRequest request, String token) {
-        for (int index = Math.max(2, request.size() - 3); index < request.size(); index++) {
-            if (request.is(index, token)) {
-                return true;
-            }
+    /** Returns whether a valid multi-key pop names this end after its keys. */
+    private static boolean popsFrom(CommandRequest request, String end) {
+        int keyCountIndex = request.name().startsWith("b") ? 2 : 1;
+        return request.is(keyCountIndex + Integer.parseInt(request.text(keyCountIndex)) + 1, end);
+    }
+
+    /** Returns whether {@code INCR} is among the options of a {@code ZADD}, which precede the first score. */
+    private static boolean hasIncrOption(CommandRequest request) {
+        int index = 2;
+        while (OTHER_ZADD_OPTIONS.contains(request.text(index).toLowerCase(Locale.ROOT))) {
+            index++;
         }
-        return false;
+        return request.is(index, "incr");
     }
 
     /** Publishes the notifications for one key. */
