@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Controls how a {@link LoadingCache} loads values and how long it caches them. Immutable.
  *
- * @param timeToLive the TTL of values; null for the cache's default
+ * @param timeToLive the TTL of values; null for the cache's default; see also {@link #withoutExpiry}
  * @param staleWhileRevalidate how long after its TTL a value is still returned while it is reloaded in the background;
  *     zero to disable
  * @param refreshAfterWrite the age after which a read triggers a background reload; null to disable
@@ -36,6 +36,7 @@ public record LoadingOptions(
         boolean loadsWhenAway) {
 
     private static final int THREADS = 16;
+    private static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
 
     /** The defaults: the cache's TTL, no negative caching, a lease of 3 s and a load timeout of one minute. */
     public static final LoadingOptions DEFAULT = new LoadingOptions(
@@ -65,6 +66,9 @@ public record LoadingOptions(
     public CallOptions ofValues() {
         if (timeToLive == null) {
             return CallOptions.DEFAULT;
+        }
+        if (timeToLive.equals(FOREVER)) {
+            return CallOptions.DEFAULT.withoutExpiry();
         }
         double share = 1 - jitter * ThreadLocalRandom.current().nextDouble();
         Duration jittered = Duration.ofMillis(Math.max(1, Math.round(timeToLive.toMillis() * share)));
@@ -99,6 +103,11 @@ public record LoadingOptions(
                 loadTimeout,
                 background,
                 loadsWhenAway);
+    }
+
+    /** Returns a copy that stores values without expiry, regardless of the cache's default TTL. */
+    public LoadingOptions withoutExpiry() {
+        return withTimeToLive(FOREVER);
     }
 
     public LoadingOptions withStaleWhileRevalidate(Duration time) {

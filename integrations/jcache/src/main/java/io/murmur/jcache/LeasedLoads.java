@@ -50,7 +50,7 @@ final class LeasedLoads<K, V> {
             return integration.load(key);
         }
         LoadingOptions options = timeToLive.equals(ExpiryRules.NEVER)
-                ? LoadingOptions.DEFAULT
+                ? LoadingOptions.DEFAULT.withoutExpiry()
                 : LoadingOptions.DEFAULT.withTimeToLive(timeToLive);
         boolean[] isLoaded = {false};
         V value = call(() -> cache.loading(options).get(key, missing -> {
