@@ -274,10 +274,11 @@ final class PendingCall {
         isCounted = true;
     }
 
-    /** Marks the operation as done, and returns whether it counted against the client's in-flight limit. */
+    /** Marks the operation as done, and returns whether it still counted against the client's in-flight limit. */
     boolean markDone() {
+        boolean wasCounted = isCounted && !isDone;
         isDone = true;
-        return isCounted;
+        return wasCounted;
     }
 
     boolean isDone() {

@@ -220,6 +220,10 @@ final class Router implements Link.Listener {
     }
 
     private void route(PendingCall call) {
+        if (call.isDone()) {
+            // A late reply to an earlier attempt has completed it.
+            return;
+        }
         long now = clock.monotonicNanos();
         long left = call.nanosLeft(now);
         ClientReply failure = call.lastFailure();
@@ -483,7 +487,9 @@ final class Router implements Link.Listener {
         call.markOutcomeUnknown();
         ClientReply failure = call.lastFailure();
         // A node that replies to other requests may just be overloaded, so the retry budget applies.
-        if (mayRetry(call, 0, link.isSilentSince(call))) {
+        if (call.isDone()) {
+            link.markOverdue(call);
+        } else if (mayRetry(call, 0, link.isSilentSince(call))) {
             link.markOverdue(call);
             route(call);
         } else if (call.nanosLeft(now) > 0) {

@@ -237,6 +237,25 @@ class OutcomesTest {
     }
 
     @Test
+    void callCompletedByLateReplyIsNotRetriedOrReleasedAgain() {
+        cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, node.hold()));
+        MurmurClient hedging =
+                clock.client(builder -> builder.minAttemptTimeout(HEDGE_DELAY).maxInFlight(1));
+        Cache<String, String> texts = FakeCluster.texts(hedging);
+        CompletableFuture<Receipt> put = texts.put("k", "v", SHORT_TIMEOUT);
+        clock.advance(hedging, HEDGE_DELAY);
+        FakeCluster.await(() -> owner.held() == 1 && other.held() == 1);
+        owner.serveHeld();
+        put.join();
+
+        clock.advance(hedging, TIMEOUT);
+
+        assertThat(hedging.router().retries()).isEqualTo(1);
+        assertThat(texts.put("k", "within the limit")).isNotDone();
+        assertThat(texts.put("k", "over the limit")).isCompletedExceptionally();
+    }
+
+    @Test
     void writeTimeoutHasUnknownOutcome() {
         cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, FakeNode.silence()));
 
