@@ -83,8 +83,8 @@ public final class BulkEntryWriter {
             String cache, byte[] key, int bytes, Function<Cache<byte[], byte[]>, CompletableFuture<Receipt>> call)
             throws IOException, InterruptedException {
         int permits = Math.min(MAX_IN_FLIGHT, 1 + bytes / BYTES_PER_PERMIT);
-        availablePermits.acquire(permits);
         throwIfFailed();
+        availablePermits.acquire(permits);
         call.apply(caches.computeIfAbsent(cache, name -> client.cache(name, Codec.bytes(), Codec.bytes())))
                 .whenComplete((receipt, thrown) -> {
                     if (cause(thrown) instanceof MurmurException.BadRequest reason) {

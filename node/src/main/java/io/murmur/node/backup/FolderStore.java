@@ -14,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -97,7 +98,8 @@ final class FolderStore implements BackupStore {
     @Override
     public PendingFile create(String name, long bytes) throws IOException {
         Path part = root.resolve(name + "." + UUID.randomUUID() + PART);
-        Path folder = Files.createDirectories(part.getParent());
+        Path folder =
+                createDirectories(Objects.requireNonNull(part.toAbsolutePath().getParent()));
         if (cleanedDirectories.add(folder)) {
             deleteAbandonedFiles(folder);
         }
@@ -120,6 +122,7 @@ final class FolderStore implements BackupStore {
                 }
                 Files.move(
                         part, root.resolve(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+                syncDirectory(folder);
             }
 
             @Override
@@ -127,6 +130,23 @@ final class FolderStore implements BackupStore {
                 Files.deleteIfExists(part);
             }
         };
+    }
+
+    /** Creates a directory and its missing parents so that they survive a power failure. The path is absolute. */
+    private static Path createDirectories(Path folder) throws IOException {
+        Path parent = folder.getParent();
+        if (parent != null && !Files.isDirectory(folder)) {
+            createDirectories(parent);
+            Files.createDirectories(folder);
+            syncDirectory(parent);
+        }
+        return folder;
+    }
+
+    private static void syncDirectory(Path folder) throws IOException {
+        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
     }
 
     private static void deleteAbandonedFiles(Path folder) throws IOException {
@@ -151,7 +171,7 @@ final class FolderStore implements BackupStore {
     /** Acquires a file lock, or fails if another process holds it. Deletes partial files left over from a crash. */
     @Override
     public Lock lock(String folder) throws IOException {
-        Path path = Files.createDirectories(root.resolve(folder));
+        Path path = createDirectories(root.resolve(folder).toAbsolutePath());
         FileChannel lock = FileChannel.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (lock.tryLock() == null) {
