@@ -45,7 +45,7 @@ public sealed interface Level {
     record Count(int replicas) implements Level {
         public Count {
             if (replicas < 1 || replicas > 255) {
-                throw new IllegalArgumentException("a numeric consistency level must be 1 to 255: " + replicas);
+                throw outOfRange(Integer.toString(replicas));
             }
         }
 
@@ -55,11 +55,18 @@ public sealed interface Level {
         }
     }
 
+    private static IllegalArgumentException outOfRange(String number) {
+        return new IllegalArgumentException("a numeric consistency level must be 1 to 255: " + number);
+    }
+
     /** Parses a level such as {@code quorum}, {@code LOCAL_QUORUM}, {@code local-quorum} or {@code 2}. */
     static Level parse(String text) {
         String name = text.strip().toUpperCase(Locale.ROOT).replace('-', '_');
         if (!name.isEmpty() && name.chars().allMatch(c -> c >= '0' && c <= '9')) {
-            return new Count(name.length() > 3 ? Integer.MAX_VALUE : Integer.parseInt(name));
+            if (name.length() > 3) {
+                throw outOfRange(name);
+            }
+            return new Count(Integer.parseInt(name));
         }
         for (Named level : Named.values()) {
             if (level.name().equals(name)) {

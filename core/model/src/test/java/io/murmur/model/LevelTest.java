@@ -45,7 +45,7 @@ class LevelTest {
     void rejectsNumberOutOfRange(String text) {
         assertThatThrownBy(() -> Level.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("1 to 255");
+                .hasMessageEndingWith("1 to 255: " + text);
     }
 
     @ParameterizedTest

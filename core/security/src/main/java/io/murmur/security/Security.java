@@ -107,9 +107,14 @@ public final class Security implements AutoCloseable {
         }
     }
 
+    /** Returns the number of whole days until {@code end}, which is negative as soon as it has passed. */
+    static long daysLeft(Instant now, Instant end) {
+        return ChronoUnit.DAYS.between(now, end) - (now.isAfter(end) ? 1 : 0);
+    }
+
     private void warnOfExpiry() {
         Instant end = certificates.current().certificate().getNotAfter().toInstant();
-        long days = ChronoUnit.DAYS.between(now(), end);
+        long days = daysLeft(now(), end);
         if (days < WARN_DAYS && days != lastDaysLeft) {
             LOG.warn(
                     "this node's certificate {} at {}; renew it, and it will be reloaded without a restart",

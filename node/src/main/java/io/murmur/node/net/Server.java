@@ -151,7 +151,7 @@ public final class Server implements PeerLinks.InboundConnections {
     public static Channel bind(ServerBootstrap bootstrap, String host, int port, String key) throws IOException {
         InetSocketAddress address = new InetSocketAddress(host, port);
         if (address.isUnresolved()) {
-            String hostKey = key.replace("port", "host");
+            String hostKey = key.equals("http.port") ? "http.host" : "host";
             throw new IOException(
                     "cannot listen on " + host + ":" + port + ": no such host; correct '" + hostKey + "'");
         }

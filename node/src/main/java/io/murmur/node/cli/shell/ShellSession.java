@@ -182,7 +182,7 @@ final class ShellSession implements Closeable {
      */
     private void recordForReplay(List<byte[]> command) {
         String name = name(command);
-        if (STATE_COMMANDS.contains(name) && command.size() > 1) {
+        if (STATE_COMMANDS.contains(name)) {
             String kind = name.equals("MURMUR LEVEL")
                     ? name
                             + command.stream()

@@ -137,6 +137,20 @@ class ShellSessionTest {
     }
 
     @Test
+    void restoresReadModeAfterFailover() throws IOException {
+        discoverBothNodes();
+        for (String mode : List.of("READONLY", "READWRITE", "READONLY")) {
+            first.reply(mode, "+OK\r\n");
+            call(mode);
+        }
+        first.close();
+
+        call("PING");
+
+        assertThat(second.commands()).containsExactly("READWRITE", "READONLY", "PING");
+    }
+
+    @Test
     void reportsEveryUnreachableNode() throws IOException {
         discoverBothNodes();
         first.close();
