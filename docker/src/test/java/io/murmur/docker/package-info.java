@@ -8,8 +8,8 @@
  *   <li>{@link io.murmur.docker.ZoneCluster}: manages the networks and nodes, and checks their health.
  *   <li>{@link io.murmur.docker.NodeContainer}: controls one node's container.
  *   <li>{@link io.murmur.docker.LinkFaults}: injects packet loss and delay.
- *   <li>{@link io.murmur.docker.Load}: generates load and verifies every acknowledged write.
- *   <li>{@link io.murmur.docker.Hosts}: resolves container names on the host.
+ *   <li>{@link io.murmur.docker.VerifyingLoad}: generates load and verifies every acknowledged write.
+ *   <li>{@link io.murmur.docker.HostsFile}: resolves container names on the host.
  *   <li>{@link io.murmur.docker.Shell}: runs host commands.
  *   <li>{@link io.murmur.docker.Await}: polls conditions.
  * </ul>

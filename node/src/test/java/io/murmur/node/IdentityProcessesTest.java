@@ -44,7 +44,7 @@ class IdentityProcessesTest {
                 copy.start(0);
 
                 assertThat(copy.process(0).waitFor()).isEqualTo(3);
-                assertThat(Files.readString(copies.resolve("a.log"))).contains("copy", "--replace");
+                assertThat(Files.readString(copies.resolve("a.log"))).contains("copied from", "--replace");
 
                 // The copy must not replace the original while the original restarts.
                 cluster.kill(0);
