@@ -55,7 +55,7 @@ final class MerkleDiffRemote {
             Consumer<R> onResult) {
         call = new SourceCall(context, source, previousFailures, sentBytes, bytes, requestFactory, counters, result -> {
             switch (result) {
-                case SourceCall.Result.Failed gaveUp -> onFailure.accept(gaveUp.reason());
+                case SourceCall.Result.Failed failed -> onFailure.accept(failed.reason());
                 case SourceCall.Result.Replied replied -> {
                     if (replyType.isInstance(replied.reply())) {
                         onResult.accept(replyType.cast(replied.reply()));

@@ -225,8 +225,8 @@ final class PartitionBootstrap implements BootstrapTask {
         session = new MerkleDiff(context, scope, MerkleDiff.Mode.CATCH_UP, source, failed, counters, result -> {
             session = null;
             switch (result) {
-                case MerkleDiff.Result.Completed whole -> {
-                    purgeBoundaryMillis = Math.max(purgeBoundaryMillis, whole.purgeBoundaryMillis());
+                case MerkleDiff.Result.Completed completed -> {
+                    purgeBoundaryMillis = Math.max(purgeBoundaryMillis, completed.purgeBoundaryMillis());
                     read.add(source);
                     next();
                 }

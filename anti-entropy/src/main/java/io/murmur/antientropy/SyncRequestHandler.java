@@ -94,7 +94,7 @@ final class SyncRequestHandler {
             return;
         }
         if (request.partition() >= ring.partitions()) {
-            refuse(from, request, new Failure.BadRequest("there is no partition " + request.partition()));
+            reject(from, request, new Failure.BadRequest("there is no partition " + request.partition()));
             return;
         }
         long since = epochOf(ring, request);
@@ -102,14 +102,14 @@ final class SyncRequestHandler {
             environment.ring().fetchNewerFrom(from);
             park(from, request);
         } else if (request.epoch() < since || !ring.isOwner(environment.self(), request.partition(), ring.replicas())) {
-            refuse(from, request, new Failure.StaleRing(ring.epoch(), Failure.Effect.NONE));
+            reject(from, request, new Failure.StaleRing(ring.epoch(), Failure.Effect.NONE));
         } else {
             Failure failure = validate(ring, request, maxPurgeBoundary());
             if (failure == null && isFull(request)) {
                 failure = new Failure.Overloaded("too many concurrent repair or key listing requests");
             }
             if (failure != null) {
-                refuse(from, request, failure);
+                reject(from, request, failure);
             } else {
                 new ActiveRequest(from, request).start();
             }
@@ -191,7 +191,7 @@ final class SyncRequestHandler {
     private void park(NodeId from, SyncRequest request) {
         parked.removeIf(waiting -> !isActive(waiting.request()));
         if (parked.size() >= settings.maxParked()) {
-            refuse(
+            reject(
                     from,
                     request,
                     new Failure.Overloaded(parked.size() + " requests are already waiting for a newer ring"));
@@ -212,7 +212,7 @@ final class SyncRequestHandler {
         return request.deadlineNanos() - environment.clock().monotonicNanos() > 0;
     }
 
-    private void refuse(NodeId from, SyncRequest request, Failure failure) {
+    private void reject(NodeId from, SyncRequest request, Failure failure) {
         send(from, new SyncReply.Refused(request.id(), epoch(), failure));
     }
 

@@ -116,7 +116,7 @@ class BootstrapTaskTest {
     }
 
     @Test
-    void otherPartitionsAreLeftAlone() {
+    void doesNotFetchOtherPartitions() {
         int other = Rings.partition(D_JOINS, D, 4);
         sync.write(A, key(other, 1), live(1, 10));
         fill(5, 10);
@@ -198,7 +198,7 @@ class BootstrapTaskTest {
     // ---- transfer volume
 
     @Test
-    void threeEqualSourcesCostOneCopy() {
+    void transfersDataOnceFromThreeIdenticalSources() {
         fill(800, 100);
         long copy = bytesOf(sync.storedCells(A, partition));
 
@@ -215,7 +215,7 @@ class BootstrapTaskTest {
     }
 
     @Test
-    void sourcesThatDifferInAFewKeysCostACopyAndTheDifference() {
+    void transfersOnlyDifferencesAfterFirstSource() {
         fill(800, 1000);
         long copy = bytesOf(sync.storedCells(A, partition));
         sync.write(A, key(partition, 1), live(70_000, 1000));
@@ -341,7 +341,7 @@ class BootstrapTaskTest {
     // ---- source failures
 
     @Test
-    void theNearestSourceIsReadFirst() {
+    void readsNearestSourceFirst() {
         fill(10, 10);
 
         sync.catchUp(D, partition);

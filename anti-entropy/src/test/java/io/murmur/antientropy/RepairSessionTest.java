@@ -225,7 +225,7 @@ class RepairSessionTest {
     }
 
     @Test
-    void aMovingPartitionIsNotCompleted() {
+    void repairOfMovingPartitionIsIncomplete() {
         sync = new SyncWorld(1, D_JOINS, ONE_SHARD, SyncMutant.NONE);
 
         assertThat(repair(D_JOINS.owners(partition).get(0)).incomplete()).containsExactly(partition);
@@ -516,7 +516,7 @@ class RepairSessionTest {
     }
 
     @Test
-    void nodeThatMarksPartitionLeadsItsRepair() {
+    void nodeThatRequestsRepairLeadsIt() {
         List<NodeId> owners = THREE.owners(partition);
         NodeId last = owners.get(2);
         sync.shard(last).start();

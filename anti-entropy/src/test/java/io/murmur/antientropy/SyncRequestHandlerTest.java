@@ -229,7 +229,7 @@ class SyncRequestHandlerTest {
     }
 
     @Test
-    void anEmptyPartitionIsAnEmptyPage() {
+    void returnsEmptyPageForEmptyPartition() {
         SyncReply.Entries entries = expectReply(page(null, 1_000), SyncReply.Entries.class);
 
         assertThat(entries.entries()).isEmpty();
@@ -237,7 +237,7 @@ class SyncRequestHandlerTest {
     }
 
     @Test
-    void aPageStaysWithinItsSlots() {
+    void pageContainsOnlyRequestedSlots() {
         fill(200, 10);
         int slot = key(partition, 3).slot();
 
@@ -334,7 +334,7 @@ class SyncRequestHandlerTest {
     }
 
     @Test
-    void stepsShrinkWhenValuesAreLarge() {
+    void scanBatchesShrinkWhenValuesAreLarge() {
         for (int i = 0; i < 40; i++) {
             storage.stored.put(key(partition, i), live(i, 1 << 20));
         }

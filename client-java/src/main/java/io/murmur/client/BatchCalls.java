@@ -29,7 +29,11 @@ final class BatchCalls<K, V> {
     /** Creates a {@link PendingCall} without submitting it. */
     interface CallFactory {
         PendingCall call(
-                Key key, PendingCall.RequestFactory shape, boolean isWrite, boolean isBatch, CallOptions options);
+                Key key,
+                PendingCall.RequestFactory requestFactory,
+                boolean isWrite,
+                boolean isBatch,
+                CallOptions options);
     }
 
     BatchCalls(String cache, CacheCodec<K, V> codec, Router router, CallFactory calls) {
@@ -50,11 +54,11 @@ final class BatchCalls<K, V> {
     /**
      * Reads keys with their versions.
      *
-     * @param isUse whether the reads count as accesses for eviction. If false, as for the change feed, keys whose
-     *     values do not fit into the first reply fail as overloaded, which bounds memory use.
+     * @param countsAsAccess whether the reads count as accesses for eviction. If false, as for the change feed, keys
+     *     whose values do not fit into the first reply fail as overloaded, which bounds memory use.
      */
     CompletableFuture<Batch<K, Read<V>>> readAll(
-            Collection<? extends K> requestedKeys, CallOptions options, boolean isUse) {
+            Collection<? extends K> requestedKeys, CallOptions options, boolean countsAsAccess) {
         Map<K, MurmurException> invalid = new LinkedHashMap<>();
         List<Item<K>> items = new ArrayList<>();
         for (K key : requestedKeys) {
@@ -62,16 +66,17 @@ final class BatchCalls<K, V> {
         }
         List<CompletableFuture<Batch<K, Read<V>>>> parts = new ArrayList<>();
         for (List<Item<K>> chunk : chunks(items)) {
-            PendingCall call = calls.call(chunk.get(0).wireKey(), request(chunk, options, isUse), false, true, options);
-            parts.add(isUse ? readCompletely(call, chunk, List.of(), options) : read(call, chunk));
+            PendingCall call =
+                    calls.call(chunk.get(0).wireKey(), request(chunk, options, countsAsAccess), false, true, options);
+            parts.add(countsAsAccess ? readCompletely(call, chunk, List.of(), options) : read(call, chunk));
         }
         return merge("getAll", invalid, parts);
     }
 
-    private PendingCall.RequestFactory request(List<Item<K>> chunk, CallOptions options, boolean isUse) {
+    private PendingCall.RequestFactory request(List<Item<K>> chunk, CallOptions options, boolean countsAsAccess) {
         List<Key> keys = chunk.stream().map(Item::wireKey).toList();
         return (id, epoch, deadline, origin) ->
-                new ClientRequest.GetAll(id, epoch, deadline, keys, options.wireLevel(), isUse);
+                new ClientRequest.GetAll(id, epoch, deadline, keys, options.wireLevel(), countsAsAccess);
     }
 
     private CompletableFuture<Batch<K, Read<V>>> read(PendingCall call, List<Item<K>> chunk) {

@@ -28,16 +28,16 @@ public record CacheDescription(
         Optional<CacheOptions.Eviction> eviction) {
 
     static CacheDescription of(CacheSettings cache) {
-        CacheSizeLimit budget = cache.sizeLimit();
+        CacheSizeLimit sizeLimit = cache.sizeLimit();
         return new CacheDescription(
                 cache.name(),
                 cache.replicas(),
                 new ConsistencyLevel(cache.readLevel()),
                 new ConsistencyLevel(cache.writeLevel()),
                 Optional.ofNullable(cache.timeToLive()),
-                limit(budget.maxBytes()),
-                limit(budget.maxEntries()),
-                eviction(budget.eviction()));
+                limit(sizeLimit.maxBytes()),
+                limit(sizeLimit.maxEntries()),
+                eviction(sizeLimit.eviction()));
     }
 
     private static OptionalLong limit(long max) {

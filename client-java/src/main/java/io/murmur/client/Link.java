@@ -96,7 +96,7 @@ final class Link implements Connection.Listener {
         return connection.lastReason();
     }
 
-    Connection.FailureKind obstacle() {
+    Connection.FailureKind failureKind() {
         return connection.failureKind();
     }
 

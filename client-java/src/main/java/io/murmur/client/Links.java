@@ -172,8 +172,8 @@ final class Links {
     /** Creates the exception for a request or a startup that reached no node. Thread-safe. */
     MurmurException unreachable(String summary, Effect effect) {
         // A node that is only temporarily down might still accept these credentials.
-        boolean isRejected =
-                haveAllFailedPermanently() && all.stream().anyMatch(link -> link.obstacle() == FailureKind.CREDENTIALS);
+        boolean isRejected = haveAllFailedPermanently()
+                && all.stream().anyMatch(link -> link.failureKind() == FailureKind.CREDENTIALS);
         return isRejected
                 ? new MurmurException.NotAuthenticated("not authenticated: " + reasons(), effect)
                 : new MurmurException.ConnectionLost(summary + ": " + reasons(), effect);
@@ -181,7 +181,7 @@ final class Links {
 
     /** Returns whether every connection has failed for a reason that retrying will not fix. */
     boolean haveAllFailedPermanently() {
-        return all.stream().allMatch(link -> !link.isReady() && link.obstacle() != FailureKind.TRANSIENT);
+        return all.stream().allMatch(link -> !link.isReady() && link.failureKind() != FailureKind.TRANSIENT);
     }
 
     /** Describes the state of each connection, for error messages. */

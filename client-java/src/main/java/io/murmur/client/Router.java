@@ -259,10 +259,10 @@ final class Router implements Link.Listener {
      */
     private long attemptTimeoutNanos(PendingCall call, long leftNanos) {
         long share = leftNanos / ATTEMPT_TIME_DIVISOR;
-        long usual = call.prefersFirstReplica()
+        long baseTimeoutNanos = call.prefersFirstReplica()
                 ? share
                 : Math.min(share, latencies.lateAfterNanos() << Math.min(call.attempts(), 8));
-        return Math.min(leftNanos, Math.max(usual, minAttemptTimeoutNanos << Math.min(call.attempts(), 8)));
+        return Math.min(leftNanos, Math.max(baseTimeoutNanos, minAttemptTimeoutNanos << Math.min(call.attempts(), 8)));
     }
 
     /**

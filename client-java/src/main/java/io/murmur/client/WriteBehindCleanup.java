@@ -19,19 +19,19 @@ final class WriteBehindCleanup {
 
     private static final int MAX_IN_FLIGHT = 128;
     /** Limits the remembered TTL updates. Forgetting one only causes a redundant database write. */
-    private static final int MAX_ECHOES = 100_000;
+    private static final int MAX_TTL_UPDATES = 100_000;
 
     private final Cache<Key, byte[]> cache;
     private final @Nullable Duration timeToLive;
-    private final Map<Key, Echo> echoes = new ConcurrentHashMap<>();
+    private final Map<Key, TtlUpdate> ttlUpdates = new ConcurrentHashMap<>();
 
     /**
      * Identifies a change that only set a value's TTL. The version is not enough, because operations in one Paxos batch
      * share it.
      */
-    private record Echo(Optional<EntryVersion> version, UUID digest) {
+    private record TtlUpdate(Optional<EntryVersion> version, UUID digest) {
 
-        Echo(Optional<EntryVersion> version, byte[] value) {
+        TtlUpdate(Optional<EntryVersion> version, byte[] value) {
             this(version, UUID.nameUUIDFromBytes(value));
         }
     }
@@ -46,8 +46,8 @@ final class WriteBehindCleanup {
      * values. Skips entries that have changed in the meantime. Throws a {@link MurmurException} on failure.
      */
     void release(List<UnwrittenRow> rows) {
-        if (echoes.size() > MAX_ECHOES) {
-            echoes.clear();
+        if (ttlUpdates.size() > MAX_TTL_UPDATES) {
+            ttlUpdates.clear();
         }
         for (int from = 0; from < rows.size(); from += MAX_IN_FLIGHT) {
             FeedCalls.await(CompletableFuture.allOf(
@@ -68,16 +68,16 @@ final class WriteBehindCleanup {
         return cache.compareAndSet(row.key(), stored, stored, CallOptions.DEFAULT.withTimeToLive(timeToLive))
                 .thenAccept(change -> {
                     if (change.applied()) {
-                        echoes.put(row.key(), new Echo(change.version(), stored));
+                        ttlUpdates.put(row.key(), new TtlUpdate(change.version(), stored));
                     }
                 });
     }
 
     /** Returns whether a change is just the TTL update made by {@link #release}. */
-    boolean isEcho(EntryChange.Put<Key, byte[]> put) {
-        Echo echo = echoes.remove(put.key());
-        return echo != null
+    boolean isTtlUpdate(EntryChange.Put<Key, byte[]> put) {
+        TtlUpdate ttlUpdate = ttlUpdates.remove(put.key());
+        return ttlUpdate != null
                 && put.expiresAt().isPresent()
-                && echo.equals(new Echo(Optional.of(put.version()), put.value()));
+                && ttlUpdate.equals(new TtlUpdate(Optional.of(put.version()), put.value()));
     }
 }

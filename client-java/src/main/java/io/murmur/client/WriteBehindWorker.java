@@ -169,7 +169,7 @@ final class WriteBehindWorker {
         Map<Key, UnwrittenRow> last = new LinkedHashMap<>();
         for (EntryChange<Key, byte[]> change : changes) {
             UnwrittenRow row = null;
-            if (change instanceof EntryChange.Put<Key, byte[]> put && !written.isEcho(put)) {
+            if (change instanceof EntryChange.Put<Key, byte[]> put && !written.isTtlUpdate(put)) {
                 row = new UnwrittenRow(put.key(), put.value(), put.expiresAt().isPresent());
             } else if (change instanceof EntryChange.Removed<Key, byte[]> removed) {
                 row = new UnwrittenRow(removed.key(), null, false);

@@ -106,7 +106,7 @@ final class Endpoint {
     }
 
     /** Records that a digest of this endpoint was sent or received in the given gossip exchange. */
-    void mention(long exchange, EndpointDigest reported) {
+    void recordDigest(long exchange, EndpointDigest reported) {
         mentionedIn = exchange;
         mentioned = reported;
     }

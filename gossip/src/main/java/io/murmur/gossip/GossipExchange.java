@@ -43,7 +43,7 @@ final class GossipExchange {
         Endpoint next = table.newest();
         while (next != null && bytesLeft > roundRobinBytes) {
             bytesLeft -= add(next.digest(), digests);
-            next.mention(exchange, next.digest());
+            next.recordDigest(exchange, next.digest());
             next = next.older();
         }
         if (next != null) {
@@ -69,7 +69,7 @@ final class GossipExchange {
                     roundRobinIndex--; // Start with this endpoint next time.
                     return;
                 }
-                endpoint.mention(exchange, endpoint.digest());
+                endpoint.recordDigest(exchange, endpoint.digest());
                 digests.add(endpoint.digest());
             }
         }
@@ -96,7 +96,7 @@ final class GossipExchange {
             }
             Endpoint endpoint = table.get(reported.node());
             if (endpoint != null) {
-                endpoint.mention(exchange, reported);
+                endpoint.recordDigest(exchange, reported);
             }
         }
         bytesLeft -= requests.size() * GossipCodec.requestBytes();
@@ -115,7 +115,7 @@ final class GossipExchange {
                 }
             } else if (reported == null || reported.heartbeat() < next.digest().heartbeat()) {
                 bytesLeft -= add(next.digest(), digests);
-                next.mention(exchange, next.digest());
+                next.recordDigest(exchange, next.digest());
             }
         }
         if (next != null) {

@@ -140,14 +140,14 @@ public final class HintShard implements Hints {
 
     @Override
     public void store(NodeId target, Key key, Cell cell, Consumer<Boolean> callback) {
-        keep(target, key, cell, false, callback);
+        storeHint(target, key, cell, false, callback);
     }
 
     private void redirect(NodeId owner, Key key, Cell cell, Consumer<Boolean> callback) {
-        keep(owner, key, cell, true, callback);
+        storeHint(owner, key, cell, true, callback);
     }
 
-    private void keep(NodeId target, Key key, Cell cell, boolean isRedirected, Consumer<Boolean> callback) {
+    private void storeHint(NodeId target, Key key, Cell cell, boolean isRedirected, Consumer<Boolean> callback) {
         if (hasStopped) {
             context.recordDrop(context.environment().ring().current().partitionOf(key.slot()), DropReason.STOPPED);
             callback.accept(false);

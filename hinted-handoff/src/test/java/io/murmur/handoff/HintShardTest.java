@@ -105,7 +105,7 @@ class HintShardTest {
     }
 
     @Test
-    void aFileWhoseHeaderDoesNotFitIsDeleted() {
+    void deletesNewFileWhenHeaderWriteFails() {
         cluster.takeDown(Rings.D);
         cluster.diskWrapper = disk -> new LimitedDisk(disk, 0);
         restart();

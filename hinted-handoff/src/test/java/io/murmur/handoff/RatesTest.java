@@ -91,7 +91,7 @@ class RatesTest {
     }
 
     @Test
-    void theDefaultsAreSharedAmongTheShards() {
+    void defaultLimitsAreDividedAmongShards() {
         HintSettings one = HintSettings.of(0, 1);
         HintSettings quarter = HintSettings.of(3, 4);
 

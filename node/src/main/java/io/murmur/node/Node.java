@@ -116,7 +116,7 @@ public final class Node implements NodeView, AutoCloseable {
     private final ExecutorService reads;
     private final ExecutorService background;
     private final ExecutorService hintThread;
-    private final ExecutorService pageThread;
+    private final ExecutorService httpWorker;
     private final Engine engine;
     private final Caches caches;
     private final CacheAdmin cacheAdmin;
@@ -167,7 +167,7 @@ public final class Node implements NodeView, AutoCloseable {
             this.reads = threads(READING_THREADS, "reads");
             this.background = threads(BACKGROUND_THREADS, "background");
             this.hintThread = threads(1, "hints");
-            this.pageThread = threads(1, "pages");
+            this.httpWorker = threads(1, "pages");
 
             for (int index = 0; index < configuration.shards(); index++) {
                 shardLoops.add(loops.next());
@@ -211,7 +211,7 @@ public final class Node implements NodeView, AutoCloseable {
             // Poll whether waiting requests can get memory, because memtable flushes send no notification. The check is
             // cheap while no request is waiting.
             httpLoop().scheduleWithFixedDelay(requestBytes::grantWaiters, 0, MEMORY_POLL_MILLIS, TimeUnit.MILLISECONDS);
-            this.readiness = new Readiness(configuration, self, engine, control, disk, pageThread, stopping::get);
+            this.readiness = new Readiness(configuration, self, engine, control, disk, httpWorker, stopping::get);
             this.cacheAdmin = new CacheAdmin(engine, caches, clock, httpLoop());
             HttpToken token = HttpToken.of(configuration);
             this.http = new HttpServer(
@@ -320,7 +320,7 @@ public final class Node implements NodeView, AutoCloseable {
                 loops,
                 bootstrap -> Server.bind(bootstrap, configuration.host(), port, "resp.port"),
                 httpLoop(),
-                pageThread);
+                httpWorker);
     }
 
     private ExecutorService threads(int count, String role) {
@@ -453,8 +453,8 @@ public final class Node implements NodeView, AutoCloseable {
     }
 
     @Override
-    public Executor pageThread() {
-        return pageThread;
+    public Executor httpWorker() {
+        return httpWorker;
     }
 
     @Override

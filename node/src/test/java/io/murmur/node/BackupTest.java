@@ -188,7 +188,7 @@ class BackupTest {
     }
 
     @Test
-    void backupDuringTransfersPreservesTotal() throws Exception {
+    void backupDuringTransferTransactionsPreservesTotalBalance() throws Exception {
         try (TestCluster cluster = threeNodes();
                 RespClient redis = new RespClient(cluster.node("b").respPort())) {
             transfer(redis);

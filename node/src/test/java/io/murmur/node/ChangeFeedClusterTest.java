@@ -131,7 +131,7 @@ class ChangeFeedClusterTest {
     }
 
     @Test
-    void reportsReasonForStartingOver() throws Exception {
+    void reportsWhyFeedRestartsFromSnapshot() throws Exception {
         try (ChangeFeed<String, String> feed = cache().changes("group")) {
             assertThat(nextReason(feed)).isEqualTo(EntryChange.Reason.NEW);
             cache().blocking().clear();

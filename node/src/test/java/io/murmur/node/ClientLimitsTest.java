@@ -142,7 +142,7 @@ class ClientLimitsTest {
     }
 
     @Test
-    void disconnectsSubscribersThatNeverReadAndServesOneThatDoes() throws IOException {
+    void disconnectsStalledSubscribersAndServesActiveOne() throws IOException {
         for (int slow = 0; slow < 50; slow++) {
             assertThat(redis().run("SUBSCRIBE news")).contains("subscribe");
         }
@@ -181,7 +181,7 @@ class ClientLimitsTest {
 
     @ParameterizedTest
     @CsvSource({"120000, 800", "200, 200000"})
-    void answersAPipelineThatIsSentBeforeAnyReplyIsRead(int commands, int valueBytes) throws IOException {
+    void servesClientThatSendsWholePipelineBeforeReading(int commands, int valueBytes) throws IOException {
         RespClient client = redis();
         String key = "k".repeat(100);
         String value = "v".repeat(valueBytes);

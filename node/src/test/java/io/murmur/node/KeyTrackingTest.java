@@ -162,16 +162,16 @@ class KeyTrackingTest {
         reader.run("CLIENT TRACKING ON BCAST PREFIX user: PREFIX order:");
         writer.run("MSET {t}other 1 user:1{t} 1 order:1{t} 1 user:2{t} 1");
 
-        Set<String> heard = new TreeSet<>();
-        while (heard.size() < 3) {
+        Set<String> received = new TreeSet<>();
+        while (received.size() < 3) {
             String message = reader.receive();
             for (String word : message.substring(message.indexOf(", ")).split("\"")) {
                 if (word.endsWith("{t}")) {
-                    heard.add(word);
+                    received.add(word);
                 }
             }
         }
-        assertThat(heard).containsExactly("order:1{t}", "user:1{t}", "user:2{t}");
+        assertThat(received).containsExactly("order:1{t}", "user:1{t}", "user:2{t}");
     }
 
     @Test

@@ -98,7 +98,7 @@ final class LauncherTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void nodesThatStartTogetherTrainOnce() throws IOException, InterruptedException {
+    void concurrentlyStartedNodesCreateAotArchiveOnce() throws IOException, InterruptedException {
         buildMain("two");
 
         for (Process node : List.of(start(""), start(""), start(""))) {

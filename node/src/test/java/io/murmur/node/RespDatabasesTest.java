@@ -51,7 +51,7 @@ class RespDatabasesTest {
     }
 
     @Test
-    void databasesAreSeparateAndExistOnlyOnceUsed() throws Exception {
+    void databasesAreIsolatedAndCreatedOnFirstUse() throws Exception {
         assertReplies("""
                 a: RPUSH queue job -> 1
                 b: SELECT 1
@@ -139,7 +139,7 @@ class RespDatabasesTest {
     }
 
     @Test
-    void scriptsAreSharedAndStayInTheirDatabase() throws Exception {
+    void scriptsAreSharedButRunInSelectedDatabase() throws Exception {
         at("a").run("SELECT 1");
         String sha1 =
                 at("a").run("SCRIPT LOAD return(redis.call('incr',KEYS[1]))").replace("\"", "");

@@ -40,7 +40,7 @@ class RespWatchTest {
             DEL k       | MULTI; SET k 1; DEL k; EXEC
             DEL k       | MULTI; SET k 1; GET {k}2; DEL k; EXEC
             """)
-    void abortsAfterChange(String setup, String concurrentCommands) throws Exception {
+    void execAbortsAfterWatchedKeyChanges(String setup, String concurrentCommands) throws Exception {
         check(setup, concurrentCommands, "nil");
     }
 
@@ -59,7 +59,7 @@ class RespWatchTest {
             DEL k       | DEL k; SET k a XX; LPOP k; EXPIRE k 9; SINTERSTORE k {k}2
             DEL k       | MULTI; DEL k; SET {k}2 b; EXEC
             """)
-    void commitsAfterReadsAndFailedConditions(String setup, String concurrentCommands) throws Exception {
+    void execCommitsAfterReadsAndFailedConditionalWrites(String setup, String concurrentCommands) throws Exception {
         check(setup, concurrentCommands, "[OK]");
     }
 

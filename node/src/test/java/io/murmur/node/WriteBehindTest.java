@@ -246,7 +246,7 @@ class WriteBehindTest {
 
     /** Simulates a member's 30 s session timeout by overwriting the consumer group's entry. */
     @Test
-    void overwritesStaleWriteOfExpiredMember() {
+    void overwritesStaleWriteOfExpiredGroupMember() {
         CompletableFuture<Boolean> resume = new CompletableFuture<>();
         table.check = value -> {
             if (value == 1) {

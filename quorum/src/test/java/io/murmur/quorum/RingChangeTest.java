@@ -75,7 +75,7 @@ class RingChangeTest {
     }
 
     @Test
-    void readAtOneQueriesBothDisjointLists() {
+    void readAtOneQueriesOldAndNewOwnersWhenDisjoint() {
         ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(2, 3), nodes(4, 5)));
 
         disjoint.get(Level.ONE);
@@ -111,7 +111,7 @@ class RingChangeTest {
     }
 
     @Test
-    void jointReadHedgesInBothLists() {
+    void readHedgesAmongOldAndNewOwners() {
         for (int i = 0; i < 40; i++) {
             bench.get(Level.ONE);
         }
@@ -139,7 +139,7 @@ class RingChangeTest {
     }
 
     @Test
-    void jointWriteNeedsQuorumInBothLists() {
+    void writeNeedsQuorumOfOldAndNewOwners() {
         ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(4, 5, 6)));
         disjoint.put("value", Level.QUORUM);
         assertThat(disjoint.sent).as("all remote replicas").hasSize(5);
@@ -169,7 +169,7 @@ class RingChangeTest {
     }
 
     @Test
-    void timeoutReportsListWithLargestShortfall() {
+    void timeoutReportsOwnerSetFurthestFromQuorum() {
         ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(4, 5, 6)));
         disjoint.put("value", Level.QUORUM);
         disjoint.acknowledge(SECOND);
@@ -182,7 +182,7 @@ class RingChangeTest {
 
     /** The next read may use the old, joint or new ring, and must find the returned cell in each case. */
     @Test
-    void jointReadRepairReachesBothLists() {
+    void readRepairReachesOldAndNewOwners() {
         for (List<NodeId> order : List.of(nodes(2, 3, 4), nodes(4, 3, 2))) {
             ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2), nodes(3, 4)));
             disjoint.storage.held.put(ShardTestBench.KEY, NEWER);
@@ -215,7 +215,7 @@ class RingChangeTest {
 
     /** Nodes 3 and 4 replace nodes 1 and 2 in the local region. The other region is unchanged. */
     @Test
-    void localQuorumNeedsLocalMajorityInBothLists() {
+    void localQuorumNeedsLocalMajorityOfOldAndNewOwners() {
         List<Member> two = Layouts.members(4, 3);
         ShardTestBench wide = new ShardTestBench(Layouts.moving(2, two, nodes(1, 2, 5, 6, 7), nodes(3, 4, 5, 6, 7)));
         wide.put("value", Level.LOCAL_QUORUM);
@@ -230,7 +230,7 @@ class RingChangeTest {
     }
 
     @Test
-    void eachQuorumNeedsEveryRegionInBothLists() {
+    void eachQuorumNeedsEveryRegionOfOldAndNewOwners() {
         List<Member> two = Layouts.members(2, 4);
         ShardTestBench wide = new ShardTestBench(Layouts.moving(2, two, nodes(1, 2, 3, 4), nodes(1, 2, 5, 6)));
         wide.put("value", Level.EACH_QUORUM);

@@ -89,7 +89,7 @@ public final class FailoverCommand implements Callable<Integer> {
     /** One client, with its worker threads and their results. */
     private record Load(
             String name,
-            FailoverClient caller,
+            FailoverClient client,
             Map<String, PhaseStats> statsByPhase,
             Multiset<Finding> findings,
             List<Worker> workers,
@@ -119,7 +119,7 @@ public final class FailoverCommand implements Callable<Integer> {
         try (FaultyNodes nodes = faults.start(spec.commandLine().getOut())) {
             List<Load> loads = new ArrayList<>();
             for (String name : names) {
-                loads.add(load(name, caller(name, nodes), nodes));
+                loads.add(load(name, client(name, nodes), nodes));
             }
             WriteGapProbe probe = new WriteGapProbe(nodes.names(), nodes::phase, faults.data());
             try {
@@ -132,7 +132,7 @@ public final class FailoverCommand implements Callable<Integer> {
                 readBack(nodes, loads);
                 return report(loads, probe) ? 0 : 1;
             } finally {
-                loads.forEach(load -> load.caller().close());
+                loads.forEach(load -> load.client().close());
             }
         }
     }
@@ -141,7 +141,7 @@ public final class FailoverCommand implements Callable<Integer> {
         return loads.stream().mapToLong(part).sum();
     }
 
-    private static FailoverClient caller(String name, FaultyNodes nodes) throws IOException {
+    private static FailoverClient client(String name, FaultyNodes nodes) throws IOException {
         return switch (name) {
             case MURMUR -> new MurmurFailoverClient(nodes.names());
             case "lettuce" -> new LettuceFailoverClient(nodes.redisNames());
@@ -150,10 +150,10 @@ public final class FailoverCommand implements Callable<Integer> {
         };
     }
 
-    private Load load(String name, FailoverClient caller, FaultyNodes nodes) {
+    private Load load(String name, FailoverClient client, FaultyNodes nodes) {
         Load load = new Load(
                 name,
-                caller,
+                client,
                 new ConcurrentHashMap<>(),
                 ConcurrentHashMultiset.create(),
                 new ArrayList<>(),
@@ -161,7 +161,7 @@ public final class FailoverCommand implements Callable<Integer> {
         for (int number = 0; number < threads; number++) {
             Worker worker = new Worker(
                     name + "-" + number,
-                    caller,
+                    client,
                     keys,
                     rate / names.size() / threads,
                     () -> load.stats(nodes.phaseName()),

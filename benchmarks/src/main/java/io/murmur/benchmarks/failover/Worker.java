@@ -30,7 +30,7 @@ final class Worker implements Runnable {
     private static final String PADDING = " ".repeat(90);
 
     private final String name;
-    private final FailoverClient caller;
+    private final FailoverClient client;
     private final long intervalNanos;
     private final Supplier<PhaseStats> stats;
     private final Random random;
@@ -67,13 +67,13 @@ final class Worker implements Runnable {
      */
     Worker(
             String name,
-            FailoverClient caller,
+            FailoverClient client,
             int keys,
             double perSecond,
             Supplier<PhaseStats> stats,
             Multiset<Finding> findings) {
         this.name = name;
-        this.caller = caller;
+        this.client = client;
         this.attempted = new int[keys];
         this.acknowledged = new int[keys];
         this.intervalNanos = Math.round(1e9 / perSecond);
@@ -137,7 +137,7 @@ final class Worker implements Runnable {
     }
 
     private void read(int key) {
-        Integer found = timed("read", () -> number(caller.get(plainKey(key))));
+        Integer found = timed("read", () -> number(client.get(plainKey(key))));
         if (found != null) {
             check(key, found);
         }
@@ -150,9 +150,9 @@ final class Worker implements Runnable {
         }
     }
 
-    private void reportLoss(String what) {
+    private void reportLoss(String description) {
         findings.add(Finding.LOST);
-        LOG.error("lost: {}", what);
+        LOG.error("lost: {}", description);
     }
 
     private static int number(@Nullable String value) {
@@ -167,7 +167,7 @@ final class Worker implements Runnable {
     private void write(int key) {
         int number = ++attempted[key];
         Boolean done = timed("write", () -> {
-            caller.put(plainKey(key), number + PADDING);
+            client.put(plainKey(key), number + PADDING);
             return true;
         });
         if (done == null) {
@@ -178,7 +178,7 @@ final class Worker implements Runnable {
     }
 
     private void increment(int counter) {
-        Long sum = timed("increment", () -> caller.increment(counterKey(counter)));
+        Long sum = timed("increment", () -> client.increment(counterKey(counter)));
         if (sum == null) {
             failedIncrements[counter]++;
         } else if (sum < ++counted[counter]) {
@@ -188,7 +188,7 @@ final class Worker implements Runnable {
 
     /** Acquires a new lock, which must succeed. */
     private void lock(int lock) {
-        Boolean taken = timed("conditional write", () -> caller.putIfAbsent(lockKey(lock), name));
+        Boolean taken = timed("conditional write", () -> client.putIfAbsent(lockKey(lock), name));
         if (taken == null) {
             unknownLocks.add(lock);
         } else if (!taken) {
@@ -198,7 +198,7 @@ final class Worker implements Runnable {
 
     /** Tries to acquire a lock that is already held, which must fail. */
     private void lockAgain(int lock) {
-        Boolean taken = timed("conditional write", () -> caller.putIfAbsent(lockKey(lock), name));
+        Boolean taken = timed("conditional write", () -> client.putIfAbsent(lockKey(lock), name));
         if (taken == null || unknownLocks.contains(lock)) {
             unknownLocks.add(lock);
         } else if (taken) {

@@ -60,7 +60,7 @@ public final class CacheShard {
     }
 
     /** Returns the usage of each cache that has been accessed or has a size limit. */
-    public Map<String, CacheUsage> uses() {
-        return eviction.uses();
+    public Map<String, CacheUsage> usageByCache() {
+        return eviction.usageByCache();
     }
 }

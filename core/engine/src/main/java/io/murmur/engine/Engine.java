@@ -94,7 +94,7 @@ public final class Engine implements Receiver {
     private Engine(
             EngineSettings settings,
             EngineEnvironment environment,
-            EngineTestHooks interception,
+            EngineTestHooks testHooks,
             MembershipListener listener)
             throws IOException {
         this.settings = settings;
@@ -105,7 +105,7 @@ public final class Engine implements Receiver {
         Ring storedRing = environment.control().ring() == null ? RingConsensus.storedRing(ringStore) : null;
         checkSettings(storedRing);
         this.clocks = clockMonitor(environment);
-        this.clock = interception.clock(clocks.clock());
+        this.clock = testHooks.clock(clocks.clock());
         List<Executor> loops = environment.shards().stream()
                 .map(shard -> (Executor) shard.loop())
                 .toList();
@@ -133,10 +133,9 @@ public final class Engine implements Receiver {
         this.keyCountEstimator = new KeyCountEstimator(settings.self().id(), clock, shards, this::ring);
         SizeLimitShares shares = new SizeLimitShares();
         for (int index = 0; index < environment.shards().size(); index++) {
-            shards.add(new EngineShard(index, settings, environment, interception, rings, clocks, shares, store));
+            shards.add(new EngineShard(index, settings, environment, testHooks, rings, clocks, shares, store));
         }
-        this.membership =
-                environment.control().ring() == null ? membership(environment, interception, ringStore) : null;
+        this.membership = environment.control().ring() == null ? membership(environment, testHooks, ringStore) : null;
 
         if (storedRing != null) {
             settings.membership().caches().adopt(storedRing);
@@ -187,20 +186,20 @@ public final class Engine implements Receiver {
     /**
      * Opens a node and recovers its data from disk. Blocks. The engine needs exclusive use of the disk.
      *
-     * @param interception {@link EngineTestHooks#NONE}, except in tests
+     * @param testHooks {@link EngineTestHooks#NONE}, except in tests
      * @param listener called on the control thread
      * @throws IOException if the disk is inaccessible, or the stored ring is corrupt or conflicts with the settings
      */
     public static Engine open(
             EngineSettings settings,
             EngineEnvironment environment,
-            EngineTestHooks interception,
+            EngineTestHooks testHooks,
             MembershipListener listener)
             throws IOException {
-        return new Engine(settings, environment, interception, listener);
+        return new Engine(settings, environment, testHooks, listener);
     }
 
-    private Membership membership(EngineEnvironment environment, EngineTestHooks interception, DiskRingStore ringStore)
+    private Membership membership(EngineEnvironment environment, EngineTestHooks testHooks, DiskRingStore ringStore)
             throws IOException {
         ControlEnvironment controlEnvironment = environment.control();
         return new Membership(
@@ -210,7 +209,7 @@ public final class Engine implements Receiver {
                         controlEnvironment.network(),
                         controlEnvironment.random(),
                         ringStore,
-                        interception.syncs(this::catchUp),
+                        testHooks.syncs(this::catchUp),
                         controlEnvironment.seeds(),
                         controlEnvironment.connected()),
                 settings.membership(),
@@ -301,7 +300,7 @@ public final class Engine implements Receiver {
 
         @Override
         public void fetchNewerFrom(NodeId node) {
-            control.execute(() -> membership().newerAt(node));
+            control.execute(() -> membership().fetchNewerRingFrom(node));
         }
     }
 

@@ -75,7 +75,7 @@ public final class EngineShard {
             int index,
             EngineSettings settings,
             EngineEnvironment environment,
-            EngineTestHooks interception,
+            EngineTestHooks testHooks,
             RingSource rings,
             ClockMonitor clocks,
             SizeLimitShares shares,
@@ -85,9 +85,9 @@ public final class EngineShard {
         this.index = index;
         this.loop = shardEnvironment.loop();
         this.liveness = shardEnvironment.liveness();
-        this.clock = interception.clock(clocks.clock());
-        Clock retentionClock = interception.clock(clocks.retentionClock());
-        this.storage = interception.storage(store.shard(index));
+        this.clock = testHooks.clock(clocks.clock());
+        Clock retentionClock = testHooks.clock(clocks.retentionClock());
+        this.storage = testHooks.storage(store.shard(index));
         this.calls = new PeerCalls(index, rings, shardEnvironment.random());
         this.hints = new ShardHints(
                 new HintEnvironment(
@@ -113,8 +113,8 @@ public final class EngineShard {
                 storage,
                 shardEnvironment.liveness(),
                 shardEnvironment.random(),
-                interception.rings(rings),
-                interception.hints(settings.hintsEnabled() ? hints : Hints.NONE));
+                testHooks.rings(rings),
+                testHooks.hints(settings.hintsEnabled() ? hints : Hints.NONE));
         QuorumSettings quorumSettings = settings.quorum().apply(index);
         this.quorum =
                 new QuorumShard(quorumEnvironment, quorumSettings, store.greatestTimestamp(), store.greatestPromise());
@@ -139,7 +139,7 @@ public final class EngineShard {
                                 quorum.promises(),
                                 observer -> store.observe(
                                         index,
-                                        interception
+                                        testHooks
                                                 .observer(observer)
                                                 .and(cache.expiries())
                                                 .and(quorum.decisionPause())
@@ -158,7 +158,7 @@ public final class EngineShard {
                         shardEnvironment.liveness(),
                         rings),
                 settings.inspectionTimeout());
-        this.isAntiEntropyEnabled = interception.isAntiEntropyEnabled();
+        this.isAntiEntropyEnabled = testHooks.isAntiEntropyEnabled();
     }
 
     /** Returns this shard's zero-based index. Thread-safe. */
@@ -262,7 +262,7 @@ public final class EngineShard {
 
     /** Returns the usage statistics of each cache, summed over all shards using {@link #queryAll}. Thread-safe. */
     public static CompletableFuture<Map<String, CacheUsage>> cacheUsage(List<EngineShard> shards) {
-        return queryAll(shards, shard -> shard.cache().uses()).thenApply(all -> {
+        return queryAll(shards, shard -> shard.cache().usageByCache()).thenApply(all -> {
             Map<String, CacheUsage> uses = new TreeMap<>();
             all.forEach(shardUsage -> shardUsage.forEach((name, use) -> uses.merge(name, use, CacheUsage::plus)));
             return uses;

@@ -435,8 +435,8 @@ public final class Membership {
     }
 
     /** Fetches the ring from a node that is known to have a newer one. */
-    public void newerAt(NodeId node) {
-        consensus.newerAt(node);
+    public void fetchNewerRingFrom(NodeId node) {
+        consensus.fetchNewerRingFrom(node);
     }
 
     /**

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeIdentities {
 
     private final NodeId self;
-    private final IdentityVerifier judge;
+    private final IdentityVerifier verifier;
     private final Clock clock;
     private final Predicate<NodeId> connected;
     private final Supplier<@Nullable Ring> ring;
@@ -38,14 +38,14 @@ public final class NodeIdentities {
      */
     NodeIdentities(
             NodeId self,
-            IdentityVerifier judge,
+            IdentityVerifier verifier,
             Clock clock,
             Predicate<NodeId> connected,
             Supplier<@Nullable Ring> ring,
             Supplier<@Nullable Gossiper> gossiper,
             Supplier<Duration> gossipUptime) {
         this.self = self;
-        this.judge = judge;
+        this.verifier = verifier;
         this.clock = clock;
         this.connected = connected;
         this.ring = ring;
@@ -62,14 +62,14 @@ public final class NodeIdentities {
     }
 
     void receive(NodeId from, GossipMessage.Pong pong) {
-        judge.receive(from, pong);
+        verifier.receive(from, pong);
     }
 
     /**
      * Decides whether a process really is the node that it claims to be; see {@link IdentityVerifier}. This node does
      * not dispute a claim to its own id until a peer has accepted it, because it may itself be the copy.
      */
-    public IdentityVerifier.Verdict judge(NodeId node, IdentityClaim claim) {
+    public IdentityVerifier.Verdict verifier(NodeId node, IdentityClaim claim) {
         Gossiper currentGossiper = gossiper.get();
         if (currentGossiper == null) {
             return IdentityVerifier.Verdict.DOUBTED;
@@ -80,7 +80,7 @@ public final class NodeIdentities {
         if (isSelf && !isIdentityConfirmed()) {
             return IdentityVerifier.Verdict.HOLDER;
         }
-        return judge.verify(
+        return verifier.verify(
                 node,
                 claim,
                 new IdentityVerifier.KnownState(

@@ -60,8 +60,8 @@ public final class ReplicaInspector {
         public @Nullable Cell newest() {
             Cell newest = null;
             for (Copy copy : copies) {
-                if (copy.response() instanceof Response.Stored holds) {
-                    newest = Cell.merge(newest, holds.cell());
+                if (copy.response() instanceof Response.Stored stored) {
+                    newest = Cell.merge(newest, stored.cell());
                 }
             }
             return newest;

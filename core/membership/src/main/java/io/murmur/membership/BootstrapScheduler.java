@@ -178,7 +178,7 @@ public final class BootstrapScheduler {
             Ring ring = consensus.ring();
             if (done == total && ring != null && RingUpdate.changeStartEpoch(ring) == startEpoch) {
                 LOG.info("{}: caught up on all {} partitions", self.abbreviated(), total);
-                consensus.synced(ring);
+                consensus.reportCaughtUp(ring);
             }
             startPending();
         }

@@ -210,7 +210,7 @@ public final class RingConsensus {
      * Records in the ring that this node has fetched all its partitions for the change in {@code joint}. Retries until
      * that is recorded or the change ends, but not across a restart.
      */
-    void synced(Ring joint) {
+    void reportCaughtUp(Ring joint) {
         proposer.proposeUntilApplied(new RingUpdate.Synced(self, RingUpdate.changeStartEpoch(joint)));
     }
 
@@ -233,7 +233,7 @@ public final class RingConsensus {
     // ---- messages
 
     /** Fetches the ring from a node that is known to have a newer one. */
-    public void newerAt(NodeId node) {
+    public void fetchNewerRingFrom(NodeId node) {
         epochSeen(node, newestEpoch() + 1);
     }
 
@@ -272,7 +272,7 @@ public final class RingConsensus {
 
     private void reply(NodeId to, long id, RingChangeResult reply) {
         RingMessage.ChangeReply response = switch (reply) {
-            case RingChangeResult.Started begun -> new RingMessage.ChangeReply(id, begun.epoch(), null);
+            case RingChangeResult.Started started -> new RingMessage.ChangeReply(id, started.epoch(), null);
             case RingChangeResult.Refused refused -> new RingMessage.ChangeReply(id, 0, refused.reason());
             case RingChangeResult.Unknown unknown -> new RingMessage.ChangeReply(id, 0, "unknown: " + unknown.reason());
         };

@@ -43,7 +43,7 @@ final class RingProposer {
     }
 
     private static final class Proposal {
-        final RingUpdate step;
+        final RingUpdate update;
         final Consumer<RingChangeResult> callback;
         Timers.@Nullable Timer deadline;
 
@@ -51,8 +51,8 @@ final class RingProposer {
         @Nullable
         Ring sent;
 
-        Proposal(RingUpdate step, Consumer<RingChangeResult> callback) {
-            this.step = step;
+        Proposal(RingUpdate update, Consumer<RingChangeResult> callback) {
+            this.update = update;
             this.callback = callback;
         }
     }
@@ -102,22 +102,22 @@ final class RingProposer {
     // ---- proposals
 
     /** Proposes a ring update, and reports the result within about {@link MembershipSettings#changeMillis}. */
-    void propose(RingUpdate step, Consumer<RingChangeResult> callback) {
+    void propose(RingUpdate update, Consumer<RingChangeResult> callback) {
         if (proposals.size() >= MAX_PROPOSALS) {
             callback.accept(
                     new RingChangeResult.Refused("too many ring changes are queued on this node; retry later", true));
             return;
         }
-        Proposal proposal = new Proposal(step, callback);
+        Proposal proposal = new Proposal(update, callback);
         proposal.deadline = timers.after(Duration.ofMillis(settings.changeMillis()), () -> onTimeout(proposal));
         proposals.add(proposal);
         advance();
     }
 
     /** Proposes a ring update without a timeout, until it is applied or becomes invalid. Ignores duplicates. */
-    void proposeUntilApplied(RingUpdate step) {
-        if (proposals.stream().noneMatch(proposal -> proposal.deadline == null && proposal.step.equals(step))) {
-            proposals.add(new Proposal(step, reply -> {}));
+    void proposeUntilApplied(RingUpdate update) {
+        if (proposals.stream().noneMatch(proposal -> proposal.deadline == null && proposal.update.equals(update))) {
+            proposals.add(new Proposal(update, reply -> {}));
             advance();
         }
     }
@@ -130,7 +130,7 @@ final class RingProposer {
         if (activeProposal == proposal && attempt != null) {
             lastUnresponsive = attempt.unresponsive();
         }
-        String problem = "no majority of the voters" + names(ring, voters(proposal.step, ring)) + " responded"
+        String problem = "no majority of the voters" + names(ring, voters(proposal.update, ring)) + " responded"
                 + (lastUnresponsive.isEmpty()
                         ? " in time"
                         : " (no response from" + names(ring, lastUnresponsive) + ")");
@@ -171,7 +171,7 @@ final class RingProposer {
         }
         for (Proposal proposal : List.copyOf(proposals)) {
             Ring sent = proposal.sent;
-            if (proposal.step.isApplied(ring) || ring.equals(sent)) {
+            if (proposal.update.isApplied(ring) || ring.equals(sent)) {
                 reply(proposal, new RingChangeResult.Started(ring.epoch()));
             } else if (sent != null && (sent.epoch() == ring.epoch() || proposal.deadline == null)) {
                 // Either another ring won this epoch, or the proposal has no timeout and is simply retried.
@@ -199,12 +199,12 @@ final class RingProposer {
         while (attempt == null && backoffTimer == null && !rings.isAdopting() && !proposals.isEmpty()) {
             Proposal proposal = proposals.getFirst();
             Ring ring = rings.ring();
-            if (proposal.step.isApplied(ring)) {
+            if (proposal.update.isApplied(ring)) {
                 reply(proposal, new RingChangeResult.Started(ring == null ? 0 : ring.epoch()));
                 continue;
             }
             try {
-                startBallot(proposal, ring, proposal.step.applyTo(ring));
+                startBallot(proposal, ring, proposal.update.applyTo(ring));
             } catch (RingSteps.Refused e) {
                 reply(proposal, new RingChangeResult.Refused(String.valueOf(e.getMessage()), e.isRetryable()));
             }
@@ -213,15 +213,15 @@ final class RingProposer {
 
     // ---- ballots
 
-    private static List<NodeId> voters(RingUpdate step, @Nullable Ring ring) {
+    private static List<NodeId> voters(RingUpdate update, @Nullable Ring ring) {
         if (ring != null) {
             return ring.voters();
         }
-        return step instanceof RingUpdate.CreateCluster found ? found.seeds() : List.of();
+        return update instanceof RingUpdate.CreateCluster found ? found.seeds() : List.of();
     }
 
     private void startBallot(Proposal proposal, @Nullable Ring ring, Ring next) {
-        List<NodeId> voters = voters(proposal.step, ring);
+        List<NodeId> voters = voters(proposal.update, ring);
         // The first ring needs all seeds, so that a seed that lost its disk cannot overturn the decision.
         int quorumSize = ring == null ? voters.size() : BallotAttempt.majority(voters.size());
         round++;

@@ -92,7 +92,7 @@ final class MembershipProcess implements SimulatedProcess {
     /** Periodically fetches the ring from a random node, to simulate gossip. */
     MembershipProcess gossiping(List<NodeId> nodes) {
         environment.timers().after(Duration.ofMillis(200 + environment.random().nextInt(200)), () -> {
-            consensus.newerAt(nodes.get(environment.random().nextInt(nodes.size())));
+            consensus.fetchNewerRingFrom(nodes.get(environment.random().nextInt(nodes.size())));
             gossiping(nodes);
         });
         return this;

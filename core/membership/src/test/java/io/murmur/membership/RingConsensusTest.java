@@ -223,7 +223,7 @@ class RingConsensusTest {
     void deduplicatesRingFetchesAndLimitsRetries() {
         fixture.receive(B, new RingMessage.Decided(1, FIRST));
         for (int message = 0; message < 100; message++) {
-            fixture.consensus.newerAt(B);
+            fixture.consensus.fetchNewerRingFrom(B);
             fixture.consensus.epochSeen(B, 7);
             fixture.consensus.epochSeen(C, 1);
             fixture.consensus.epochSeen(A, 7);
@@ -233,7 +233,7 @@ class RingConsensusTest {
         fixture.advance(10_000);
         assertThat(fixture.receivers(RingMessage.FetchRing.class)).containsExactly(B, B, B);
 
-        fixture.consensus.newerAt(B);
+        fixture.consensus.fetchNewerRingFrom(B);
         assertThat(fixture.receivers(RingMessage.FetchRing.class)).hasSize(4);
         fixture.receive(B, new RingMessage.Decided(1, step(FIRST, HEAVIER)));
         fixture.advance(10_000);
@@ -501,7 +501,7 @@ class RingConsensusTest {
         ConsensusFixture joining = new ConsensusFixture(D);
         Ring joint = step(FIRST, JOIN);
         joining.receive(B, new RingMessage.Decided(1, joint));
-        joining.consensus.synced(joint);
+        joining.consensus.reportCaughtUp(joint);
         joining.advance(60_000);
         int tries = joining.take(RingMessage.Prepare.class).size();
 
@@ -512,8 +512,8 @@ class RingConsensusTest {
 
         assertThat(tries).isGreaterThan(10);
         assertThat(joining.take(RingMessage.Prepare.class)).isEmpty();
-        joining.consensus.synced(again);
-        joining.consensus.synced(again);
+        joining.consensus.reportCaughtUp(again);
+        joining.consensus.reportCaughtUp(again);
         joining.runPending();
         RingMessage.Prepare prepare = joining.take(RingMessage.Prepare.class).getFirst();
         joining.receive(B, new RingMessage.Promise(1, prepare.epoch(), prepare.ballot(), null, null));

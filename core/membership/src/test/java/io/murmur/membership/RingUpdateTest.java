@@ -57,7 +57,7 @@ class RingUpdateTest {
     }
 
     @Test
-    void changeBeingReversedIsNotApplied() throws RingSteps.Refused {
+    void changeDoesNotCountAsAppliedWhileBeingReversed() throws RingSteps.Refused {
         Member a = Objects.requireNonNull(STABLE.member(A));
         Ring leaves = RingSteps.start(STABLE, new RingChange.Leave(A));
         Ring moves = RingSteps.start(STABLE, new RingChange.Move(A, "zone-2", 3));

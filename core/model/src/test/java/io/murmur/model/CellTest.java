@@ -61,7 +61,7 @@ class CellTest {
     }
 
     @Property(seed = "5", tries = 4_000)
-    void theOrderIsTotal(@ForAll("cells") Cell a, @ForAll("cells") Cell b) {
+    void cellsAreTotallyOrdered(@ForAll("cells") Cell a, @ForAll("cells") Cell b) {
         assertThat(Integer.signum(Cell.compare(a, b))).isEqualTo(-Integer.signum(Cell.compare(b, a)));
         assertThat(Cell.compare(a, b) == 0).isEqualTo(a.equals(b));
     }
@@ -73,10 +73,10 @@ class CellTest {
 
     @Property(seed = "8", tries = 20_000)
     @Tag("soak")
-    void lawsHoldForManyCells(@ForAll("cells") Cell a, @ForAll("cells") Cell b, @ForAll("cells") Cell c) {
+    void mergePropertiesHoldForManyCells(@ForAll("cells") Cell a, @ForAll("cells") Cell b, @ForAll("cells") Cell c) {
         mergeIsCommutative(a, b);
         mergeIsAssociative(a, b, c);
-        theOrderIsTotal(a, b);
+        cellsAreTotallyOrdered(a, b);
         digestsAreEqualExactlyWhenCellsAre(a, b);
     }
 

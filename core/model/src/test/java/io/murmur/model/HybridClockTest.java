@@ -50,7 +50,7 @@ class HybridClockTest {
     }
 
     @Test
-    void stampsFollowTheWallClockForward() {
+    void versionsAdvanceWithWallClock() {
         clock.stamp();
         wall.setWallMillis(NOW_MILLIS + 10);
 
@@ -58,7 +58,7 @@ class HybridClockTest {
     }
 
     @Test
-    void aStampIsGreaterThanAnyVersionObserved() {
+    void newVersionExceedsObservedVersions() {
         Version ahead = new Version(((NOW_MILLIS + 400) << 16) + 7, OTHER);
 
         clock.observe(ahead);

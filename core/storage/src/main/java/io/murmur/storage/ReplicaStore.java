@@ -284,7 +284,7 @@ public final class ReplicaStore implements AutoCloseable {
         boolean syncLater = batch.needsLaterSync();
         ShardStore shard = shards.get(batch.shard());
         threads.runOnShard(batch.shard(), () -> {
-            shard.done(batch);
+            shard.onBatchDone(batch);
             idleFlush.onWrite(shard);
         });
         if (syncLater) {

@@ -72,7 +72,7 @@ final class ShardPurgeBoundaries implements PurgeBoundaries {
      * Returns whether the cell was deleted or expired before its slot's purge boundary; see
      * {@link PurgeBoundaries#isPurgeable}.
      */
-    boolean isPast(int slot, Cell cell) {
+    boolean isPurgeable(int slot, Cell cell) {
         return PurgeBoundaries.isPurgeable(cell, highestEver) && PurgeBoundaries.isPurgeable(cell, of(slot));
     }
 

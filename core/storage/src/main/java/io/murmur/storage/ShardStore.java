@@ -241,7 +241,9 @@ final class ShardStore implements Storage {
             if (purgeBoundaries.isOlder(key.slot(), cell) && !ClearMark.isKey(key)) {
                 lateWrites.submit(
                         key,
-                        ticket -> cells.find(key, held -> decideLateWrite(ticket, held, cell, durability, callback)));
+                        ticket -> cells.find(
+                                key,
+                                storedOutcome -> decideLateWrite(ticket, storedOutcome, cell, durability, callback)));
             } else {
                 log(key, cell, durability, callback);
             }
@@ -331,7 +333,7 @@ final class ShardStore implements Storage {
     }
 
     /** Applies a batch that the commit log has stored, or rejects its writes if logging failed. */
-    void done(LogBatch batch) {
+    void onBatchDone(LogBatch batch) {
         log.onBatchDone(batch, () -> apply(batch));
         if (memtables.activeBytes() >= settings.memtableBytes()) {
             memtables.freeze();
@@ -355,7 +357,7 @@ final class ShardStore implements Storage {
         Key key = write.key();
         Cell cached = cells.cached(key);
         if (cached != null && Cell.compare(cached, write.cell()) >= 0) {
-            write.callback().accept(held(key, cached));
+            write.callback().accept(storedOutcome(key, cached));
             return;
         }
         Cell previous = cached == null && observer != null ? memtables.get(key) : cached;
@@ -383,7 +385,7 @@ final class ShardStore implements Storage {
             if (cached != null && clears.hides(key, cached)) {
                 cells.rowCache().setUses(AccessCounters.AccessCount.never(key));
             }
-            write.callback().accept(held(key, merged));
+            write.callback().accept(storedOutcome(key, merged));
         } else {
             cells.readSsTables(
                     key, merged, outcome -> write.callback().accept(visibility.writeOutcome(key, merged, outcome)));
@@ -404,7 +406,7 @@ final class ShardStore implements Storage {
     }
 
     /** Returns the outcome of a write. A purged or cleared cell is reported as a tombstone that is at least as new. */
-    private WriteOutcome held(Key key, Cell merged) {
+    private WriteOutcome storedOutcome(Key key, Cell merged) {
         return new WriteOutcome.Stored(visibility.visibleCell(key, merged));
     }
 
@@ -531,12 +533,12 @@ final class ShardStore implements Storage {
         /** Callbacks of rebuilds that ended while the damaged SSTable was still live, and so must be repeated. */
         private final List<Runnable> prematureRebuilds = new ArrayList<>();
 
-        private @Nullable Runnable whenDue;
+        private @Nullable Runnable rebuildListener;
 
         /** Requests a rebuild after an SSTable with slots of this shard was quarantined. */
         void onDataLost() {
-            if (whenDue != null) {
-                whenDue.run();
+            if (rebuildListener != null) {
+                rebuildListener.run();
             }
             List<Runnable> premature = List.copyOf(prematureRebuilds);
             prematureRebuilds.clear();
@@ -550,7 +552,7 @@ final class ShardStore implements Storage {
 
         @Override
         public void onRebuildNeeded(Runnable callback) {
-            whenDue = callback;
+            rebuildListener = callback;
             for (int slot = 0; slot < Slots.COUNT; slot++) {
                 if (owns(slot) && slotMetadata.isDamaged(slot)) {
                     callback.run();
@@ -589,10 +591,10 @@ final class ShardStore implements Storage {
         }
 
         private void onRebuilt(int firstSlot, int lastSlot, Runnable callback) {
-            boolean isDueAgain = slotMetadata.resumeServing(firstSlot, lastSlot, ShardStore.this::owns);
+            boolean needsAnotherRebuild = slotMetadata.resumeServing(firstSlot, lastSlot, ShardStore.this::owns);
             // The slots are visible to scans again.
             notifySlotsChanged(firstSlot, lastSlot);
-            if (isDueAgain) {
+            if (needsAnotherRebuild) {
                 requestAnotherRebuild(callback);
             } else {
                 callback.run();
@@ -602,8 +604,8 @@ final class ShardStore implements Storage {
         /** Completes the current rebuild before requesting another, so that the caller is free to start it. */
         private void requestAnotherRebuild(Runnable callback) {
             callback.run();
-            if (whenDue != null) {
-                whenDue.run();
+            if (rebuildListener != null) {
+                rebuildListener.run();
             }
         }
     }

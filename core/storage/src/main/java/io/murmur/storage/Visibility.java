@@ -36,19 +36,19 @@ final class Visibility {
         ReadOutcome.Found cleared = clears.of(key);
         return cleared.cell() == null
                         || (!cleared.cell().version().isSynthetic()
-                                && purgeBoundaries.isPast(key.slot(), cleared.cell()))
+                                && purgeBoundaries.isPurgeable(key.slot(), cleared.cell()))
                 ? ReadOutcome.Found.NOTHING
                 : cleared;
     }
 
     /** Returns whether a key's merged cell is purged or cleared. */
     boolean isHidden(Key key, Cell newest) {
-        return purgeBoundaries.isPast(key.slot(), newest) || clears.hides(key, newest);
+        return purgeBoundaries.isPurgeable(key.slot(), newest) || clears.hides(key, newest);
     }
 
     /** Returns the cell to report as stored. A hidden cell is replaced by a tombstone that is at least as new. */
     Cell visibleCell(Key key, Cell newest) {
-        Cell visible = purgeBoundaries.isPast(key.slot(), newest)
+        Cell visible = purgeBoundaries.isPurgeable(key.slot(), newest)
                 ? PurgeBoundaries.tombstone(purgeBoundaries.of(key.slot()))
                 : newest;
         Cell cleared = clears.of(key).cell();

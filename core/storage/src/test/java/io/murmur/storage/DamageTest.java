@@ -407,7 +407,7 @@ class DamageTest {
     }
 
     @Test
-    void fullDiskDelaysQuarantineButNotRejection() throws IOException {
+    void rejectsDamagedSlotsWhileFullDiskDelaysQuarantine() throws IOException {
         fillAll();
         String table = bench.files("tables", ".mapdb").get(0);
         bench.disk.flipBit(table, bench.size(table) - 1, 0);

@@ -228,7 +228,7 @@ class FaultTest {
     }
 
     @Test
-    void damageIsNotForgottenWhenTablesChange() throws IOException {
+    void slotsStayDamagedWhenSsTablesChange() throws IOException {
         bench.fill(100, 100);
         String table = bench.files("tables", ".mapdb").get(0);
         bench.disk.flipBit(table, bench.size(table) / 2, 5);
@@ -290,7 +290,7 @@ class FaultTest {
     /** Flipping one of these bits turns version 4 into 5 or 0. */
     @ParameterizedTest
     @CsvSource({"0, 5", "2, 0"})
-    void rejectsDataFolderOfAnotherFormatVersion(int bit, int version) throws IOException {
+    void rejectsDataDirectoryOfAnotherFormatVersion(int bit, int version) throws IOException {
         bench.fill(100, 100);
         List<String> tables = bench.files("tables", "");
         bench.disk.flipBit("manifest/manifest", 7, bit);

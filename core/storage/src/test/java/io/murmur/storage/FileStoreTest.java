@@ -74,7 +74,7 @@ class FileStoreTest {
     }
 
     @Test
-    void moreDataThanMemoryIsServedFromTables() throws IOException {
+    void servesDataLargerThanMemoryFromSsTables() throws IOException {
         Cells cells = new Cells() {
             @Override
             public Key key(int number) {
@@ -103,7 +103,7 @@ class FileStoreTest {
     }
 
     @Test
-    void valuesOfEightMegabytesAmongSmallOnesAreServedFromTables() throws IOException {
+    void servesMixedLargeAndSmallValuesFromSsTables() throws IOException {
         try (FileBench bench = new FileBench(folder, settings(20 << 20, 1 << 20))) {
             for (int i = 0; i < 12; i++) {
                 Key key = key(i);

@@ -32,7 +32,7 @@ class LateWritesTest {
     }
 
     @Test
-    void callsBackWhenEarlierWritesAreDecided() {
+    void callsBackWhenEarlierWritesAreLoggedOrRejected() {
         List<String> events = new ArrayList<>();
         late.submit(key(1), started::add);
         late.submit(key(2), started::add);

@@ -142,13 +142,13 @@ class PurgeTest {
     }
 
     @Test
-    void pageShowsConcurrentWriteToSkippedRange() throws IOException {
+    void scanSeesConcurrentWriteToSkippedRange() throws IOException {
         assertPageShowsConcurrentWrite(3);
     }
 
     @Test
     @Tag("soak")
-    void pageShowsConcurrentWriteAtEveryStep() throws IOException {
+    void scanSeesConcurrentWriteInAnyInterleaving() throws IOException {
         assertPageShowsConcurrentWrite(1);
     }
 
@@ -190,7 +190,7 @@ class PurgeTest {
     // ---- late writes
 
     @Test
-    void dropsLateWriteToAbsentKey() throws IOException {
+    void dropsWriteOlderThanPurgeBoundaryIfKeyIsAbsent() throws IOException {
         bench.write(key(1), tombstone(10));
         bench.raise(20);
 

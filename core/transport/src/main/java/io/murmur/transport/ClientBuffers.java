@@ -163,15 +163,15 @@ public final class ClientBuffers {
                 // The close that another thread has requested may be queued behind many more writes.
                 context.close();
             }
-            Object kept = isSocketFull && message instanceof ByteBuf buffer ? trim(buffer) : message;
+            Object retained = isSocketFull && message instanceof ByteBuf buffer ? trim(buffer) : message;
             long bytes = WRITE_OVERHEAD_BYTES
-                    + (kept instanceof FileRegion region ? region.count() : ((ByteBuf) kept).capacity());
+                    + (retained instanceof FileRegion region ? region.count() : ((ByteBuf) retained).capacity());
             pendingBytes += bytes;
-            byte[] array = kept instanceof LargeArrayWrite value ? value.wholeArray() : null;
+            byte[] array = retained instanceof LargeArrayWrite value ? value.wholeArray() : null;
             if (array != null) {
                 retain(this, array);
             }
-            context.write(kept, promise.unvoid()).addListener(done -> {
+            context.write(retained, promise.unvoid()).addListener(done -> {
                 pendingBytes -= bytes;
                 if (reportedBytes > 0) {
                     report(true);

@@ -53,7 +53,7 @@ class SecondLevelCacheTest {
 
     @ParameterizedTest
     @EnumSource
-    void commitJustBeforeAPutInvalidatesIt(CachedData data) {
+    void concurrentCommitInvalidatesLoadedEntry(CachedData data) {
         reader.assertCaches(data, "old");
         switch (data) {
             case COLLECTION, INVERSE_COLLECTION -> reader.factory().getCache().evictCollectionData();
@@ -181,7 +181,7 @@ class SecondLevelCacheTest {
     }
 
     @Test
-    void clearingTheGuardsDoesNotReviveEntries() {
+    void staleEntriesStayInvalidAfterGuardCacheIsCleared() {
         reader.assertCaches(CachedData.ENTITY, "old");
         writer.write(CachedData.ENTITY);
         try (MurmurClient client = murmur.client()) {
@@ -193,7 +193,7 @@ class SecondLevelCacheTest {
     }
 
     @Test
-    void spellingsOfOneIdShareAGuardButTenantsAndMappingsShareNoEntry() {
+    void invalidatesEquivalentIdsTogetherAndIsolatesTenantsAndMappings() {
         EntryKey key = EntryKey.ofRow("g", "v1", "a", new Object[] {"id", new BigDecimal("1.0")});
 
         assertThat(EntryKey.ofRow("g", "v2", null, new Object[] {"ID ", BigDecimal.ONE})

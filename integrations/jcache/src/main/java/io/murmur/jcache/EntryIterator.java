@@ -44,12 +44,12 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
             throw new NoSuchElementException("no more entries");
         }
         K key = nextKey;
-        EntrySnapshot<V> held = next;
+        EntrySnapshot<V> snapshot = next;
         next = null;
         last = key;
         counters.recordLookup(true);
-        changes.onAccess(key, held);
-        return new JCacheEntry<>(key, held.value());
+        changes.onAccess(key, snapshot);
+        return new JCacheEntry<>(key, snapshot.value());
     }
 
     @Override

@@ -363,8 +363,8 @@ final class JCache<K, V> implements Cache<K, V> {
             wasPresent[0] = held != null;
             ProcessedEntry<K, V> entry = new ProcessedEntry<>(key, valueOf(held), integration);
             try {
-                T answer = processor.process(entry, arguments);
-                return entry.step(answer);
+                T processorResult = processor.process(entry, arguments);
+                return entry.step(processorResult);
             } catch (EntryProcessorException e) {
                 throw e;
             } catch (RuntimeException e) {

@@ -132,10 +132,10 @@ final class JCacheManager implements CacheManager {
         return cache;
     }
 
-    private static void check(String name, String what, Class<?> requested, Class<?> configured) {
+    private static void check(String name, String description, Class<?> requested, Class<?> configured) {
         if (!requested.equals(configured)) {
-            throw new ClassCastException("the " + what + " of cache '" + name + "' have type " + configured.getName()
-                    + ", not " + requested.getName());
+            throw new ClassCastException("the " + description + " of cache '" + name + "' have type "
+                    + configured.getName() + ", not " + requested.getName());
         }
     }
 

@@ -84,7 +84,7 @@ public final class MurmurSourceTask extends SourceTask {
                     topic,
                     unreadable.why().getMessage());
         } else if (change instanceof EntryChange.StartedOver<byte[], byte[]> start) {
-            startOver(start.reason());
+            onFeedRestart(start.reason());
         }
     }
 
@@ -93,7 +93,7 @@ public final class MurmurSourceTask extends SourceTask {
      * instead, unless it is configured to warn. A failure leaves the group's position unchanged, so a restarted task
      * fails again.
      */
-    private void startOver(EntryChange.Reason reason) {
+    private void onFeedRestart(EntryChange.Reason reason) {
         if (reason == EntryChange.Reason.FELL_BEHIND && failsOnMissedDeletions) {
             throw new ConnectException("topic " + topic
                     + " may lack tombstones: the connector lagged by more than the cluster retains"

@@ -63,7 +63,7 @@ class DebeziumMappingTest {
         INSERT INTO rates                   | <key.amount>/<key.day> | 1200/2024-02-29={amount:1200,day:2024-02-29}
         DELETE FROM rates                   | <key>                  | -{amount:1200,day:2024-02-29}
         """)
-    void writesKeysThatAreCertain(String sql, String template, String expected) {
+    void mapsEventsWithReliableKeyColumns(String sql, String template, String expected) {
         assertThat(writes(template, RecordedEvents.of(sql))).isEqualTo(expected);
     }
 
@@ -85,7 +85,7 @@ class DebeziumMappingTest {
         INSERT INTO types                     | <value.span>   | io.debezium.time.MicroDuration
         INSERT INTO types                     | <value.bits>   | io.debezium.data.Bits
         """)
-    void rejectsKeysThatAreUncertain(String sql, String template, String message) {
+    void rejectsEventsWithUnreliableKeyColumns(String sql, String template, String message) {
         assertThatThrownBy(() -> writes(template, RecordedEvents.of(sql))).hasMessageContaining(message);
     }
 
@@ -111,7 +111,7 @@ class DebeziumMappingTest {
     }
 
     @Test
-    void recognizesSubstituteOfEachType() {
+    void recognizesOmittedColumnPlaceholderOfEachType() {
         ConnectData before =
                 new ChangeEvent(RecordedEvents.of("DELETE FROM types").getFirst()).before();
         assertThat(before.fields())

@@ -88,7 +88,7 @@ class MurmurSinkTaskTest {
     }
 
     @Test
-    void trustDeletesRowWhoseKeyIsZero() {
+    void trustModeDeletesRowWhoseKeyIsZero() {
         start(Map.of("murmur.uncertain.keys", "trust"));
         put("DELETE FROM items_default WHERE id = 0");
         assertThat(cache.keys()).containsExactly("7");

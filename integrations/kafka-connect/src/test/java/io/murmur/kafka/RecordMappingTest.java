@@ -82,7 +82,7 @@ class RecordMappingTest {
     }
 
     @Test
-    void debeziumsTombstoneDeletesWhenItNamesTheKey() {
+    void debeziumTombstoneDeletesEntryIdentifiedByRecordKey() {
         assertThat(states(debezium("<key.id>"), ID, null)).containsExactly("7=gone");
         assertThat(states(debezium("<value.id>"), ID, null)).isEmpty();
     }

@@ -77,7 +77,7 @@ public final class TrainingRun implements AutoCloseable {
     private static final Queue<DatagramSocket> CLAIMS = new ConcurrentLinkedQueue<>();
 
     private final Path folder;
-    private final int calls;
+    private final int requestsPerPhase;
     private final Map<String, Integer> ports = new LinkedHashMap<>();
     private final Map<String, Node> running = new LinkedHashMap<>();
     private final Semaphore permits = new Semaphore(IN_FLIGHT);
@@ -87,11 +87,11 @@ public final class TrainingRun implements AutoCloseable {
      * Creates a training run and reserves a port for each node.
      *
      * @param folder parent of the nodes' data directories
-     * @param calls requests per phase, at least 1
+     * @param requestsPerPhase requests per phase, at least 1
      */
-    TrainingRun(Path folder, int calls) {
+    TrainingRun(Path folder, int requestsPerPhase) {
         this.folder = folder;
-        this.calls = calls;
+        this.requestsPerPhase = requestsPerPhase;
         for (String name : List.of("a", "b", "c", "d")) {
             ports.put(name, freePort());
         }
@@ -246,7 +246,7 @@ public final class TrainingRun implements AutoCloseable {
     /** Sends about half writes and half reads, with a few deletes and atomic operations. */
     private void call(Cache<byte[], byte[]> cache, ConsistencyLevel level) {
         CallOptions options = CallOptions.at(level);
-        for (int call = 0; call < calls; call++) {
+        for (int call = 0; call < requestsPerPhase; call++) {
             permits.acquireUninterruptibly();
             byte[] key = key(call);
             CompletableFuture<?> response = switch (call % 32) {
@@ -275,7 +275,7 @@ public final class TrainingRun implements AutoCloseable {
         int replyBytes = "+OK\r\n".length() + "$100\r\n\r\n".length() + VALUE.length;
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             InputStream replies = socket.getInputStream();
-            for (int call = 0; call < calls; call += 2 * PIPELINED) {
+            for (int call = 0; call < requestsPerPhase; call += 2 * PIPELINED) {
                 StringBuilder pipeline = new StringBuilder();
                 for (int pair = 0; pair < PIPELINED; pair++) {
                     String key = new String(key(call + pair), StandardCharsets.US_ASCII);

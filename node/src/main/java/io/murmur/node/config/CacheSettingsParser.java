@@ -111,11 +111,11 @@ public final class CacheSettingsParser {
         }
 
         CacheSettings build() {
-            CacheSizeLimit budget = new CacheSizeLimit(
+            CacheSizeLimit sizeLimit = new CacheSizeLimit(
                     maxBytes,
                     maxEntries,
                     eviction == null ? previous.sizeLimit().eviction() : eviction);
-            return new CacheSettings(previous.name(), replicas, read, write, durability, timeToLive, budget, events);
+            return new CacheSettings(previous.name(), replicas, read, write, durability, timeToLive, sizeLimit, events);
         }
     }
 

@@ -154,7 +154,7 @@ public final class ControlLoop implements MembershipListener {
 
                         @Override
                         public void onConnectionFailed(String address, Connection.FailureKind cause, String reason) {
-                            ControlLoop.this.missed(address, cause, reason);
+                            ControlLoop.this.onPeerConnectionFailed(address, cause, reason);
                         }
                     },
                     inboundServer);
@@ -203,7 +203,7 @@ public final class ControlLoop implements MembershipListener {
         identityChallenge(address, null);
     }
 
-    private void missed(String address, Connection.FailureKind cause, String reason) {
+    private void onPeerConnectionFailed(String address, Connection.FailureKind cause, String reason) {
         switch (cause) {
             case COPIED_IDENTITY -> onDuplicateIdentity(reason);
             case DOUBTED_IDENTITY -> identityChallenge(address, reason);
@@ -269,7 +269,7 @@ public final class ControlLoop implements MembershipListener {
     /** Verifies the identity that a node claims in its handshake; see {@link Server.IdentityCheck}. */
     public void verifyIdentity(NodeId node, IdentityClaim claim, Consumer<Handshake.@Nullable Rejected> callback) {
         run(() -> callback.accept(
-                switch (membership().identities().judge(node, claim)) {
+                switch (membership().identities().verifier(node, claim)) {
                     case HOLDER ->
                         node.equals(self) ? new Handshake.Rejected("this is node " + self + " itself") : null;
                     case DOUBTED ->

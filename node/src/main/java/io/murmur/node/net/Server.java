@@ -70,7 +70,7 @@ public final class Server implements PeerLinks.InboundConnections {
     private final Clock clock;
     private final Supplier<@Nullable Ring> ring;
     private final Supplier<String> notServingReason;
-    private final IdentityCheck judge;
+    private final IdentityCheck identityCheck;
     private final @Nullable Security security;
     private final ByteBudget requestBytes;
     private final ClientBuffers buffers;
@@ -93,7 +93,7 @@ public final class Server implements PeerLinks.InboundConnections {
          *
          * @param callback called once, on any thread, with the rejection, or with null if the node is accepted
          */
-        void judge(NodeId node, IdentityClaim claim, Consumer<Handshake.@Nullable Rejected> callback);
+        void verify(NodeId node, IdentityClaim claim, Consumer<Handshake.@Nullable Rejected> callback);
     }
 
     /**
@@ -110,7 +110,7 @@ public final class Server implements PeerLinks.InboundConnections {
             Clock clock,
             Supplier<@Nullable Ring> ring,
             Supplier<String> notServingReason,
-            IdentityCheck judge,
+            IdentityCheck identityCheck,
             @Nullable Security security,
             ByteBudget requestBytes,
             ClientBuffers buffers,
@@ -120,7 +120,7 @@ public final class Server implements PeerLinks.InboundConnections {
         this.clock = clock;
         this.ring = ring;
         this.notServingReason = notServingReason;
-        this.judge = judge;
+        this.identityCheck = identityCheck;
         this.security = security;
         this.requestBytes = requestBytes;
         this.buffers = buffers;
@@ -333,8 +333,8 @@ public final class Server implements PeerLinks.InboundConnections {
     }
 
     /** Verifies the identity that a node claims in its handshake; see {@link IdentityCheck}. */
-    void judge(NodeId node, IdentityClaim claim, Consumer<Handshake.@Nullable Rejected> callback) {
-        judge.judge(node, claim, callback);
+    void identityCheck(NodeId node, IdentityClaim claim, Consumer<Handshake.@Nullable Rejected> callback) {
+        identityCheck.verify(node, claim, callback);
     }
 
     /** Disconnects peers that belong to another cluster. Call it once this node knows its cluster id. Thread-safe. */

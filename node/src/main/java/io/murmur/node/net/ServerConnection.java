@@ -285,7 +285,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             completeHandshake(ctx, hello);
         } else {
             stage = Stage.AUTHENTICATING;
-            server.judge(node, claim, verdict -> ctx.executor().execute(() -> onIdentityVerified(ctx, hello, verdict)));
+            server.identityCheck(
+                    node, claim, verdict -> ctx.executor().execute(() -> onIdentityVerified(ctx, hello, verdict)));
         }
     }
 

@@ -101,7 +101,7 @@ public final class DataAdapter implements DataBackend {
     }
 
     @Override
-    public CompletableFuture<Integer> countHolders(Key key, int replicas, Version version) {
+    public CompletableFuture<Integer> countReplicasWithVersion(Key key, int replicas, Version version) {
         CompletableFuture<Integer> counted = new CompletableFuture<>();
         engine.inspectReplicas(
                 key,

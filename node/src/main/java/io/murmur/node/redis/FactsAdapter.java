@@ -73,7 +73,7 @@ public record FactsAdapter(
     }
 
     @Override
-    public CompletableFuture<Map<String, Usage>> uses() {
+    public CompletableFuture<Map<String, Usage>> cacheUsage() {
         return mapValues(
                 EngineShard.cacheUsage(engine.shards()),
                 use -> new Usage(new CacheCounts(use.hits(), use.misses(), use.expired(), use.evicted()), use.bytes()));
@@ -89,7 +89,7 @@ public record FactsAdapter(
     }
 
     @Override
-    public CompletableFuture<Long> pendingCalls() {
+    public CompletableFuture<Long> pendingRequests() {
         return EngineShard.queryAll(
                         engine.shards(), shard -> (long) shard.quorum().pendingCalls())
                 .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum());

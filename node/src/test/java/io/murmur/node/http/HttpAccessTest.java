@@ -48,7 +48,7 @@ class HttpAccessTest {
     }
 
     @Test
-    void allowsChangeWithValidToken() {
+    void allowsMutatingRequestWithValidToken() {
         assertThat(change("Authorization", "Bearer the-token", "Content-Type", "application/json"))
                 .isNull();
         assertThat(change("Authorization", "bearer  the-token ", "Content-Type", "application/json; charset=utf-8"))
@@ -68,7 +68,7 @@ class HttpAccessTest {
                 "Basic the-token",
                 "the-token"
             })
-    void rejectsChangeWithInvalidToken(String authorization) {
+    void rejectsMutatingRequestWithInvalidToken(String authorization) {
         Response response = change("Authorization", authorization, "Content-Type", "application/json");
 
         assertThat(status(response)).isEqualTo(401);

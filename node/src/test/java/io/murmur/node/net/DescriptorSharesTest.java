@@ -22,7 +22,7 @@ class DescriptorSharesTest {
     }
 
     @Test
-    void aHighLimitDoesNotReduceTheSettings() {
+    void highDescriptorLimitKeepsConfiguredConnectionLimits() {
         DescriptorShares shares = new DescriptorShares(20_000, 100, 8, 256, 10_000, () -> 10);
 
         assertThat(shares.respConnections()).isEqualTo(10_000);

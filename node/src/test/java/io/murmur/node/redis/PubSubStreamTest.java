@@ -133,7 +133,7 @@ class PubSubStreamTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void silenceIsALossUnlessTheSenderHasEndedTheStream(boolean isEnded) {
+    void reportsLossOnTimeoutUnlessSenderClosedStream(boolean isEnded) {
         publish(WINDOW);
         publish(4);
         CompletableFuture<?> closed = isEnded ? sender.close() : sender.capacity();
@@ -147,7 +147,7 @@ class PubSubStreamTest {
     }
 
     @Test
-    void aRestartedReceiverHasNotMissedAcknowledgedMessages() {
+    void restartedReceiverReportsNoLossForAcknowledgedMessages() {
         publish(4);
         runTicks(1);
         receiver = newReceiver();

@@ -67,15 +67,15 @@ public final class TraceRecorder {
     private static final int BITS = 4;
     private static final int MASK = (1 << BITS) - 1;
     private static final int REASON_SHIFT = BITS;
-    private static final int ANSWER_SHIFT = 2 * BITS;
+    private static final int RESPONSE_SHIFT = 2 * BITS;
     private static final int ATTEMPT_SHIFT = 3 * BITS;
 
     /** Maximum number of characters retained of a rejection message. */
     static final int MAX_DETAIL_CHARS = 256;
 
-    private static final Action[] ASKS = Action.values();
+    private static final Action[] ACTIONS = Action.values();
     private static final Reason[] REASONS = Reason.values();
-    private static final StepResponse.Plain[] ANSWERS = StepResponse.Plain.values();
+    private static final StepResponse.Plain[] RESPONSES = StepResponse.Plain.values();
 
     private final Key key;
     private final Level level;
@@ -180,8 +180,8 @@ public final class TraceRecorder {
         }
     }
 
-    private void recordRequest(NodeId node, Action ask, Reason cause) {
-        addStep(node, ask, cause, cause == reason ? attemptStartMicros : micros(), StepResponse.Plain.NONE);
+    private void recordRequest(NodeId node, Action action, Reason cause) {
+        addStep(node, action, cause, cause == reason ? attemptStartMicros : micros(), StepResponse.Plain.NONE);
     }
 
     /** Records the steps of a batched read retroactively: a digest request to {@code other}, and the local read. */
@@ -247,7 +247,7 @@ public final class TraceRecorder {
         };
     }
 
-    private void addStep(NodeId node, Action ask, Reason cause, int atMicros, StepResponse.Plain answer) {
+    private void addStep(NodeId node, Action action, Reason cause, int atMicros, StepResponse.Plain response) {
         if (size == Trace.MAX_STEPS) {
             omitted++;
             return;
@@ -261,8 +261,10 @@ public final class TraceRecorder {
         nodes[size++] = node;
         stepData[at] = atMicros;
         stepData[at + 1] = Step.NEVER;
-        stepData[at + 2] =
-                ask.code() | cause.code() << REASON_SHIFT | answer.code() << ANSWER_SHIFT | attempt << ATTEMPT_SHIFT;
+        stepData[at + 2] = action.code()
+                | cause.code() << REASON_SHIFT
+                | response.code() << RESPONSE_SHIFT
+                | attempt << ATTEMPT_SHIFT;
     }
 
     /** Records a reply. Ignores duplicates. */
@@ -326,23 +328,23 @@ public final class TraceRecorder {
         completeStep(step, isStored ? StepResponse.Plain.HELD : StepResponse.Plain.NOT_KEPT);
     }
 
-    private int findOpenStep(NodeId node, @Nullable Action ask) {
-        return findOpenStep(node, ask, size);
+    private int findOpenStep(NodeId node, @Nullable Action action) {
+        return findOpenStep(node, action, size);
     }
 
     /**
      * Returns the index of the latest step of this attempt that awaits a reply from {@code node}, or -1.
      *
-     * @param ask the request type, or null for any
+     * @param action the request type, or null for any
      * @param before the exclusive upper bound of the index
      */
-    private int findOpenStep(NodeId node, @Nullable Action ask, int before) {
+    private int findOpenStep(NodeId node, @Nullable Action action, int before) {
         for (int step = before - 1; step >= 0; step--) {
             int bits = stepData[step * INTS_PER_STEP + 2];
             if (bits >>> ATTEMPT_SHIFT != attempt) {
                 return -1;
             }
-            if (isOpen(bits) && (ask == null || (bits & MASK) == ask.code()) && nodes[step].equals(node)) {
+            if (isOpen(bits) && (action == null || (bits & MASK) == action.code()) && nodes[step].equals(node)) {
                 return step;
             }
         }
@@ -353,8 +355,8 @@ public final class TraceRecorder {
      * Returns whether a step can still get a reply. Includes timed-out steps, because a local hint can complete late.
      */
     private static boolean isOpen(int bits) {
-        int answer = (bits >>> ANSWER_SHIFT) & MASK;
-        return answer == StepResponse.Plain.NONE.code() || answer == StepResponse.Plain.TIMEOUT.code();
+        int response = (bits >>> RESPONSE_SHIFT) & MASK;
+        return response == StepResponse.Plain.NONE.code() || response == StepResponse.Plain.TIMEOUT.code();
     }
 
     /**
@@ -364,28 +366,28 @@ public final class TraceRecorder {
      * @param awaited the request types that the attempt was waiting for
      */
     public void timedOut(Action... awaited) {
-        List<Action> asks = List.of(awaited);
+        List<Action> actions = List.of(awaited);
         for (int step = size - 1; step >= 0; step--) {
             int bits = stepData[step * INTS_PER_STEP + 2];
             if (bits >>> ATTEMPT_SHIFT != attempt) {
                 return;
             }
-            if (isOpen(bits) && asks.contains(constant(ASKS, bits))) {
-                stepData[step * INTS_PER_STEP + 2] |= StepResponse.Plain.TIMEOUT.code() << ANSWER_SHIFT;
+            if (isOpen(bits) && actions.contains(constant(ACTIONS, bits))) {
+                stepData[step * INTS_PER_STEP + 2] |= StepResponse.Plain.TIMEOUT.code() << RESPONSE_SHIFT;
             }
         }
     }
 
-    private void completeStep(int step, StepResponse.Plain answer) {
+    private void completeStep(int step, StepResponse.Plain response) {
         if (step >= 0) {
-            completeStep(step, answer.code());
+            completeStep(step, response.code());
         }
     }
 
-    private void completeStep(int step, int answer) {
+    private void completeStep(int step, int response) {
         int at = step * INTS_PER_STEP;
         stepData[at + 1] = micros();
-        stepData[at + 2] = (stepData[at + 2] & ~(MASK << ANSWER_SHIFT)) | answer << ANSWER_SHIFT;
+        stepData[at + 2] = (stepData[at + 2] & ~(MASK << RESPONSE_SHIFT)) | response << RESPONSE_SHIFT;
     }
 
     private int micros() {
@@ -432,13 +434,13 @@ public final class TraceRecorder {
             int bits = stepData[step * INTS_PER_STEP + 2];
             steps.add(new Step(
                     nodes[step],
-                    constant(ASKS, bits),
+                    constant(ACTIONS, bits),
                     targets.get(step),
                     constant(REASONS, bits >>> REASON_SHIFT),
                     bits >>> ATTEMPT_SHIFT,
                     stepData[step * INTS_PER_STEP],
                     stepData[step * INTS_PER_STEP + 1],
-                    answer((bits >>> ANSWER_SHIFT) & MASK, step)));
+                    response((bits >>> RESPONSE_SHIFT) & MASK, step)));
         }
         long sinceStartMillis = (now - startedNanos) / 1_000_000;
         return new Trace(
@@ -461,9 +463,9 @@ public final class TraceRecorder {
         return failure == null ? new Outcome.Done(replicaCount) : new Outcome.Failed(failure);
     }
 
-    private StepResponse answer(int code, int step) {
+    private StepResponse response(int code, int step) {
         Failure rejection = rejections.get(step);
-        return rejection == null ? constant(ANSWERS, code) : new StepResponse.Refused(rejection);
+        return rejection == null ? constant(RESPONSES, code) : new StepResponse.Refused(rejection);
     }
 
     /** Returns the constant whose code is in the lowest four bits. */

@@ -126,7 +126,7 @@ public final class CasCall<R> {
             if (origin == null || (step instanceof ChangeFunction.Step.Keep<?> && !origin.isRetry())) {
                 return null;
             }
-            byte[] value = call.change.encodeResult(step.answer());
+            byte[] value = call.change.encodeResult(step.result());
             boolean isWhole = value == null || value.length <= PeerReply.MAX_RESULT_BYTES;
             return new PeerReply.AppliedOperation(origin.version(), isWhole, isWhole ? value : null);
         }
@@ -135,7 +135,7 @@ public final class CasCall<R> {
             if (isTooLate) {
                 call.fail(new Failure.Timeout(0, required, Failure.Effect.NONE));
             } else if (call.markCompleted()) {
-                runSafely(() -> call.callback.onSuccess(step.answer(), version, holders, required));
+                runSafely(() -> call.callback.onSuccess(step.result(), version, holders, required));
                 call.completionListeners.forEach(Runnable::run);
             }
         }
@@ -150,7 +150,7 @@ public final class CasCall<R> {
         boolean isTooLate = origin == null
                 && !isTransactionStep()
                 && nowNanos - trace.startedNanos() > CallTimes.MAX_START_DELAY_NANOS;
-        return new Applied<>(this, isTooLate ? new ChangeFunction.Step.Keep<>(step.answer()) : step, isTooLate);
+        return new Applied<>(this, isTooLate ? new ChangeFunction.Step.Keep<>(step.result()) : step, isTooLate);
     }
 
     void fail(Failure failure) {

@@ -106,10 +106,10 @@ public final class CasCoordinator {
                 new CasCall.Callback<ClientOperation.Outcome>() {
                     @Override
                     public void onSuccess(
-                            ClientOperation.Outcome answer, @Nullable Version version, int holders, int required) {
+                            ClientOperation.Outcome result, @Nullable Version version, int holders, int required) {
                         context.counters().countChange();
                         trace.setReplicaCount(holders);
-                        trace.end(answer.result(version));
+                        trace.end(result.result(version));
                     }
 
                     @Override
@@ -196,9 +196,9 @@ public final class CasCoordinator {
         CasCall.Callback<R> newCallback(TraceRecorder trace, QuorumCounters counters) {
             return new CasCall.Callback<>() {
                 @Override
-                public void onSuccess(R answer, @Nullable Version version, int holders, int required) {
+                public void onSuccess(R result, @Nullable Version version, int holders, int required) {
                     counters.countChange();
-                    outcome = new CasOutcome.Done<>(answer, version, holders);
+                    outcome = new CasOutcome.Done<>(result, version, holders);
                     trace.end(new ClientReply.Value(null, version, holders));
                 }
 

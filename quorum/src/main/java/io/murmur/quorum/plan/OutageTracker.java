@@ -32,9 +32,9 @@ final class OutageTracker {
             outages.merge(
                     node,
                     new Outage(nowNanos, nowNanos),
-                    (former, latest) -> nowNanos - former.lastNanos() > MAX_OBSERVATION_GAP_NANOS
+                    (previous, latest) -> nowNanos - previous.lastNanos() > MAX_OBSERVATION_GAP_NANOS
                             ? latest
-                            : new Outage(former.sinceNanos(), nowNanos));
+                            : new Outage(previous.sinceNanos(), nowNanos));
         } else {
             outages.remove(node);
         }

@@ -177,12 +177,12 @@ public final class KeyScanner {
             return nodes;
         }
 
-        private int answered() {
-            int answered = 0;
+        private int replied() {
+            int replied = 0;
             for (NodeId node : pages.keySet()) {
-                answered |= 1 << plan.indexOf(node);
+                replied |= 1 << plan.indexOf(node);
             }
-            return answered;
+            return replied;
         }
 
         @Override
@@ -194,7 +194,7 @@ public final class KeyScanner {
             if (reply instanceof HeadsReply page && isUsable(page)) {
                 pages.put(from, page);
                 observe(page);
-                if (rule.isMetInCurrentList(answered(), plan)) {
+                if (rule.isMetInCurrentList(replied(), plan)) {
                     merge();
                 }
                 return;
@@ -204,7 +204,7 @@ public final class KeyScanner {
                     : new Failure.StorageFailed("a replica sent an invalid key listing", Failure.Effect.NONE);
             rejected |= 1 << index;
             queryRemaining();
-            if ((answered() | rejected) == contacted) {
+            if ((replied() | rejected) == contacted) {
                 retryOrFail();
             }
         }
@@ -279,7 +279,7 @@ public final class KeyScanner {
                     rejection != null
                             ? rejection
                             : new Failure.Timeout(
-                                    rule.countedInCurrentList(answered(), plan),
+                                    rule.countedInCurrentList(replied(), plan),
                                     rule.requiredInCurrentList(),
                                     Failure.Effect.NONE)));
         }

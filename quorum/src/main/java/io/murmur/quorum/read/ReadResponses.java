@@ -41,11 +41,11 @@ final class ReadResponses {
         recordSettledState(index, reply.settledState());
     }
 
-    private void recordSettledState(int index, PeerReply.SettledState standing) {
+    private void recordSettledState(int index, PeerReply.SettledState state) {
         int bit = 1 << index;
         settled &= ~bit;
         unsettled &= ~bit;
-        switch (standing) {
+        switch (state) {
             case SETTLED -> settled |= bit;
             case UNSETTLED -> unsettled |= bit;
             case FORGOTTEN -> {}

@@ -94,7 +94,7 @@ final class TransactionCall<R> {
     void complete(Version version, int holders) {
         if (markCompleted()) {
             callback.accept(
-                    new CasOutcome.Done<>(Objects.requireNonNull(applied).answer(), version, holders));
+                    new CasOutcome.Done<>(Objects.requireNonNull(applied).result(), version, holders));
         }
     }
 

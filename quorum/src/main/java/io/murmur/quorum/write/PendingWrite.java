@@ -349,7 +349,7 @@ final class PendingWrite implements PendingOperation {
     }
 
     private void nextRound(Reason reason, ReplicaPlan plan, Cell cell) {
-        cancelPatience();
+        cancelNextRoundTimer();
         round.close();
         trace.startNextAttempt(reason, plan);
         sendToLiveReplicas(plan, cell);
@@ -414,7 +414,7 @@ final class PendingWrite implements PendingOperation {
         }
     }
 
-    private void cancelPatience() {
+    private void cancelNextRoundTimer() {
         if (nextRoundTimer != null) {
             nextRoundTimer.cancel();
             nextRoundTimer = null;
@@ -432,7 +432,7 @@ final class PendingWrite implements PendingOperation {
      */
     private void end(Result result, boolean isExpired) {
         hasEnded = true;
-        cancelPatience();
+        cancelNextRoundTimer();
         if (hintTimer != null) {
             hintTimer.cancel();
         }
@@ -727,7 +727,7 @@ final class PendingWrite implements PendingOperation {
                 // The cell is stored, but an atomic operation may have missed it, so it must be restamped above the
                 // ballot.
                 case PeerReply.BallotRejected preempted -> superseded(index, preempted.version());
-                case PeerReply.DuplicateWrite recalled -> recalled(index, recalled.version());
+                case PeerReply.DuplicateWrite onDuplicateWrite -> onDuplicateWrite(index, onDuplicateWrite.version());
                 case PeerReply.Refused rejected -> rejected(index, rejected);
                 case PeerReply.HintStored ignored -> {}
                 case PeerReply.ReadReply ignored -> {}
@@ -745,7 +745,7 @@ final class PendingWrite implements PendingOperation {
             }
         }
 
-        private void recalled(int index, @Nullable Version version) {
+        private void onDuplicateWrite(int index, @Nullable Version version) {
             holders |= 1 << index;
             responses.markFailed(index);
             if (version == null) {

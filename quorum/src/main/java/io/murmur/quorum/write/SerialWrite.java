@@ -37,18 +37,18 @@ record SerialWrite(QuorumCounters counters, TraceRecorder trace, Version default
         }
 
         @Override
-        public byte @Nullable [] encodeResult(Boolean answer) {
+        public byte @Nullable [] encodeResult(Boolean result) {
             return null;
         }
 
         @Override
-        public Boolean decodeResult(byte @Nullable [] kept) {
+        public Boolean decodeResult(byte @Nullable [] encoded) {
             return true;
         }
     }
 
     @Override
-    public void onSuccess(Boolean answer, @Nullable Version version, int holders, int required) {
+    public void onSuccess(Boolean result, @Nullable Version version, int holders, int required) {
         counters.countWrite();
         trace.end(new Written(version == null ? defaultVersion : version, holders, required, 0));
     }

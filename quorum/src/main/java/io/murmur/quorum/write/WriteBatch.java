@@ -51,7 +51,7 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
     private long attached;
 
     /** Writes that this batch has completed. */
-    private long answered;
+    private long completed;
 
     private @Nullable Timer timer;
 
@@ -218,7 +218,7 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
             long bit = 1L << index;
             Write write = writes.get(index);
             // A slow write needs a trace for the slow request log.
-            boolean isSlow = (answered & bit) == 0 && context.slowCalls().isSlow(now - write.call.startedNanos());
+            boolean isSlow = (completed & bit) == 0 && context.slowCalls().isSlow(now - write.call.startedNanos());
             if ((attached & bit) == 0 || isSlow) {
                 forward(target.node, index, reply.replyTo(index));
             } else {
@@ -233,12 +233,12 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
         if (write.holders == plan.all()) {
             attached &= ~bit;
         }
-        if ((answered & bit) != 0) {
+        if ((completed & bit) != 0) {
             return;
         }
         QuorumRule rule = plan.rule(write.call.level());
         if (rule.isMetBy(write.holders, plan)) {
-            answered |= bit;
+            completed |= bit;
             context.counters().countWrite();
             context.requestEnded();
             Written written = new Written(
@@ -283,7 +283,7 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
         Write write = writes.get(index);
         ReplicaPlan plan = write.call.plan();
         TraceRecorder trace = traceOf(write);
-        if ((answered & bit) == 0) {
+        if ((completed & bit) == 0) {
             toPendingWrite(write, trace).resumeFromBatch(write.request.id(), write.holders);
             return;
         }

@@ -197,7 +197,7 @@ class JointQuorumRuleTest {
 
     /** Justifies choosing replacement replicas greedily. */
     @Property(seed = SEED, tries = TRIES)
-    void greedyAdditionsMeetLevelWheneverPossible(@ForAll long seed, @ForAll("levels") Level level) {
+    void addingReplicasStepwiseReachesQuorumWheneverPossible(@ForAll long seed, @ForAll("levels") Level level) {
         Change change = new Change(seed);
         ReplicaPlan plan = change.plan;
         QuorumRule rule = QuorumRule.of(level, plan);
@@ -217,7 +217,7 @@ class JointQuorumRuleTest {
     }
 
     @Property(seed = SEED, tries = TRIES)
-    void oneAdditionStepReplacesOneFailedReplica(@ForAll long seed, @ForAll("levels") Level level) {
+    void additionalReplicasRestoreQuorumAfterOneFailure(@ForAll long seed, @ForAll("levels") Level level) {
         Change change = new Change(seed);
         ReplicaPlan plan = change.plan;
         QuorumRule rule = QuorumRule.of(level, plan);
@@ -258,7 +258,7 @@ class JointQuorumRuleTest {
     }
 
     @Property(seed = SEED, tries = TRIES)
-    void planIsUnionOfListsAndMergesEqualLists(@ForAll long seed) {
+    void planCombinesOldAndNewOwnersWithoutDuplicates(@ForAll long seed) {
         Change change = new Change(seed);
         ReplicaPlan plan = change.plan;
 

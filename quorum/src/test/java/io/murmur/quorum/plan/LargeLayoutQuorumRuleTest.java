@@ -37,7 +37,7 @@ class LargeLayoutQuorumRuleTest {
 
     /** Justifies choosing replicas greedily. */
     @Property(seed = SEED)
-    void greedyAdditionsMeetLevelWheneverPossible(
+    void addingReplicasStepwiseReachesQuorumWheneverPossible(
             @ForAll("layouts") int[] layout, @ForAll("levels") Level level, @ForAll long seed) {
         ReplicaPlan plan = Layouts.plan(Layouts.ring(layout), 1);
         QuorumRule rule = QuorumRule.of(level, plan);

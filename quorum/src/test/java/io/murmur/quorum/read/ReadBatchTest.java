@@ -194,7 +194,7 @@ class ReadBatchTest {
     }
 
     @Test
-    void probeBatchContainsOneRead() {
+    void latencyProbeUsesOnlyOneRead() {
         for (int turn = 0; turn < 300; turn++) {
             compared(read(3), 0b111, 0);
         }

@@ -218,7 +218,7 @@ class SharedRepairTest {
     }
 
     @Test
-    void joiningReadRevivesReplicaConsideredDead() {
+    void readJoiningRepairRevivesReplicaConsideredDead() {
         bench.dead.add(THIRD);
         readWithStalePeer(1, NEWER);
         bench.dead.remove(THIRD);

@@ -174,7 +174,7 @@ class IdempotentRetryTest {
     }
 
     @Test
-    void evictsOldestArrivalAtCapacity() {
+    void evictsOldestRecordedWriteAtCapacity() {
         RecentWrites writes = new RecentWrites(bench.clock(), Duration.ofMillis(500), 0);
         Version first = version(NOW, SECOND);
         writes.recordStored(KEY, first, origin(first, false), true, bench.nanos());
@@ -192,7 +192,7 @@ class IdempotentRetryTest {
 
     /** The ring buffer grows and wraps around during the test. */
     @Test
-    void findsArrivalsAtAnySearchFrequency() {
+    void findsRecentWritesRegardlessOfLookupFrequency() {
         for (int every : new int[] {1, 700, RecentWrites.MAX_CAPACITY + 1}) {
             RecentWrites writes = new RecentWrites(bench.clock(), Duration.ofMillis(500), 0);
             for (int i = 1; i <= 2 * RecentWrites.MAX_CAPACITY + 2; i++) {
@@ -559,7 +559,7 @@ class IdempotentRetryTest {
     }
 
     @Test
-    void historyIsWithheldOnceArrivalsAreForgotten() {
+    void reportsNoHistoryOnceRecentWritesAreForgotten() {
         write(cell(version(NOW - 20, SECOND)), null);
         bench.advance(Duration.ofSeconds(5));
         Version put = version(NOW - 10, THIRD);

@@ -30,7 +30,7 @@ class TransactionStepsTest {
             Version transactionId, boolean isOverdue, @Nullable Version finished, TransactionDecision last) {
         return new TransactionSteps.Resolve(transactionId, isOverdue, finished)
                 .apply(cell(last.value()), 0)
-                .answer();
+                .result();
     }
 
     @Test

@@ -93,7 +93,7 @@ public final class RespPort implements RespServer.Host {
     private final ClusterKeyspace keyspace;
     private final Channels channels;
     private final KeyspaceNotifier notifier;
-    private final SentinelNotifier masterNotices;
+    private final SentinelNotifier sentinelNotifier;
     private final @Nullable SocketKeeper keeper;
 
     /** The most recent topology in which at most one node was unavailable. */
@@ -139,7 +139,7 @@ public final class RespPort implements RespServer.Host {
                 buffers,
                 new ProcessPauseDetector());
         backend.changes().listen(server.tracking());
-        this.masterNotices = new SentinelNotifier(backend.cluster()::topology, server, node.clock()::unixMillis);
+        this.sentinelNotifier = new SentinelNotifier(backend.cluster()::topology, server, node.clock()::unixMillis);
         this.keeper = settings.holdsSockets() && SocketKeeper.canOutliveNode()
                 ? new SocketKeeper(server::listening, otherSockets)
                 : null;
@@ -239,7 +239,7 @@ public final class RespPort implements RespServer.Host {
         statistics.tick();
         server.tracking().expireAndTrim(node.clock().wallMillis());
         // Compute slot maps on the worker. The future completes on a shard, whose requests would be delayed.
-        masterNotices.refresh().thenAcceptAsync(this::updateRedirects, worker);
+        sentinelNotifier.refresh().thenAcceptAsync(this::updateRedirects, worker);
     }
 
     private void updateRedirects(RedisTopology topology) {
@@ -262,7 +262,7 @@ public final class RespPort implements RespServer.Host {
             keeper.onNodeStopping();
         }
         // If the topology is not available in time, clients are disconnected without a redirect.
-        RedisTopology last = masterNotices
+        RedisTopology last = sentinelNotifier
                 .refresh()
                 .completeOnTimeout(null, 1, TimeUnit.SECONDS)
                 .exceptionally(failure -> null)
@@ -360,12 +360,12 @@ public final class RespPort implements RespServer.Host {
      * nodes fails later.
      */
     private CompletableFuture<RedisTopology> sentinelTopology() {
-        return masterNotices.refresh();
+        return sentinelNotifier.refresh();
     }
 
     private CompletableFuture<Integer> countReplicasWithVersion(Key key, Version version) {
         CacheSettings cache = node.caches().get(key.cache());
         int replicas = cache == null ? settings.cache().replicas() : cache.replicas();
-        return backend.data().countHolders(key, replicas, version);
+        return backend.data().countReplicasWithVersion(key, replicas, version);
     }
 }

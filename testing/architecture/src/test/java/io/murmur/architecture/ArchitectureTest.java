@@ -112,7 +112,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void redisModuleDoesNotKnowTheNode() {
+    void redisModuleDoesNotDependOnNodeModule() {
         noClasses()
                 .that()
                 .resideInAPackage("io.murmur.redis..")

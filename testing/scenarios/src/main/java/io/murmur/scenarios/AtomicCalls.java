@@ -109,13 +109,13 @@ final class AtomicCalls {
     private record ActionFunction(RegisterAction action) implements ChangeFunction<Optional<String>> {
 
         @Override
-        public byte @Nullable [] encodeResult(Optional<String> answer) {
-            return answer.map(AtomicCalls::bytes).orElse(null);
+        public byte @Nullable [] encodeResult(Optional<String> result) {
+            return result.map(AtomicCalls::bytes).orElse(null);
         }
 
         @Override
-        public Optional<String> decodeResult(byte @Nullable [] kept) {
-            return kept == null ? Optional.empty() : Optional.of(new String(kept, StandardCharsets.UTF_8));
+        public Optional<String> decodeResult(byte @Nullable [] encoded) {
+            return encoded == null ? Optional.empty() : Optional.of(new String(encoded, StandardCharsets.UTF_8));
         }
 
         @Override

@@ -59,7 +59,7 @@ final class HandshakeProcess implements SimulatedProcess {
     private final Plan plan;
     private final Mutant mutant;
     private final NodeId self;
-    private final GenerationHistory lives;
+    private final GenerationHistory generations;
     private final Membership membership;
 
     /** Outbound connections: maps each peer that accepted this node's handshake to its machine. */
@@ -76,7 +76,7 @@ final class HandshakeProcess implements SimulatedProcess {
         this.plan = plan;
         this.mutant = mutant;
         this.self = plan.self().id();
-        this.lives =
+        this.generations =
                 GenerationHistory.start(environment.disk(), environment.clock().wallMillis());
         List<String> otherSeeds = plan.seeds().stream()
                 .filter(seed -> !seed.equals(plan.self().address()))
@@ -97,7 +97,7 @@ final class HandshakeProcess implements SimulatedProcess {
                         this::isConnected),
                 new Membership.Settings(
                         plan.self(),
-                        lives.generation(),
+                        generations.generation(),
                         otherSeeds.size() < plan.seeds().size(),
                         otherSeeds.size(),
                         plan.seeds().size(),
@@ -137,7 +137,7 @@ final class HandshakeProcess implements SimulatedProcess {
         @Override
         public void generationRaised(long generation) {
             try {
-                lives.raise(generation);
+                generations.raise(generation);
             } catch (IOException e) {
                 throw new IllegalStateException("unexpected disk failure: this scenario injects none", e);
             }
@@ -167,7 +167,7 @@ final class HandshakeProcess implements SimulatedProcess {
     void close() {
         membership.announceShutdown();
         try {
-            lives.close();
+            generations.close();
         } catch (IOException e) {
             throw new IllegalStateException("unexpected disk failure: this scenario injects none", e);
         }
@@ -193,7 +193,7 @@ final class HandshakeProcess implements SimulatedProcess {
     }
 
     private IdentityClaim claim() {
-        return lives.claim(cluster(), plan.self().address());
+        return generations.claim(cluster(), plan.self().address());
     }
 
     private @Nullable ClusterId cluster() {
@@ -284,7 +284,7 @@ final class HandshakeProcess implements SimulatedProcess {
             return;
         }
         IdentityVerifier.Verdict verdict =
-                mutant.mutateVerdict(membership.identities().judge(node, claim));
+                mutant.mutateVerdict(membership.identities().verifier(node, claim));
         switch (verdict) {
             case HOLDER -> {
                 if (!node.equals(self)) {

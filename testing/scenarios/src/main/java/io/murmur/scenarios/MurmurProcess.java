@@ -95,7 +95,7 @@ final class MurmurProcess implements SimulatedProcess {
     private final int maxCatchUpDelayMillis;
     private final Engine engine;
     private final AtomicCalls calls;
-    private final SimulatedClientCache kept;
+    private final SimulatedClientCache clientCache;
 
     /** Peer requests that await a reply. Some never get one, because their deadline has passed. */
     private final Map<RequestId, PeerRequest> pendingRequests = new HashMap<>();
@@ -138,7 +138,7 @@ final class MurmurProcess implements SimulatedProcess {
         this.engine = Engine.open(settings(), environment(), new MutantInterception(), new RingListener());
         requireNoDamage(engine.store());
         this.calls = new AtomicCalls(engine, environment, profile == SimulationProfile.YOUNG_MARKS);
-        this.kept = new SimulatedClientCache(engine, environment);
+        this.clientCache = new SimulatedClientCache(engine, environment);
         engine.start(
                 member -> new EndpointAttributes(member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "simulated", 1));
         if (plan == null) {
@@ -476,7 +476,7 @@ final class MurmurProcess implements SimulatedProcess {
                         .sum(),
                 "values evicted",
                 engine.shards().stream()
-                        .flatMap(shard -> shard.cache().uses().values().stream())
+                        .flatMap(shard -> shard.cache().usageByCache().values().stream())
                         .mapToLong(CacheUsage::evicted)
                         .sum());
     }
@@ -516,9 +516,9 @@ final class MurmurProcess implements SimulatedProcess {
                 SuddenEvictions.evictBehindPurgeBoundary(key, ring, environment);
             }
             long now = environment.clock().monotonicNanos();
-            Origin here =
+            Origin localOrigin =
                     origin == null ? null : mutant.mutateOrigin(new Origin(origin.version(), now, origin.isRetry()));
-            calls.call(key, action, now + timeout.toNanos(), here, callback);
+            calls.call(key, action, now + timeout.toNanos(), localOrigin, callback);
         }
     }
 
@@ -570,13 +570,13 @@ final class MurmurProcess implements SimulatedProcess {
     @Override
     public void loadIntoClientCache(Key key, Duration timeout) {
         if (engine.ring() != null && !isStopping) {
-            kept.load(key, timeout);
+            clientCache.load(key, timeout);
         }
     }
 
     @Override
     public Operation.@Nullable Read clientCachedValue(Key key) {
-        return kept.get(key);
+        return clientCache.get(key);
     }
 
     @Override
@@ -616,7 +616,7 @@ final class MurmurProcess implements SimulatedProcess {
             }
             case ClientRequest request -> {
                 Consumer<ClientReply> reply =
-                        answer -> environment.network().send(from, mutant.mutateClientReply(answer));
+                        response -> environment.network().send(from, mutant.mutateClientReply(response));
                 if (engine.ring() == null || isStopping) {
                     reply.accept(unavailableReply(request));
                 } else {

@@ -790,8 +790,8 @@ enum Mutant {
     /** A cache that may evict only values with a TTL also evicts other values. */
     EVICT_VALUES_WITHOUT_TTL(Scenario.ATOMIC_BOUNDED) {
         @Override
-        CacheSizeLimit mutateSizeLimit(CacheSizeLimit budget) {
-            return new CacheSizeLimit(budget.maxBytes(), budget.maxEntries(), CacheSizeLimit.Eviction.LFU);
+        CacheSizeLimit mutateSizeLimit(CacheSizeLimit sizeLimit) {
+            return new CacheSizeLimit(sizeLimit.maxBytes(), sizeLimit.maxEntries(), CacheSizeLimit.Eviction.LFU);
         }
     },
 
@@ -1222,8 +1222,8 @@ enum Mutant {
     }
 
     /** Returns the size limit and eviction policy of the node's caches. */
-    CacheSizeLimit mutateSizeLimit(CacheSizeLimit budget) {
-        return budget;
+    CacheSizeLimit mutateSizeLimit(CacheSizeLimit sizeLimit) {
+        return sizeLimit;
     }
 
     /** Returns the caches for coordinators and replicas. Called before {@code caches} has adopted a ring. */

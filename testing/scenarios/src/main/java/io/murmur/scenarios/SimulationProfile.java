@@ -82,14 +82,14 @@ enum SimulationProfile {
                 new CacheSizeLimit(Long.MAX_VALUE, Long.MAX_VALUE, CacheSizeLimit.Eviction.NONE));
     }
 
-    SimulationProfile(CacheSizeLimit budget) {
-        this(Duration.ofSeconds(6), Duration.ofSeconds(8), 0, budget);
+    SimulationProfile(CacheSizeLimit sizeLimit) {
+        this(Duration.ofSeconds(6), Duration.ofSeconds(8), 0, sizeLimit);
     }
 
-    SimulationProfile(Duration hintWindow, Duration purgeAfter, double sloppyFraction, CacheSizeLimit budget) {
-        this.maxBytes = budget.maxBytes();
-        this.maxEntries = budget.maxEntries();
-        this.eviction = budget.eviction();
+    SimulationProfile(Duration hintWindow, Duration purgeAfter, double sloppyFraction, CacheSizeLimit sizeLimit) {
+        this.maxBytes = sizeLimit.maxBytes();
+        this.maxEntries = sizeLimit.maxEntries();
+        this.eviction = sizeLimit.eviction();
         this.hintWindow = hintWindow;
         this.purgeAfter = purgeAfter;
         this.sloppyFraction = sloppyFraction;
@@ -125,10 +125,10 @@ enum SimulationProfile {
 
     /** Returns the caches of a node. */
     Map<String, CacheSettings> caches(Mutant mutant) {
-        CacheSizeLimit budget = mutant.mutateSizeLimit(new CacheSizeLimit(maxBytes, maxEntries, eviction));
-        return budget.isBounded()
+        CacheSizeLimit sizeLimit = mutant.mutateSizeLimit(new CacheSizeLimit(maxBytes, maxEntries, eviction));
+        return sizeLimit.isBounded()
                 ? ClusterScenario.CACHES.values().stream()
-                        .collect(Collectors.toMap(CacheSettings::name, cache -> cache.withSizeLimit(budget)))
+                        .collect(Collectors.toMap(CacheSettings::name, cache -> cache.withSizeLimit(sizeLimit)))
                 : ClusterScenario.CACHES;
     }
 

@@ -113,7 +113,7 @@ class ClockErrorsTest {
     }
 
     @Test
-    void twoNodesThatStartInDisagreementExpireAndPurgeNothing() {
+    void twoNodesStartedWithDifferentClocksExpireAndPurgeNothing() {
         Cluster cluster = new Cluster(2);
         cluster.takeLease();
         cluster.crashAll();

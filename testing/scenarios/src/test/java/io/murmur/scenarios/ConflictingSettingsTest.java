@@ -75,7 +75,7 @@ class ConflictingSettingsTest {
             assertThat(Objects.requireNonNull(cluster.world.ringOf(FIRST)).epoch())
                     .isEqualTo(1);
 
-            cluster.restartDeviant(USUAL);
+            cluster.restartMisconfiguredNode(USUAL);
             assertThat(cluster.grants()).isEqualTo(LOCKS);
         }
     }
@@ -102,7 +102,7 @@ class ConflictingSettingsTest {
             if (moment != Moment.FOUNDING) {
                 awaitMembers(founders);
             }
-            restartDeviant(deviant);
+            restartMisconfiguredNode(deviant);
         }
 
         private MurmurProcess start(NodeEnvironment node, int founders, Mutant mutant) throws IOException {
@@ -116,7 +116,7 @@ class ConflictingSettingsTest {
             return new MurmurProcess(node, mutant, configuration.profile(), plan, Map.of(cache.name(), cache));
         }
 
-        void restartDeviant(Configuration configuration) {
+        void restartMisconfiguredNode(Configuration configuration) {
             world.kill(DEVIANT);
             configurations.put(DEVIANT, configuration);
             world.start(DEVIANT);

@@ -52,7 +52,7 @@ class HotKeysTest {
 
     @ParameterizedTest
     @CsvSource({"SLOW_MACHINES, LRU, 3, 2", "STALLS, LFU, 3, 1", "BURST, LFU, 5, 1", "CUT, LFU, 3, 1"})
-    void hotKeysSurvive(Fault fault, CacheSizeLimit.Eviction eviction, int nodes, long seed) {
+    void hotKeysSurviveEviction(Fault fault, CacheSizeLimit.Eviction eviction, int nodes, long seed) {
         Cluster cluster = new Cluster(seed, eviction, nodes, Mutant.NONE);
 
         cluster.run(fault);

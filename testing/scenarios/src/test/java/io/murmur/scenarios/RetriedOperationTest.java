@@ -50,17 +50,17 @@ class RetriedOperationTest {
     private static final int SEEDS = 5;
 
     @Test
-    void succeedsOnceAfterPut() {
+    void retryAppliesOnceAfterPut() {
         assertSucceedsOnceAfter("11", PUT);
     }
 
     @Test
-    void succeedsOnceAfterAtomicOperationsAndDelete() {
+    void retryAppliesOnceAfterAtomicOperationsAndDelete() {
         assertSucceedsOnceAfter("1", PUT, INCREMENT, INCREMENT, new RegisterAction.Delete(false));
     }
 
     @Test
-    void succeedsOnceAfterClear() {
+    void retryAppliesOnceAfterClear() {
         assertSucceedsOnceAfter("1", PUT, new RegisterAction.Clear());
     }
 

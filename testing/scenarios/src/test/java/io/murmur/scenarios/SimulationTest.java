@@ -80,7 +80,7 @@ class SimulationTest {
 
     /** In this seed a node leaves, joins again, and is read before it has caught up with the purges in between. */
     @Test
-    void formerReplicaServesNoStaleDataBeforeCatchingUp() {
+    void previousReplicaServesNoStaleDataBeforeCatchingUp() {
         assertPasses(CHANGES, 251, 251);
     }
 

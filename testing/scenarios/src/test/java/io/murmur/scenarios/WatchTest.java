@@ -42,7 +42,7 @@ class WatchTest {
     private static final String ABORTED = "aborted without a change";
 
     @Test
-    void detectsAllChangesAndNothingElse() {
+    void abortsTransactionExactlyWhenWatchedKeyChanged() {
         for (long seed = 1; seed <= 5; seed++) {
             assertThat(new Run(seed, Mutant.NONE).errors()).as("seed %d", seed).isEmpty();
         }

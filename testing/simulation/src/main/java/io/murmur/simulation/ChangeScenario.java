@@ -282,8 +282,8 @@ public final class ChangeScenario {
         Operator(int number) {
             String name = "operator-" + number;
             environment = world.addClient(Topology.idOf("}", number), name, (from, message) -> {
-                if (message instanceof RingMessage.ChangeReply answered) {
-                    world.count(answered.rejection() == null ? "ring changes started" : "ring changes rejected");
+                if (message instanceof RingMessage.ChangeReply reply) {
+                    world.count(reply.rejection() == null ? "ring changes started" : "ring changes rejected");
                 }
             });
         }

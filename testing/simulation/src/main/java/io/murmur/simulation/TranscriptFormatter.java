@@ -161,8 +161,8 @@ final class TranscriptFormatter {
         };
     }
 
-    private static String of(PeerReply.SettledState standing) {
-        return switch (standing) {
+    private static String of(PeerReply.SettledState state) {
+        return switch (state) {
             case SETTLED -> "";
             case UNSETTLED -> ", not settled";
             case FORGOTTEN -> ", unknown whether settled";
@@ -179,7 +179,7 @@ final class TranscriptFormatter {
             case PeerReply.Promised promised ->
                 "Promised, holding " + of(promised.cell()) + (promised.settled() ? "" : ", not settled");
             case PeerReply.Accepted ignored -> "Accepted";
-            case PeerReply.DuplicateWrite recalled -> "Recalled " + of(recalled.version());
+            case PeerReply.DuplicateWrite duplicate -> "Recalled " + of(duplicate.version());
             case PeerReply.BallotRejected rejected -> "BallotRejected for " + of(rejected.version());
             case PeerReply.Refused refused -> "Refused " + of(refused.failure());
         };

@@ -36,7 +36,7 @@ class DriverProcessTest {
     }
 
     @Test
-    void fillsEachKey() throws Exception {
+    void fillCommandWritesEveryKey() throws Exception {
         List<String> output = run("fill keys=500 keyBytes=24 valueBytes=77 inFlight=8");
 
         assertThat(output).hasSize(2);

@@ -55,7 +55,7 @@ final class BoundedCache {
     private static final double MAX_RENEWED_SHARE = 0.8;
 
     private final QuorumEnvironment environment;
-    private final Evictor evictions;
+    private final Evictor evictor;
     private CacheSettings settings;
 
     private double entries;
@@ -72,8 +72,8 @@ final class BoundedCache {
     private long withinLimitNanos;
 
     private long overLimitNanos;
-    private long byAgeNanos;
-    private long singlyNanos;
+    private long lastAgeEvictionNanos;
+    private long lastSingleEvictionNanos;
 
     /** Lowest fraction of the size limit used since the settings last changed. */
     private double minUsage = Double.POSITIVE_INFINITY;
@@ -93,15 +93,15 @@ final class BoundedCache {
     /** When eviction became urgent, or an eviction by age last completed in all its partitions. */
     private long progressNanos;
 
-    BoundedCache(CacheSettings settings, QuorumEnvironment environment, Evictor evictions) {
+    BoundedCache(CacheSettings settings, QuorumEnvironment environment, Evictor evictor) {
         this.settings = settings;
         this.environment = environment;
-        this.evictions = evictions;
+        this.evictor = evictor;
         this.withinLimitNanos = nowNanos();
         this.endedNanos = withinLimitNanos;
-        this.byAgeNanos = withinLimitNanos - PAUSE_NANOS;
-        this.singlyNanos = withinLimitNanos - GRACE_NANOS;
-        this.overLimitNanos = singlyNanos;
+        this.lastAgeEvictionNanos = withinLimitNanos - PAUSE_NANOS;
+        this.lastSingleEvictionNanos = withinLimitNanos - GRACE_NANOS;
+        this.overLimitNanos = lastSingleEvictionNanos;
     }
 
     CacheSettings settings() {
@@ -131,8 +131,8 @@ final class BoundedCache {
     }
 
     /** Returns whether individual values have been evicted recently. */
-    boolean isEvictedSingly() {
-        return nowNanos() - singlyNanos < GRACE_NANOS;
+    boolean isEvictingIndividually() {
+        return nowNanos() - lastSingleEvictionNanos < GRACE_NANOS;
     }
 
     /**
@@ -140,7 +140,7 @@ final class BoundedCache {
      * exceeded it although individual values were being evicted.
      */
     boolean isBehind() {
-        return isUrgent || (isEvictedSingly() && nowNanos() - overLimitNanos < GRACE_NANOS);
+        return isUrgent || (isEvictingIndividually() && nowNanos() - overLimitNanos < GRACE_NANOS);
     }
 
     void measure(ShardSample.Result found) {
@@ -193,8 +193,8 @@ final class BoundedCache {
     }
 
     private double shareOfCacheLimit(double entryCount, double byteCount) {
-        CacheSizeLimit budget = settings.sizeLimit();
-        return Math.max(entryCount / budget.maxEntries(), byteCount / budget.maxBytes());
+        CacheSizeLimit sizeLimit = settings.sizeLimit();
+        return Math.max(entryCount / sizeLimit.maxEntries(), byteCount / sizeLimit.maxBytes());
     }
 
     private double shareOfShardLimit(double entryCount, double byteCount, NodeUsage node) {
@@ -208,13 +208,13 @@ final class BoundedCache {
     boolean isFull(NodeUsage node) {
         return !settings.sizeLimit().eviction().isAccessBased()
                 && (Math.max(shareOfShardLimit(pinnedEntries, pinnedBytes, node), node.pinned) >= 1
-                        || usedAlone(node) > Math.max(URGENT_USAGE, MAX_GROWTH * minUsage));
+                        || usageIgnoringOtherCaches(node) > Math.max(URGENT_USAGE, MAX_GROWTH * minUsage));
     }
 
     /**
      * Returns the used fraction of the size limit like {@link #used}, but ignores the evictable values of other caches.
      */
-    private double usedAlone(NodeUsage node) {
+    private double usageIgnoringOtherCaches(NodeUsage node) {
         return Math.max(shareOfShardLimit(entries, bytes, node), (bytes - pinnedBytes) / node.remainingBytes);
     }
 
@@ -225,7 +225,7 @@ final class BoundedCache {
      */
     void evict(ShardSample.Result found, long sampledNanos, NodeUsage node) {
         double used = used(node);
-        minUsage = Math.min(minUsage, usedAlone(node));
+        minUsage = Math.min(minUsage, usageIgnoringOtherCaches(node));
         if (used <= 1) {
             withinLimitNanos = nowNanos();
         } else {
@@ -244,13 +244,13 @@ final class BoundedCache {
                 found, node, found.isComplete() ? !inAllPartitions : nowNanos() - withinLimitNanos < PAUSE_NANOS);
         maxRenewals = isUrgent ? maxUrgentRenewals(sample, used) : Integer.MAX_VALUE;
         EvictionChoice choice = EvictionChoice.of(settings.sizeLimit().eviction(), sample, used, this::isOnProbation);
-        BitSet slots = evictions.slots(settings, inAllPartitions);
+        BitSet slots = evictor.slots(settings, inAllPartitions);
         if (!isBusy && !choice.singles().isEmpty()) {
             evictEach(choice.singles().stream()
                     .filter(value -> slots.get(value.key().slot()))
                     .toList());
         }
-        if (choice.shareByAge() > 0 && nowNanos() - byAgeNanos >= PAUSE_NANOS && (!isRenewing || isStuck())) {
+        if (choice.shareByAge() > 0 && nowNanos() - lastAgeEvictionNanos >= PAUSE_NANOS && (!isRenewing || isStuck())) {
             // Used values are renewed, so select more values than must be evicted.
             double share = Math.min(MAX_SHARE, choice.shareByAge() / (1 - renewedShare));
             long youngest = Version.before(environment.clock().wallMillis() - MIN_AGE_MILLIS)
@@ -311,10 +311,10 @@ final class BoundedCache {
     }
 
     private void evictEach(List<Value> values) {
-        singlyNanos = nowNanos();
+        lastSingleEvictionNanos = nowNanos();
         if (!values.isEmpty()) {
             runningEvictions++;
-            evictions.evictEach(
+            evictor.evictEach(
                     values,
                     value -> !settings.sizeLimit().eviction().isAccessBased() || isOnProbation(value),
                     evictedCount ->
@@ -333,7 +333,7 @@ final class BoundedCache {
                 : found.scale()
                         * victims.size()
                         * localSlots.cardinality()
-                        / Math.max(1, evictions.slots(settings, true).cardinality());
+                        / Math.max(1, evictor.slots(settings, true).cardinality());
         if (chosen == 0) {
             return;
         }
@@ -350,14 +350,14 @@ final class BoundedCache {
                 safe.or(slots);
                 safe.andNot(renewals.failedSlots());
             }
-            evictions.evictByAge(settings, upTo, safe);
+            evictor.evictByAge(settings, upTo, safe);
             if (safe.equals(slots)) {
                 progressNanos = nowNanos();
             }
             renewedShare = (renewedShare + Math.min(MAX_RENEWED_SHARE, renewals.renewed() / chosen)) / 2;
             onEvictionDone(Math.round(chosen * safe.cardinality() / slots.cardinality()) - renewals.renewed(), upTo);
         };
-        byAgeNanos = nowNanos();
+        lastAgeEvictionNanos = nowNanos();
         runningEvictions++;
         if (isStuck()) {
             evictTheRest.accept(new Evictor.Renewals(0, new BitSet()));
@@ -365,7 +365,7 @@ final class BoundedCache {
             boolean isMainQueue = settings.sizeLimit().eviction() == CacheSizeLimit.Eviction.LFU
                     && EvictionChoice.areInMainQueue(victims, this::isOnProbation);
             isRenewing = true;
-            evictions.renewUsed(settings, upTo, slots, isMainQueue, () -> maxRenewals, renewals -> {
+            evictor.renewUsed(settings, upTo, slots, isMainQueue, () -> maxRenewals, renewals -> {
                 isRenewing = false;
                 evictTheRest.accept(renewals);
             });

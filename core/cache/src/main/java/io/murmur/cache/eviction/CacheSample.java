@@ -78,9 +78,9 @@ final class CacheSample {
     /**
      * Returns the sampled values, each of which represents {@code stride * times} stored values.
      *
-     * @param times ratio of all slots to sampled slots
+     * @param scale ratio of all slots to sampled slots
      */
-    List<Value> values(int stride, double times) {
+    List<Value> values(int stride, double scale) {
         if (!hasCrowdedSlot()) {
             return retained;
         }
@@ -92,7 +92,7 @@ final class CacheSample {
         double credit = 0.5;
         for (Value value : retained) {
             long valuesInSlot = bySlot.getOrDefault(value.key().slot(), 0L);
-            credit += valuesInSlot > outlierThreshold && isCrowded(valuesInSlot * stride) ? 1 / times : 1;
+            credit += valuesInSlot > outlierThreshold && isCrowded(valuesInSlot * stride) ? 1 / scale : 1;
             if (credit >= 1) {
                 credit--;
                 values.add(value);

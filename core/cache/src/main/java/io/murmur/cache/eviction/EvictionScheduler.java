@@ -91,7 +91,7 @@ final class EvictionScheduler {
     }
 
     /** Returns the latest estimates for the caches that have a size limit. */
-    Map<String, CacheUsage> uses() {
+    Map<String, CacheUsage> usageByCache() {
         return caches.values().stream()
                 .collect(Collectors.toMap(cache -> cache.settings().name(), BoundedCache::usage));
     }
@@ -129,7 +129,7 @@ final class EvictionScheduler {
 
     private Duration pause(long tookNanos) {
         int pauseFactor = caches.values().stream().anyMatch(BoundedCache::isBehind) ? SHORT_PAUSE_FACTOR : PAUSE_FACTOR;
-        Duration minPause = caches.values().stream().anyMatch(BoundedCache::isEvictedSingly)
+        Duration minPause = caches.values().stream().anyMatch(BoundedCache::isEvictingIndividually)
                 ? SHORT_SAMPLE_INTERVAL
                 : SAMPLE_INTERVAL;
         return Duration.ofNanos(Math.max(pauseFactor * tookNanos, minPause.toNanos()));

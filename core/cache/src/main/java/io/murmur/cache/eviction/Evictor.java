@@ -178,13 +178,13 @@ final class Evictor {
             Consumer<Renewals> callback) {
         environment.storage().uses().find(cache.name(), upToTimestamp, MAX_RENEWAL_CANDIDATES, found -> {
             List<AccessCounters.AccessCount> candidates = found.stream()
-                    .filter(used -> slots.get(used.key().slot()) && rounds(used, isMainQueue) > 0)
+                    .filter(used -> slots.get(used.key().slot()) && evictionsToSurvive(used, isMainQueue) > 0)
                     .sorted(Comparator.comparingInt(AccessCounters.AccessCount::uses)
                             .reversed())
                     .toList();
             BitSet failedSlots = new BitSet();
             BiConsumer<AccessCounters.AccessCount, Consumer<Outcome>> work =
-                    (used, done) -> renew(used.key(), upToTimestamp, rounds(used, isMainQueue), outcome -> {
+                    (used, done) -> renew(used.key(), upToTimestamp, evictionsToSurvive(used, isMainQueue), outcome -> {
                         if (outcome == Outcome.FAILED) {
                             addPartition(used.key(), failedSlots);
                         }
@@ -206,18 +206,20 @@ final class Evictor {
      * Returns how many evictions a value may survive: one per use, except the use that promoted it from the small
      * queue.
      */
-    private static int rounds(AccessCounters.AccessCount used, boolean isMainQueue) {
+    private static int evictionsToSurvive(AccessCounters.AccessCount used, boolean isMainQueue) {
         return used.uses() - (isMainQueue && !used.isPromoted() ? 1 : 0);
     }
 
-    private void renew(Key key, long upToTimestamp, int rounds, Consumer<Outcome> callback) {
+    private void renew(Key key, long upToTimestamp, int evictionsToSurvive, Consumer<Outcome> callback) {
         change(
                 key,
                 new Renewal(upToTimestamp),
                 // Other replicas may have replied first. The read waits for the local write, which resets the use
                 // count.
                 outcome -> environment.storage().read(key, ignored -> {
-                    int remaining = outcome == Outcome.FAILED ? rounds : Math.min(rounds - 1, MAX_USES_AFTER_RENEWAL);
+                    int remaining = outcome == Outcome.FAILED
+                            ? evictionsToSurvive
+                            : Math.min(evictionsToSurvive - 1, MAX_USES_AFTER_RENEWAL);
                     environment.storage().uses().set(new AccessCounters.AccessCount(key, remaining, true));
                     callback.accept(outcome);
                 }));

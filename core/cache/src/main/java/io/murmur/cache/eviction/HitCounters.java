@@ -32,15 +32,15 @@ final class HitCounters {
     }
 
     /** Counts a hit or a miss. */
-    void recordRead(Key key, boolean isFound) {
+    void recordRead(Key key, boolean isHit) {
         if (ReservedKey.isReserved(key)) {
             return;
         }
         Hits stats = hits(key);
         if (stats.forecast != null) {
-            stats.forecast.recordRead(key, isFound);
+            stats.forecast.recordRead(key, isHit);
         }
-        if (isFound) {
+        if (isHit) {
             stats.found++;
         } else {
             stats.missed++;

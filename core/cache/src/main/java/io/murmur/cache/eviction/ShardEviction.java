@@ -39,10 +39,10 @@ public final class ShardEviction implements AccessListener {
     }
 
     /** Returns the usage of each cache that has been accessed or has a size limit. */
-    public Map<String, CacheUsage> uses() {
-        Map<String, CacheUsage> uses = new HashMap<>(counters.hits());
-        scheduler.uses().forEach((cache, use) -> uses.merge(cache, use, CacheUsage::plus));
-        return uses;
+    public Map<String, CacheUsage> usageByCache() {
+        Map<String, CacheUsage> usageByCache = new HashMap<>(counters.hits());
+        scheduler.usageByCache().forEach((cache, use) -> usageByCache.merge(cache, use, CacheUsage::plus));
+        return usageByCache;
     }
 
     @Override

@@ -253,9 +253,9 @@ public final class ExpiryNotifier implements CellObserver {
         boolean isFirst =
                 plan.self() >= 0 && Integer.numberOfTrailingZeros(quorum.plans().alive(plan)) == plan.self();
         if (isFirst) {
-            environment.storage().read(due.key(), held -> {
+            environment.storage().read(due.key(), outcome -> {
                 // A value that was cleared or evicted in the meantime did not expire.
-                if (held instanceof Storage.ReadOutcome.Found found && found.cell() instanceof Cell.Live) {
+                if (outcome instanceof Storage.ReadOutcome.Found found && found.cell() instanceof Cell.Live) {
                     confirmExpiry(due);
                 }
             });

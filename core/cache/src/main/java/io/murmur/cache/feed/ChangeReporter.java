@@ -129,10 +129,10 @@ public final class ChangeReporter implements CellObserver {
             if (Cell.isGhost(written)) {
                 subscription.invalidate(key.slot(), key.slot());
             } else {
-                StoredCell held = subscription.isForChangeFeed && isRead
-                        ? held(key, written, subscription.subscriber.node())
+                StoredCell storedCell = subscription.isForChangeFeed && isRead
+                        ? storedCell(key, written, subscription.subscriber.node())
                         : null;
-                subscription.add(new Change(key, written.version(), held));
+                subscription.add(new Change(key, written.version(), storedCell));
             }
         }
     }
@@ -141,7 +141,7 @@ public final class ChangeReporter implements CellObserver {
      * Describes the stored cell for a report. Returns null if it needs a regular read, for example because it is large
      * or involved in an atomic operation.
      */
-    private @Nullable StoredCell held(Key key, Cell cell, NodeId subscriber) {
+    private @Nullable StoredCell storedCell(Key key, Cell cell, NodeId subscriber) {
         if (ClearMark.isKey(key)
                 || cell.weightBytes() > MAX_VALUE_BYTES
                 || TransactionLock.of(cell) != null

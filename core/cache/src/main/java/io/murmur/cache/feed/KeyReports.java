@@ -73,26 +73,26 @@ final class KeyReports {
     /**
      * Records a replica's report.
      *
-     * @param held the stored cell, or null if the report omits it or it must be ignored
+     * @param stored the stored cell, or null if the report omits it or it must be ignored
      * @param report sequence number of the report within the tracker
      */
-    void add(NodeId replica, Version version, @Nullable StoredCell held, long report) {
+    void add(NodeId replica, Version version, @Nullable StoredCell stored, long report) {
         int index = indexOf(replica);
         addVersion(index, replica, version);
         holders &= ~(1 << index);
-        if (held == null || index >= Integer.SIZE) {
+        if (stored == null || index >= Integer.SIZE) {
             return;
         }
         if (storedVersion == null || version.isAfter(storedVersion)) {
             storedVersion = versions[index].equals(version) ? versions[index] : version;
-            storedChecksum = held.checksum();
+            storedChecksum = stored.checksum();
             firstReportNumber = report;
             cell = null;
             holders = 0;
         }
-        if (version.equals(storedVersion) && held.checksum() == storedChecksum) {
+        if (version.equals(storedVersion) && stored.checksum() == storedChecksum) {
             holders |= 1 << index;
-            cell = cell == null ? held.cell() : cell;
+            cell = cell == null ? stored.cell() : cell;
         }
     }
 

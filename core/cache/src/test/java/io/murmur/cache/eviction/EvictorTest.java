@@ -168,7 +168,7 @@ class EvictorTest {
     }
 
     @Test
-    void failedRenewalProtectsItsPartitionUntilEvictionIsStuck() {
+    void skipsPartitionWithFailedRenewalUntilEvictionStalls() {
         Key used = storeValues(SELF).get(0);
         int firstSlot = bench.ring.firstSlot(bench.ring.partitionOf(used.slot()));
         Key mark = ClearMark.key("small", firstSlot, firstSlot + bench.ring.slotsPerPartition() - 1);
@@ -199,7 +199,7 @@ class EvictorTest {
     }
 
     @Test
-    void remindsReplicasOfHotValueOncePerSecond() {
+    void reportsHotValueToAllReplicasOncePerSecond() {
         Key key = storeValues(SECOND).get(0);
         bench.storage.isInMemory = true;
         bench.storage.used.add(new AccessCounters.AccessCount(key, AccessCounters.MAX_USES, true));
@@ -312,11 +312,13 @@ class EvictorTest {
         caches.adopt(other.ring.withCaches(List.of(CacheSettings.named("small")), List.of()));
         other.submit(new ClientRequest.Get(1, 1, other.inFiveSeconds(), Key.of("small", "key"), Level.ONE));
         other.adopt(other.ring);
-        assertThat(other.cache.uses().values()).extracting(CacheUsage::misses).containsExactly(1L);
+        assertThat(other.cache.usageByCache().values())
+                .extracting(CacheUsage::misses)
+                .containsExactly(1L);
 
         caches.adopt(other.ring);
         other.adopt(other.ring);
 
-        assertThat(other.cache.uses()).isEmpty();
+        assertThat(other.cache.usageByCache()).isEmpty();
     }
 }

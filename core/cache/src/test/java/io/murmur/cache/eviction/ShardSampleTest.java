@@ -63,7 +63,7 @@ class ShardSampleTest {
     }
 
     @Test
-    void countsCrowdedSlotFullyButRetainsFewValues() {
+    void countsAllKeysOfLargeSlotWithBoundedSample() {
         storeValues("cache", "{tag}", 10_000);
         storeValues("cache", "key-", 1_000);
 
@@ -87,7 +87,7 @@ class ShardSampleTest {
     }
 
     @Test
-    void extrapolatesSimilarCrowdedSlots() {
+    void extrapolatesLargeSlotsOfSimilarSize() {
         for (int tag = 0; tag < 60; tag++) {
             storeValues("crowded", "{tag-" + tag + "}", 20);
         }

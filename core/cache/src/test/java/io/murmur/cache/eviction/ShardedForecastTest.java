@@ -66,7 +66,7 @@ class ShardedForecastTest {
         }
 
         CacheUsage total = shards.stream()
-                .flatMap(shard -> shard.cache.uses().values().stream())
+                .flatMap(shard -> shard.cache.usageByCache().values().stream())
                 .reduce(CacheUsage.NONE, CacheUsage::plus);
         assertThat(total.forecast()).isEqualTo(new CacheUsage.Forecast(2L * read, hitsOfHalf, read));
     }

@@ -104,7 +104,7 @@ class ExpiryNotifierTest {
     }
 
     @Test
-    void reportsStoredValueAfterFastClockIsCorrected() {
+    void reportsExpiryAfterFastClockIsCorrected() {
         bench.stepWallClock(Duration.ofHours(-5));
         Key key = keyOwned(0);
         Cell.Live value = expiringIn(ONE_SECOND);
@@ -208,7 +208,7 @@ class ExpiryNotifierTest {
     }
 
     @Test
-    void scanFindsExpiryBeyondHorizon() {
+    void periodicScanFindsValueWithLongTtl() {
         Key key = keyOwned(0);
         Cell.Live value = expiringIn(Duration.ofHours(1));
         bench.storage.held.put(key, value);

@@ -80,7 +80,7 @@ class ChangeJournalTest {
     }
 
     @Test
-    void expiriesAndClearsAreChanges() {
+    void deliversExpiriesAndClearsAsChanges() {
         journal.expired(List.of(A));
         journal.cleared("cache");
 
@@ -191,7 +191,7 @@ class ChangeJournalTest {
     }
 
     @Test
-    void countsKeysOfNextReplyAsRecentForOneSecond() {
+    void recentKeyCountDropsToZeroAfterOneSecond() {
         GetChanges ofOne = request(last.journal(), last.number(), 1);
         GetChanges ofTen = request(last.journal(), last.number(), 10);
         assertThat(journal.recentKeysFor(ofTen)).isZero();

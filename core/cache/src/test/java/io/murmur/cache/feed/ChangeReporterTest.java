@@ -83,7 +83,7 @@ class ChangeReporterTest {
     }
 
     @Test
-    void omitsCellThatReadMayNotReturn() {
+    void omitsCellThatMayBeStaleOrHidden() {
         assertThat(reportOf(() -> reporter.overwritten(KEY, CELL, false)).changes())
                 .containsExactly(VERSION_ONLY);
     }

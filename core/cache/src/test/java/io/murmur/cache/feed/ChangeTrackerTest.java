@@ -104,7 +104,7 @@ class ChangeTrackerTest {
     }
 
     @Test
-    void notifiesOnceNoQuorumCanMissChange() {
+    void notifiesWhenEveryQuorumReadSeesChange() {
         report(SECOND, KEY, FIRST);
         assertThat(events).isEmpty();
 

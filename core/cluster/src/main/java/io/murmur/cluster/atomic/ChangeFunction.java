@@ -53,7 +53,7 @@ public interface ChangeFunction<R> {
      * Encodes a result so that replicas can store it and return it when the client retries. Returns null if there is
      * nothing to store.
      */
-    default byte @Nullable [] encodeResult(R answer) {
+    default byte @Nullable [] encodeResult(R result) {
         throw new IllegalStateException("this operation does not support client retries");
     }
 
@@ -65,17 +65,17 @@ public interface ChangeFunction<R> {
     /** The change to apply to the key, and the result to return once it is committed. */
     sealed interface Step<R> {
 
-        R answer();
+        R result();
 
         /** Leaves the key unchanged. */
-        record Keep<R>(R answer) implements Step<R> {}
+        record Keep<R>(R result) implements Step<R> {}
 
         /**
          * Stores a value.
          *
          * @param expiresAtMillis the expiry time as in {@link Cell.Live}, or {@link Cell#NEVER}
          */
-        record Put<R>(byte[] value, long expiresAtMillis, R answer) implements Step<R> {}
+        record Put<R>(byte[] value, long expiresAtMillis, R result) implements Step<R> {}
 
         /**
          * Deletes the key.
@@ -83,11 +83,11 @@ public interface ChangeFunction<R> {
          * @param isAlwaysChange whether this changes even a key without a value, as when a script sets and then deletes
          *     it
          */
-        record Remove<R>(R answer, boolean isAlwaysChange) implements Step<R> {
+        record Remove<R>(R result, boolean isAlwaysChange) implements Step<R> {
 
             /** Creates a deletion that has no effect on an absent key. */
-            public Remove(R answer) {
-                this(answer, false);
+            public Remove(R result) {
+                this(result, false);
             }
         }
     }

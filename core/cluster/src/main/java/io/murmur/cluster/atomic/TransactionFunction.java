@@ -26,5 +26,5 @@ public interface TransactionFunction<R> {
      * @param next one cell per key, in key order: a new tombstone deletes the key, and the original object leaves it
      *     unchanged. Versions are ignored.
      */
-    record Changed<R>(List<Cell> next, R answer) {}
+    record Changed<R>(List<Cell> next, R result) {}
 }

@@ -22,7 +22,7 @@ class KeySnapshotTest {
     }
 
     @Test
-    void evictionChangesAnAbsentKeyOnlyIfItCanHideALaterWrite() {
+    void evictionInvalidatesAbsentKeySnapshotOnlyIfNewer() {
         KeySnapshot absent = KeySnapshot.of(new Cell.Tombstone(WRITE), 1000);
 
         assertThat(absent.matches(new Cell.Tombstone(Version.before(900)))).isTrue();
@@ -32,7 +32,7 @@ class KeySnapshotTest {
     }
 
     @Test
-    void purgingATombstoneIsNoChange() {
+    void snapshotStillMatchesAfterTombstonePurge() {
         assertThat(KeySnapshot.of(new Cell.Tombstone(WRITE), 1000).matches(Cell.valueOrTombstone(null, 2000)))
                 .isTrue();
     }

@@ -56,7 +56,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void everyKindOfMessageAndFailureIsGenerated() {
+    void generatorCoversAllMessageAndFailureTypes() {
         assertThat(names(Messages.byKind().keySet().stream()))
                 .isEqualTo(names(Stream.of(Handshake.class, ClientRequest.class, ClientReply.class, PeerMessage.class)
                         .flatMap(MessageCodecTest::leaves)));

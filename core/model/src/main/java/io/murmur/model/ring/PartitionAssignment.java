@@ -228,13 +228,13 @@ final class PartitionAssignment {
         reach(neighbour, distance[vertex] + cost + potential[vertex] - potential[neighbour], vertex);
     }
 
-    private void reach(int vertex, int cost, int comingFrom) {
+    private void reach(int vertex, int cost, int predecessor) {
         if (reachedIn[vertex] == search && distance[vertex] <= cost) {
             return;
         }
         reachedIn[vertex] = search;
         distance[vertex] = cost;
-        from[vertex] = comingFrom;
+        from[vertex] = predecessor;
         while (frontier.size() <= cost) {
             frontier.add(new IntQueue());
         }

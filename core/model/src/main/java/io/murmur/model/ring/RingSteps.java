@@ -94,9 +94,9 @@ public final class RingSteps {
         List<NodeId> voters = ring.voters();
         NodeId dead = deadMember(change);
         if (dead != null) {
-            List<Member> living = new ArrayList<>(ring.members());
-            living.removeIf(member -> member.id().equals(dead));
-            voters = Voters.of(voters, living);
+            List<Member> liveMembers = new ArrayList<>(ring.members());
+            liveMembers.removeIf(member -> member.id().equals(dead));
+            voters = Voters.of(voters, liveMembers);
         }
         Transition transition = new Transition(change, next, planned.owners(), List.of());
         Ring joint =
@@ -122,8 +122,8 @@ public final class RingSteps {
             next.add(join.member());
         } else if (change instanceof RingChange.Leave leave) {
             remove(ring, next, leave.subject());
-        } else if (change instanceof RingChange.Remove gone) {
-            remove(ring, next, gone.subject());
+        } else if (change instanceof RingChange.Remove removal) {
+            remove(ring, next, removal.subject());
         } else if (change instanceof RingChange.Replace replace) {
             Member dead = member(ring, replace.dead());
             remove(ring, next, dead.id());

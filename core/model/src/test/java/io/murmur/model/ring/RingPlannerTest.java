@@ -127,7 +127,7 @@ class RingPlannerTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void theOrderOfTheMembersMakesNoDifference(long seed) {
+    void ignoresMemberOrder(long seed) {
         Fleet fleet = Fleet.random(seed, 60);
 
         Ring ring = RingPlanner.first(128, 3, fleet.members());
@@ -201,10 +201,10 @@ class RingPlannerTest {
     @ParameterizedTest
     @MethodSource("soakSeeds")
     @Tag("soak")
-    void keepsAllPropertiesUnderManySeeds(long seed) {
+    void plannerInvariantsHoldForManyRandomSeeds(long seed) {
         firstRingIsSpreadAndBalanced(seed);
         randomChangesKeepBalanceWithFewMoves(seed);
-        theOrderOfTheMembersMakesNoDifference(seed);
+        ignoresMemberOrder(seed);
         unchangedMembersKeepOwnership(seed);
         movesMinimumNumberOfReplicas(seed);
     }

@@ -130,7 +130,7 @@ class RingStepsTest {
 
     @Property(seed = "3", tries = 50)
     @Tag("soak")
-    void majorityKeepsWritesUnderManySeeds(
+    void quorumWritesSurviveRandomRingChanges(
             @ForAll @LongRange(min = 0) long seed, @ForAll @IntRange(min = 1, max = 5) int replicas)
             throws RingSteps.Refused {
         quorumWriteReachesMajorityOfNewOwners(seed, replicas);

@@ -67,7 +67,7 @@ class RingTest {
     }
 
     @Test
-    void aCacheWithFewerReplicasLivesOnTheFirstOwnersOfEachRegion() {
+    void cacheWithFewerReplicasUsesFirstOwnersPerRegion() {
         Ring ring = new Ring(7, 1, 2, List.of(D, C, B, A), List.of(List.of(B.id(), A.id(), D.id(), C.id())));
 
         assertThat(ring.owners(0, 1)).containsExactly(B.id(), D.id());
@@ -90,7 +90,7 @@ class RingTest {
     }
 
     @Test
-    void theOrderOfTheMembersMakesNoDifference() {
+    void ignoresMemberOrder() {
         List<List<NodeId>> owners = List.of(List.of(A.id()));
 
         assertThat(new Ring(1, 1, 1, List.of(A, B, C), owners)).isEqualTo(new Ring(1, 1, 1, List.of(C, A, B), owners));

@@ -100,8 +100,8 @@ public final class ClearMarkIndex {
         return !table.caches().summaries().isEmpty()
                 && table.caches().marks().stream().allMatch(this::isSuperseded)
                 && table.caches().summaries().stream()
-                        .filter(share -> share.cache().equals(ClearMark.cacheOf(share.cache())))
-                        .allMatch(share -> hiddenSlots(share, table) == slotCount(table));
+                        .filter(summary -> summary.cache().equals(ClearMark.cacheOf(summary.cache())))
+                        .allMatch(summary -> hiddenSlots(summary, table) == slotCount(table));
     }
 
     private boolean isSuperseded(Entry mark) {
@@ -116,15 +116,16 @@ public final class ClearMarkIndex {
     }
 
     /** Returns the number of an SSTable's slots in which all cells of a cache are cleared. */
-    private int hiddenSlots(SsTableCaches.CacheSummary share, SsTable.Stats table) {
-        AtomicReferenceArray<@Nullable Bound> bounds = byCache.get(share.cache());
+    private int hiddenSlots(SsTableCaches.CacheSummary summary, SsTable.Stats table) {
+        AtomicReferenceArray<@Nullable Bound> bounds = byCache.get(summary.cache());
         int hidden = 0;
         for (int slot = table.firstSlot(); bounds != null && slot <= table.lastSlot(); slot++) {
             Bound bound = bounds.get(slot);
             Cell cleared = bound == null ? null : bound.found.cell();
             boolean isHidden = cleared != null
                     && Long.compareUnsigned(
-                                    share.greatestTimestamp(), cleared.version().timestamp())
+                                    summary.greatestTimestamp(),
+                                    cleared.version().timestamp())
                             < 0;
             hidden += isHidden ? 1 : 0;
         }
@@ -134,7 +135,7 @@ public final class ClearMarkIndex {
     /** Estimates the number of cleared cells in an SSTable, assuming an even distribution over slots. */
     long estimateCleared(SsTable.Stats table) {
         return table.caches().summaries().stream()
-                .mapToLong(share -> share.entries() * hiddenSlots(share, table) / slotCount(table))
+                .mapToLong(summary -> summary.entries() * hiddenSlots(summary, table) / slotCount(table))
                 .sum();
     }
 }

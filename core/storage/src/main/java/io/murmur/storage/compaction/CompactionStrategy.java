@@ -111,12 +111,12 @@ public final class CompactionStrategy {
                 .toList();
         for (int first = 0; first + MIN_INPUTS <= bySize.size(); first++) {
             long tier = Math.max(SMALLEST_TIER_BYTES, bySize.get(first).stats().fileBytes());
-            int finish = first;
-            while (finish < bySize.size() && bySize.get(finish).stats().fileBytes() <= 2 * tier) {
-                finish++;
+            int end = first;
+            while (end < bySize.size() && bySize.get(end).stats().fileBytes() <= 2 * tier) {
+                end++;
             }
-            if (finish - first >= minInputs(bySize.get(first).stats())) {
-                return bySize.subList(first, Math.min(finish, first + MAX_INPUTS));
+            if (end - first >= minInputs(bySize.get(first).stats())) {
+                return bySize.subList(first, Math.min(end, first + MAX_INPUTS));
             }
         }
         return List.of();

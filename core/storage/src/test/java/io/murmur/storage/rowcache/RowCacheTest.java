@@ -115,7 +115,7 @@ class RowCacheTest {
 
     @Test
     @Tag("soak")
-    void aMillionOverwritesEvictNothing() {
+    void millionOverwritesEvictNothing() {
         assertOverwritesEvictNothing(1_000_000);
     }
 

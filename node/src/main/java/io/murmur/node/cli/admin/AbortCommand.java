@@ -25,11 +25,11 @@ public final class AbortCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        JsonNode answer = node.change(AdminHttpClient.JSON.createObjectNode().put("change", "abort"));
+        JsonNode response = node.change(AdminHttpClient.JSON.createObjectNode().put("change", "abort"));
         PrintWriter out = spec.commandLine().getOut();
         out.printf(
                 "%s; ring epoch %d%n",
-                answer.path("what").asText(), answer.path("epoch").asLong());
+                response.path("what").asText(), response.path("epoch").asLong());
         out.flush();
         return 0;
     }

@@ -66,25 +66,32 @@ final class AdminHttpClient {
      * only that node knows its progress.
      */
     ClusterStatus clusterWithProgress() throws IOException, InterruptedException {
-        ClusterStatus page = cluster();
-        List<ClusterStatus.NodeInfo> lines = new ArrayList<>();
-        for (ClusterStatus.NodeInfo line : page.nodes()) {
-            boolean isReceiving = line.done() < line.total() && line.state().equals("alive");
-            lines.add(isReceiving && !line.http().isEmpty() ? fetchProgress(line) : line);
+        ClusterStatus status = cluster();
+        List<ClusterStatus.NodeInfo> nodes = new ArrayList<>();
+        for (ClusterStatus.NodeInfo nodeInfo : status.nodes()) {
+            boolean isReceiving =
+                    nodeInfo.done() < nodeInfo.total() && nodeInfo.state().equals("alive");
+            nodes.add(isReceiving && !nodeInfo.http().isEmpty() ? fetchProgress(nodeInfo) : nodeInfo);
         }
         return new ClusterStatus(
-                page.cluster(), page.respondingNode(), page.epoch(), page.change(), page.last(), lines, page.json());
+                status.cluster(),
+                status.respondingNode(),
+                status.epoch(),
+                status.change(),
+                status.last(),
+                nodes,
+                status.json());
     }
 
-    private ClusterStatus.NodeInfo fetchProgress(ClusterStatus.NodeInfo line) throws InterruptedException {
+    private ClusterStatus.NodeInfo fetchProgress(ClusterStatus.NodeInfo nodeInfo) throws InterruptedException {
         try {
-            return ClusterStatus.of(get(line.http(), "/cluster", PROGRESS_TIMEOUT)).nodes().stream()
-                    .filter(reported -> reported.id().equals(line.id()) && reported.total() > 0)
+            return ClusterStatus.of(get(nodeInfo.http(), "/cluster", PROGRESS_TIMEOUT)).nodes().stream()
+                    .filter(reported -> reported.id().equals(nodeInfo.id()) && reported.total() > 0)
                     .findAny()
-                    .orElse(line);
+                    .orElse(nodeInfo);
         } catch (IOException e) {
             // The node's HTTP port is unreachable. Keep the status reported by the first node.
-            return line;
+            return nodeInfo;
         }
     }
 
@@ -144,8 +151,8 @@ final class AdminHttpClient {
     MurmurClient client() throws IOException, InterruptedException {
         MurmurClient.Builder builder = MurmurClient.builder().clientName("murmur-cli");
         cluster().nodes().stream()
-                .filter(line -> line.state().equals("alive"))
-                .forEach(line -> builder.seed(line.address()));
+                .filter(nodeInfo -> nodeInfo.state().equals("alive"))
+                .forEach(nodeInfo -> builder.seed(nodeInfo.address()));
         if (login.trust() != null) {
             builder.tls(login.trust());
             Credentials.Password user = login.login();
@@ -226,8 +233,8 @@ final class AdminHttpClient {
     /**
      * Returns a member's HTTP address: {@code --http} for the contacted node, and the gossiped address for the others.
      */
-    String addressOf(ClusterStatus page, ClusterStatus.NodeInfo member) {
-        return member.name().equals(page.respondingNode()) ? address : member.http();
+    String addressOf(ClusterStatus status, ClusterStatus.NodeInfo member) {
+        return member.name().equals(status.respondingNode()) ? address : member.http();
     }
 
     /**

@@ -74,8 +74,8 @@ final class BackupCreateCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         BackupRepository backups = folder.open();
-        Instant moment = Instant.now();
-        String name = Backup.nameAt(moment);
+        Instant startTime = Instant.now();
+        String name = Backup.nameAt(startTime);
         ClusterStatus cluster = node.cluster();
         ArrayNode caches = (ArrayNode) node.caches().path("caches");
         // Read the ring first: a node that becomes an owner later may not have the data in its snapshot.
@@ -87,7 +87,7 @@ final class BackupCreateCommand implements Callable<Integer> {
                 Duration.ofMillis(graceMillis),
                 unavailable -> incompleteCache.apply(unavailable).isEmpty())) {
             Queue<Snapshot> unfetched = new ArrayDeque<>(snapshots.create(cluster));
-            Duration spread = Duration.between(moment, Instant.now());
+            Duration snapshotDuration = Duration.between(startTime, Instant.now());
             List<SavedFile> files = new ArrayList<>();
             int nodes = 0;
             while (!unfetched.isEmpty()
@@ -100,7 +100,7 @@ final class BackupCreateCommand implements Callable<Integer> {
                         + "' have too many unavailable replicas: " + snapshots.missing());
             }
             snapshots.missing().forEach((member, why) -> out.println("skipped node " + member + ": " + why));
-            Backup backup = new Backup(name, cluster.cluster(), files, caches, owners, spread);
+            Backup backup = new Backup(name, cluster.cluster(), files, caches, owners, snapshotDuration);
             backups.write(backup);
             out.println(name + ": " + nodes + " nodes, " + TextTable.bytes(backup.bytes()) + ", of which "
                     + TextTable.bytes(fetchedBytes) + " were fetched; transactions were paused for "

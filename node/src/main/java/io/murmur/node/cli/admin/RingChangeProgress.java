@@ -29,18 +29,18 @@ final class RingChangeProgress {
     boolean awaitCompletion(ClusterStatus.Change change, long startEpoch) throws IOException, InterruptedException {
         RemainingTime estimate = new RemainingTime(System.nanoTime());
         String previous = "";
-        ClusterStatus page = poll();
-        while (change.isSame(page.change())) {
-            String line = line(page, estimate.left(page.done(), page.total(), System.nanoTime()));
+        ClusterStatus status = poll();
+        while (change.isSame(status.change())) {
+            String line = line(status, estimate.left(status.done(), status.total(), System.nanoTime()));
             if (!line.equals(previous)) {
                 out.print(isTerminal ? "\r\033[2K" + line : line + System.lineSeparator());
                 out.flush();
                 previous = line;
             }
             TimeUnit.MILLISECONDS.sleep(isTerminal ? 200 : 1000);
-            page = poll();
+            status = poll();
         }
-        ClusterStatus.Ended last = page.last();
+        ClusterStatus.Ended last = status.last();
         boolean isAborted = last != null && last.change().isSame(change) && last.epoch() > startEpoch && !last.isDone();
         out.print(isTerminal && !previous.isEmpty() ? "\r\033[2K" : "");
         out.printf(
@@ -48,7 +48,7 @@ final class RingChangeProgress {
                 "%s %.1f s; ring epoch %d%n",
                 isAborted ? "aborted after" : "done in",
                 estimate.seconds(System.nanoTime()),
-                page.epoch());
+                status.epoch());
         out.flush();
         return !isAborted;
     }
@@ -61,10 +61,10 @@ final class RingChangeProgress {
         }
     }
 
-    private static String line(ClusterStatus page, String left) {
-        double share = page.total() == 0 ? 0 : (double) page.done() / page.total();
+    private static String line(ClusterStatus status, String left) {
+        double share = status.total() == 0 ? 0 : (double) status.done() / status.total();
         int filled = (int) (share * BAR_WIDTH);
-        List<String> unavailable = page.nodes().stream()
+        List<String> unavailable = status.nodes().stream()
                 .filter(line -> line.done() < line.total() && !line.state().equals("alive"))
                 .map(line -> line.name() + " (" + line.state() + ")")
                 .toList();
@@ -73,8 +73,8 @@ final class RingChangeProgress {
                 "[%s%s] %d of %d partitions%s",
                 "#".repeat(filled),
                 ".".repeat(BAR_WIDTH - filled),
-                page.done(),
-                page.total(),
+                status.done(),
+                status.total(),
                 unavailable.isEmpty() ? left : ", waiting for " + String.join(", ", unavailable));
     }
 }

@@ -38,23 +38,24 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ClusterStatus page = node.clusterWithProgress();
+        ClusterStatus status = node.clusterWithProgress();
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
-            out.println(page.json().toPrettyString());
+            out.println(status.json().toPrettyString());
             return 0;
         }
         out.printf(
-                "Cluster '%s' as seen by '%s', ring epoch %d%n", page.cluster(), page.respondingNode(), page.epoch());
-        ClusterStatus.Change change = page.change();
+                "Cluster '%s' as seen by '%s', ring epoch %d%n",
+                status.cluster(), status.respondingNode(), status.epoch());
+        ClusterStatus.Change change = status.change();
         if (change != null) {
             out.printf(
                     "In progress: %s; %d of %d partitions, waiting for: %s%n",
-                    change.description(), page.done(), page.total(), String.join(", ", change.behind()));
+                    change.description(), status.done(), status.total(), String.join(", ", change.behind()));
         }
-        for (ClusterStatus.NodeInfo line : page.nodes()) {
-            if (!line.lastFailure().isEmpty()) {
-                out.printf("%s is retrying: %s%n", line.name(), line.lastFailure());
+        for (ClusterStatus.NodeInfo nodeInfo : status.nodes()) {
+            if (!nodeInfo.lastFailure().isEmpty()) {
+                out.printf("%s is retrying: %s%n", nodeInfo.name(), nodeInfo.lastFailure());
             }
         }
         TextTable table = new TextTable(
@@ -71,22 +72,22 @@ public final class StatusCommand implements Callable<Integer> {
                 "epoch",
                 "votes",
                 "id");
-        for (ClusterStatus.NodeInfo line : page.nodes()) {
-            boolean isKnown = !line.state().equals("unknown");
+        for (ClusterStatus.NodeInfo nodeInfo : status.nodes()) {
+            boolean isKnown = !nodeInfo.state().equals("unknown");
             table.row(
-                    line.name(),
-                    line.state(),
-                    line.role(),
-                    line.address(),
-                    line.region() + "/" + line.zone(),
-                    Integer.toString(line.weight()),
-                    Integer.toString(line.partitions()),
-                    String.format(Locale.ROOT, "%.1f %%", line.share() * 100),
-                    isKnown ? TextTable.bytes(line.loadBytes()) : "-",
-                    line.isGossiping() ? String.format(Locale.ROOT, "%.1f", line.phi()) : "-",
-                    isKnown ? Long.toString(line.epoch()) : "-",
-                    line.votes() ? "yes" : "no",
-                    line.id().substring(0, Math.min(8, line.id().length())));
+                    nodeInfo.name(),
+                    nodeInfo.state(),
+                    nodeInfo.role(),
+                    nodeInfo.address(),
+                    nodeInfo.region() + "/" + nodeInfo.zone(),
+                    Integer.toString(nodeInfo.weight()),
+                    Integer.toString(nodeInfo.partitions()),
+                    String.format(Locale.ROOT, "%.1f %%", nodeInfo.share() * 100),
+                    isKnown ? TextTable.bytes(nodeInfo.loadBytes()) : "-",
+                    nodeInfo.isGossiping() ? String.format(Locale.ROOT, "%.1f", nodeInfo.phi()) : "-",
+                    isKnown ? Long.toString(nodeInfo.epoch()) : "-",
+                    nodeInfo.votes() ? "yes" : "no",
+                    nodeInfo.id().substring(0, Math.min(8, nodeInfo.id().length())));
         }
         table.print(out);
         out.flush();

@@ -29,15 +29,15 @@ public final class WatchCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
-        ClusterStatus page = node.cluster();
-        ClusterStatus.Change change = page.change();
+        ClusterStatus status = node.cluster();
+        ClusterStatus.Change change = status.change();
         if (change == null) {
-            out.printf("no ring change is in progress; ring epoch %d%n", page.epoch());
+            out.printf("no ring change is in progress; ring epoch %d%n", status.epoch());
             out.flush();
             return 0;
         }
-        out.printf("%s (ring epoch %d)%n", change.description(), page.epoch());
+        out.printf("%s (ring epoch %d)%n", change.description(), status.epoch());
         out.flush();
-        return new RingChangeProgress(node, out).awaitCompletion(change, page.epoch()) ? 0 : 1;
+        return new RingChangeProgress(node, out).awaitCompletion(change, status.epoch()) ? 0 : 1;
     }
 }

@@ -57,7 +57,7 @@ public final class DashboardFeed {
      * @param atMillis wall-clock time of the snapshot
      * @param notReadyReason why the node is not ready, or null if it is
      * @param load the local load, fresher than the gossiped value; null if not yet measured
-     * @param uses local usage statistics, keyed by cache name
+     * @param usageByCache local usage statistics, keyed by cache name
      */
     public record Snapshot(
             long atMillis,
@@ -65,17 +65,17 @@ public final class DashboardFeed {
             @Nullable String notReadyReason,
             @Nullable EndpointLoad load,
             List<ShardSample> shards,
-            Map<String, CacheUsage> uses) {}
+            Map<String, CacheUsage> usageByCache) {}
 
     /** Encodes the ring. Owners are indexes into the member list, so 1024 partitions take about 10 KB. */
     public ObjectNode ring(Ring ring) {
-        ObjectNode page = JsonNodeFactory.instance.objectNode();
-        page.put("epoch", ring.epoch());
-        page.put("partitions", ring.partitions());
-        page.put("slotsPerPartition", ring.slotsPerPartition());
-        page.put("replicas", ring.replicas());
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("epoch", ring.epoch());
+        json.put("partitions", ring.partitions());
+        json.put("slotsPerPartition", ring.slotsPerPartition());
+        json.put("replicas", ring.replicas());
         Map<NodeId, Integer> indexes = new HashMap<>();
-        ArrayNode members = page.putArray("members");
+        ArrayNode members = json.putArray("members");
         for (Member member : ring.participants()) {
             indexes.put(member.id(), indexes.size());
             members.addObject()
@@ -84,15 +84,15 @@ public final class DashboardFeed {
                     .put("region", member.region())
                     .put("zone", member.zone());
         }
-        ArrayNode owners = page.putArray("owners");
-        ObjectNode next = page.putObject("nextOwners");
+        ArrayNode owners = json.putArray("owners");
+        ObjectNode next = json.putObject("nextOwners");
         for (int partition = 0; partition < ring.partitions(); partition++) {
             indexes(owners.addArray(), ring.owners(partition), indexes);
             if (ring.isMoving(partition)) {
                 indexes(next.putArray(Integer.toString(partition)), ring.nextOwners(partition), indexes);
             }
         }
-        return page;
+        return json;
     }
 
     private static void indexes(ArrayNode line, List<NodeId> nodes, Map<NodeId, Integer> indexes) {
@@ -101,16 +101,16 @@ public final class DashboardFeed {
 
     /** Returns the {@code /cluster} JSON, extended with readiness, cache, hint and repair statistics. */
     public ObjectNode state(Snapshot snapshot) {
-        ObjectNode page = cluster.cluster(snapshot.view());
+        ObjectNode json = cluster.cluster(snapshot.view());
         Ring ring = snapshot.view().ring();
-        page.put("at", snapshot.atMillis());
-        page.put("self", self.toString());
-        page.put("awaited", snapshot.notReadyReason());
-        page.set("caches", CacheJson.lines(caches, snapshot.uses()));
+        json.put("at", snapshot.atMillis());
+        json.put("self", self.toString());
+        json.put("awaited", snapshot.notReadyReason());
+        json.set("caches", CacheJson.cachesJson(caches, snapshot.usageByCache()));
         ObjectNode hints = repairs.hints(
                 ring, snapshot.shards().stream().map(ShardSample::hints).toList());
-        page.set("hints", hints);
-        page.set(
+        json.set("hints", hints);
+        json.set(
                 "sync",
                 repairs.antiEntropy(snapshot.shards().stream()
                                 .map(ShardSample::sync)
@@ -118,7 +118,7 @@ public final class DashboardFeed {
                         .without(List.of("node", "shards")));
         Map<String, JsonNode> hinted = new HashMap<>();
         hints.path("targets").forEach(target -> hinted.put(target.path("id").asText(), target));
-        for (JsonNode each : page.path("nodes")) {
+        for (JsonNode each : json.path("nodes")) {
             ObjectNode line = (ObjectNode) each;
             String id = line.path("id").asText();
             EndpointLoad localLoad = snapshot.load();
@@ -129,7 +129,7 @@ public final class DashboardFeed {
                     "hintsHere",
                     hinted.containsKey(id) ? hinted.get(id).path("hints").asLong() : 0);
         }
-        return page;
+        return json;
     }
 
     /** Returns the delta from a previous state. Omits unchanged nodes and lists removed nodes under {@code gone}. */

@@ -31,14 +31,14 @@ final class BackupEndpoints implements HttpEndpointGroup {
 
     private final List<EngineShard> shards;
     private final Snapshots snapshots;
-    private final Executor pageThread;
+    private final Executor httpWorker;
 
     BackupEndpoints(NodeView node) {
         this.snapshots = new Snapshots(node.store(), node.configuration().data(), node.clock()::monotonicNanos);
         this.shards = node.shards();
-        this.pageThread = node.pageThread();
+        this.httpWorker = node.httpWorker();
         node.httpLoop()
-                .scheduleWithFixedDelay(() -> pageThread.execute(snapshots::releaseIfIdle), 1, 1, TimeUnit.MINUTES);
+                .scheduleWithFixedDelay(() -> httpWorker.execute(snapshots::releaseIfIdle), 1, 1, TimeUnit.MINUTES);
     }
 
     @Override
@@ -71,8 +71,8 @@ final class BackupEndpoints implements HttpEndpointGroup {
                                         Response.error(HttpResponseStatus.CONFLICT, String.valueOf(e.getMessage())));
                             }
                         },
-                        pageThread)
-                .thenCompose(made -> made));
+                        httpWorker)
+                .thenCompose(snapshotResult -> snapshotResult));
     }
 
     /**
@@ -92,7 +92,7 @@ final class BackupEndpoints implements HttpEndpointGroup {
     }
 
     private void create(EndpointRequest request, HttpResponder responder) {
-        runOnWorker(responder, () -> snapshots.create().thenApply(BackupEndpoints::made));
+        runOnWorker(responder, () -> snapshots.create().thenApply(BackupEndpoints::snapshotResult));
     }
 
     private CompletableFuture<Response> pause(String id) {
@@ -109,13 +109,13 @@ final class BackupEndpoints implements HttpEndpointGroup {
     }
 
     private CompletableFuture<Response> renew(String id) throws IOException {
-        return snapshots.renew(id).thenApply(BackupEndpoints::made);
+        return snapshots.renew(id).thenApply(BackupEndpoints::snapshotResult);
     }
 
     private CompletableFuture<Response> resume(String id) {
         return EngineShard.queryAll(
                         shards, shard -> shard.quorum().decisionPause().end())
-                .thenApply(unbroken -> unbroken.contains(false)
+                .thenApply(wasPauseIntact -> wasPauseIntact.contains(false)
                         ? Response.error(
                                 HttpResponseStatus.CONFLICT,
                                 "snapshot '" + id
@@ -125,16 +125,16 @@ final class BackupEndpoints implements HttpEndpointGroup {
                         : Response.json(JsonNodeFactory.instance.objectNode().put("resumed", id)));
     }
 
-    private static Response made(Snapshots.SnapshotInfo made) {
-        ObjectNode page = JsonNodeFactory.instance.objectNode().put("id", made.id());
-        ArrayNode files = page.putArray("files");
-        for (SavedFile file : made.files()) {
+    private static Response snapshotResult(Snapshots.SnapshotInfo snapshotResult) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode().put("id", snapshotResult.id());
+        ArrayNode files = json.putArray("files");
+        for (SavedFile file : snapshotResult.files()) {
             files.addObject()
                     .put("name", file.name())
                     .put("bytes", file.bytes())
                     .put("crc32c", Integer.toUnsignedLong(file.checksum()));
         }
-        return Response.json(page);
+        return Response.json(json);
     }
 
     private void end(EndpointRequest request, HttpResponder responder) {
@@ -144,7 +144,7 @@ final class BackupEndpoints implements HttpEndpointGroup {
                     snapshots.release(id);
                     return Response.json(JsonNodeFactory.instance.objectNode().put("ended", id));
                 },
-                pageThread));
+                httpWorker));
     }
 
     private void read(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
@@ -165,6 +165,6 @@ final class BackupEndpoints implements HttpEndpointGroup {
                         return Response.error(HttpResponseStatus.INTERNAL_SERVER_ERROR, file + ": " + e.getMessage());
                     }
                 },
-                pageThread));
+                httpWorker));
     }
 }

@@ -39,32 +39,32 @@ final class CacheEndpoints implements HttpEndpointGroup {
     }
 
     private CompletableFuture<Response> listCaches() {
-        return EngineShard.cacheUsage(node.shards()).thenApply(uses -> {
-            ObjectNode page = JsonNodeFactory.instance.objectNode();
-            page.put("node", node.configuration().name());
+        return EngineShard.cacheUsage(node.shards()).thenApply(usageByCache -> {
+            ObjectNode json = JsonNodeFactory.instance.objectNode();
+            json.put("node", node.configuration().name());
             long maxBytes = node.caches().maxBytes();
-            page.put("maxBytes", maxBytes == Long.MAX_VALUE ? null : (Long) maxBytes);
-            page.set("caches", CacheJson.lines(node.caches(), uses));
-            return Response.json(page);
+            json.put("maxBytes", maxBytes == Long.MAX_VALUE ? null : (Long) maxBytes);
+            json.set("caches", CacheJson.cachesJson(node.caches(), usageByCache));
+            return Response.json(json);
         });
     }
 
     private void describeCache(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
         CacheSettings cache = RepairRequest.cache(node.caches(), request.variable("cache"));
-        responder.respondAsync(line(cache)
+        responder.respondAsync(cacheJson(cache)
                 .thenCombine(
                         ConsumerGroupsJson.of(node, cache.name()),
-                        (line, consumers) -> Response.json(line.setAll(consumers))));
+                        (cacheJson, consumers) -> Response.json(cacheJson.setAll(consumers))));
     }
 
     private CompletableFuture<Response> describeCache(CacheSettings cache) {
-        return line(cache).thenApply(Response::json);
+        return cacheJson(cache).thenApply(Response::json);
     }
 
-    private CompletableFuture<ObjectNode> line(CacheSettings cache) {
+    private CompletableFuture<ObjectNode> cacheJson(CacheSettings cache) {
         return EngineShard.cacheUsage(node.shards())
-                .thenApply(
-                        uses -> CacheJson.line(node.caches(), cache, uses.getOrDefault(cache.name(), CacheUsage.NONE)));
+                .thenApply(usageByCache -> CacheJson.cacheJson(
+                        node.caches(), cache, usageByCache.getOrDefault(cache.name(), CacheUsage.NONE)));
     }
 
     private void change(EndpointRequest request, HttpResponder responder) throws HttpStatusException {

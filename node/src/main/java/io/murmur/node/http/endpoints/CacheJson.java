@@ -17,18 +17,18 @@ public final class CacheJson {
 
     private CacheJson() {}
 
-    /** Renders all caches. {@code uses} is keyed by cache name and may omit unused caches. */
-    public static ArrayNode lines(Caches caches, Map<String, CacheUsage> uses) {
-        ArrayNode lines = JsonNodeFactory.instance.arrayNode();
+    /** Renders all caches. {@code usageByCache} is keyed by cache name and may omit unused caches. */
+    public static ArrayNode cachesJson(Caches caches, Map<String, CacheUsage> usageByCache) {
+        ArrayNode cachesJson = JsonNodeFactory.instance.arrayNode();
         for (CacheSettings cache : caches.all()) {
-            lines.add(line(caches, cache, uses.getOrDefault(cache.name(), CacheUsage.NONE)));
+            cachesJson.add(cacheJson(caches, cache, usageByCache.getOrDefault(cache.name(), CacheUsage.NONE)));
         }
-        return lines;
+        return cachesJson;
     }
 
     /** Renders one cache's settings and local usage statistics. */
-    static ObjectNode line(Caches caches, CacheSettings cache, CacheUsage use) {
-        ObjectNode line = JsonNodeFactory.instance
+    static ObjectNode cacheJson(Caches caches, CacheSettings cache, CacheUsage usage) {
+        ObjectNode cacheJson = JsonNodeFactory.instance
                 .objectNode()
                 .put("name", cache.name())
                 .put("replicas", cache.replicas())
@@ -36,25 +36,31 @@ public final class CacheJson {
                 .put("write", cache.writeLevel().toString())
                 .put("durability", cache.durability().name().toLowerCase(Locale.ROOT));
         Duration timeToLive = cache.timeToLive();
-        line.put("timeToLiveSeconds", timeToLive == null ? null : (Double) (timeToLive.toMillis() / 1e3));
-        line.put("events", KeyEvent.letters(cache.events()));
-        line.put("hits", use.hits()).put("misses", use.misses()).put("expired", use.expired());
-        CacheSizeLimit budget = cache.sizeLimit();
+        cacheJson.put("timeToLiveSeconds", timeToLive == null ? null : (Double) (timeToLive.toMillis() / 1e3));
+        cacheJson.put("events", KeyEvent.letters(cache.events()));
+        cacheJson.put("hits", usage.hits()).put("misses", usage.misses()).put("expired", usage.expired());
+        CacheSizeLimit sizeLimit = cache.sizeLimit();
         if (caches.isBounded(cache)) {
-            line.put("eviction", budget.eviction().name().toLowerCase(Locale.ROOT));
-            line.put("maxBytes", budget.maxBytes() == Long.MAX_VALUE ? null : (Long) budget.maxBytes());
-            line.put("maxEntries", budget.maxEntries() == Long.MAX_VALUE ? null : (Long) budget.maxEntries());
+            cacheJson.put("eviction", sizeLimit.eviction().name().toLowerCase(Locale.ROOT));
+            cacheJson.put("maxBytes", sizeLimit.maxBytes() == Long.MAX_VALUE ? null : (Long) sizeLimit.maxBytes());
+            cacheJson.put(
+                    "maxEntries", sizeLimit.maxEntries() == Long.MAX_VALUE ? null : (Long) sizeLimit.maxEntries());
             if (caches.maxBytes() != Long.MAX_VALUE) {
-                line.put("nodeMaxBytes", caches.maxBytes());
+                cacheJson.put("nodeMaxBytes", caches.maxBytes());
             }
-            line.put("bytes", use.bytes()).put("entries", use.entries()).put("evicted", use.evicted());
-            line.put("evictedAgeSeconds", use.evictedAgeMillis() == 0 ? null : (Double) (use.evictedAgeMillis() / 1e3));
-            CacheUsage.Forecast forecast = use.forecast();
+            cacheJson
+                    .put("bytes", usage.bytes())
+                    .put("entries", usage.entries())
+                    .put("evicted", usage.evicted());
+            cacheJson.put(
+                    "evictedAgeSeconds",
+                    usage.evictedAgeMillis() == 0 ? null : (Double) (usage.evictedAgeMillis() / 1e3));
+            CacheUsage.Forecast forecast = usage.forecast();
             if (forecast.reads() > 0) {
-                line.put("hitRatioWithHalf", (double) forecast.hitsOfHalf() / forecast.reads());
-                line.put("hitRatioWithTwice", (double) forecast.hitsOfTwice() / forecast.reads());
+                cacheJson.put("hitRatioWithHalf", (double) forecast.hitsOfHalf() / forecast.reads());
+                cacheJson.put("hitRatioWithTwice", (double) forecast.hitsOfTwice() / forecast.reads());
             }
         }
-        return line;
+        return cacheJson;
     }
 }

@@ -49,7 +49,7 @@ final class ClusterEndpoints implements HttpEndpointGroup {
     private void render(HttpResponder responder, Function<ClusterView, ObjectNode> render) {
         responder.respondAsync(node.engine()
                 .queryCluster(view -> view)
-                .thenApplyAsync(view -> Response.json(render.apply(view)), node.pageThread()));
+                .thenApplyAsync(view -> Response.json(render.apply(view)), node.httpWorker()));
     }
 
     private void change(EndpointRequest request, HttpResponder responder) {

@@ -26,10 +26,10 @@ final class ConfigEndpoints implements HttpEndpointGroup {
 
     private ObjectNode config() {
         NodeConfiguration configuration = node.configuration();
-        ObjectNode page = JsonNodeFactory.instance.objectNode();
-        page.put("node", configuration.name());
-        page.put("data", configuration.data().toAbsolutePath().normalize().toString());
-        ObjectNode settings = page.putObject("settings");
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("node", configuration.name());
+        json.put("data", configuration.data().toAbsolutePath().normalize().toString());
+        ObjectNode settings = json.putObject("settings");
         for (SettingValue configured : configuration.rawValues()) {
             ObjectNode line = settings.putObject(configured.setting().key());
             String effectiveValue = effectiveValue(configured);
@@ -39,7 +39,7 @@ final class ConfigEndpoints implements HttpEndpointGroup {
             }
             line.put("from", configured.source());
         }
-        return page;
+        return json;
     }
 
     /** Returns a setting's effective value, resolving automatic values such as port 0. */

@@ -37,26 +37,26 @@ final class ConnectionEndpoints implements HttpEndpointGroup {
         CompletableFuture<LoopConnections> control =
                 node.control().links().thenApply(links -> new LoopConnections("control", links));
         return CompletableFuture.allOf(accepted, shards, control)
-                .thenApplyAsync(ignored -> page(accepted.join(), control.join(), shards.join()), node.pageThread());
+                .thenApplyAsync(ignored -> json(accepted.join(), control.join(), shards.join()), node.httpWorker());
     }
 
-    private ObjectNode page(
+    private ObjectNode json(
             List<ConnectionSnapshot> accepted, LoopConnections control, List<List<ConnectionSnapshot>> shards) {
-        ObjectNode page = JsonNodeFactory.instance.objectNode();
-        page.put("node", node.configuration().name());
-        ArrayNode lines = page.putArray("accepted");
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("node", node.configuration().name());
+        ArrayNode lines = json.putArray("accepted");
         for (ConnectionSnapshot connection : accepted) {
             describe(lines.addObject(), connection).put("inFlight", connection.inFlight());
         }
-        ArrayNode opened = page.putArray("opened");
+        ArrayNode opened = json.putArray("opened");
         links(opened, control);
         for (int shard = 0; shard < shards.size(); shard++) {
             links(opened, new LoopConnections("shard " + shard, shards.get(shard)));
         }
-        page.putObject("http")
+        json.putObject("http")
                 .put("connections", node.http().connections())
                 .put("streams", node.http().streams());
-        return page;
+        return json;
     }
 
     private static void links(ArrayNode lines, LoopConnections links) {

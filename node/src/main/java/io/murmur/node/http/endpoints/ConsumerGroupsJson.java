@@ -25,7 +25,7 @@ final class ConsumerGroupsJson {
     static CompletableFuture<ObjectNode> of(NodeView node, String cache) {
         return read(node, ConsumerStateEntry.groups(cache))
                 .thenCompose(names -> groups(node, cache, names))
-                .thenCombine(read(node, ConsumerStateEntry.setAside(cache)), ConsumerGroupsJson::page)
+                .thenCombine(read(node, ConsumerStateEntry.setAside(cache)), ConsumerGroupsJson::json)
                 .exceptionally(failure -> JsonNodeFactory.instance
                         .objectNode()
                         .put(
@@ -60,14 +60,14 @@ final class ConsumerGroupsJson {
      * Builds the JSON. Omits the write-behind error messages: database errors may quote values, and with security off
      * this endpoint requires no token.
      */
-    private static ObjectNode page(ArrayNode groups, List<WriteBehindRetry> keys) {
-        ObjectNode page = JsonNodeFactory.instance.objectNode();
-        page.set("groups", groups);
-        ArrayNode lines = page.putArray("setAside");
+    private static ObjectNode json(ArrayNode groups, List<WriteBehindRetry> keys) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.set("groups", groups);
+        ArrayNode lines = json.putArray("setAside");
         keys.forEach(entry -> lines.addObject()
                 .put("key", new String(entry.key().bytes(), StandardCharsets.UTF_8))
                 .put("tries", entry.attempts()));
-        return page;
+        return json;
     }
 
     private static <T> CompletableFuture<T> read(NodeView node, ConsumerStateEntry<T> entry) {

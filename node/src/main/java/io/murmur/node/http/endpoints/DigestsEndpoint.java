@@ -26,10 +26,10 @@ public final class DigestsEndpoint {
     }
 
     /** Computes the response. Concurrent requests share one computation. Always call from the same thread. */
-    CompletableFuture<ObjectNode> page(Ring ring) {
+    CompletableFuture<ObjectNode> json(Ring ring) {
         CompletableFuture<ObjectNode> current = inProgress;
         if (current == null || current.isDone()) {
-            current = digests(node, ring).thenApplyAsync(found -> of(ring, found), node.pageThread());
+            current = digests(node, ring).thenApplyAsync(found -> of(ring, found), node.httpWorker());
             inProgress = current;
         }
         return current;
@@ -63,11 +63,11 @@ public final class DigestsEndpoint {
     }
 
     private static ObjectNode of(Ring ring, Map<Integer, SlotDigest> found) {
-        ObjectNode page = JsonNodeFactory.instance.objectNode();
-        page.put("epoch", ring.epoch());
-        ObjectNode digests = page.putObject("digests");
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("epoch", ring.epoch());
+        ObjectNode digests = json.putObject("digests");
         found.forEach((partition, digest) ->
                 digests.put(String.valueOf(partition), Long.toHexString(digest.sum()) + " of " + digest.entries()));
-        return page;
+        return json;
     }
 }

@@ -71,7 +71,7 @@ final class Metrics implements HttpEndpointGroup {
                 .thenCombine(
                         node.readiness().unavailableReason(),
                         (samples, reason) -> new NodeSample(samples, reason.isEmpty()))
-                .thenCombineAsync(node.engine().queryCluster(ClusterView::endpoints), this::render, node.pageThread());
+                .thenCombineAsync(node.engine().queryCluster(ClusterView::endpoints), this::render, node.httpWorker());
     }
 
     /** Copies a shard's counters. Must run on the shard's event loop. */
@@ -83,7 +83,7 @@ final class Metrics implements HttpEndpointGroup {
                 shard.sync().statistics(),
                 hints == null ? null : hints.statistics(),
                 damagedSlots(shard),
-                shard.cache().uses());
+                shard.cache().usageByCache());
     }
 
     private int damagedSlots(EngineShard shard) {

@@ -19,6 +19,6 @@ public final class NodeEndpoints {
                 .add(new Metrics(node))
                 .add(new ConfigEndpoints(node))
                 .add(new ConnectionEndpoints(node))
-                .add(new ProcessEndpoints(node.pageThread(), System::nanoTime));
+                .add(new ProcessEndpoints(node.httpWorker(), System::nanoTime));
     }
 }

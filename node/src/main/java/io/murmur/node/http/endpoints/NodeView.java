@@ -94,7 +94,7 @@ public interface NodeView {
     EventLoop httpLoop();
 
     /** Returns the worker thread that renders HTTP responses and performs their blocking I/O off the event loops. */
-    Executor pageThread();
+    Executor httpWorker();
 
     /**
      * Returns the current ring.

@@ -45,18 +45,18 @@ final class ProcessEndpoints implements HttpEndpointGroup {
     private static final List<String> LEVELS = List.of("OFF", "ERROR", "WARN", "INFO", "DEBUG", "TRACE");
     private static final String EXAMPLE = "such as {\"logger\": \"io.murmur.node\", \"level\": \"DEBUG\"}";
 
-    private final Executor pageThread;
+    private final Executor httpWorker;
     private final LongSupplier nanos;
     private @Nullable Dump last;
 
     /**
      * Creates the endpoints.
      *
-     * @param pageThread the single-threaded executor that takes thread dumps
+     * @param httpWorker the single-threaded executor that takes thread dumps
      * @param nanos a monotonic clock in nanoseconds
      */
-    ProcessEndpoints(Executor pageThread, LongSupplier nanos) {
-        this.pageThread = pageThread;
+    ProcessEndpoints(Executor httpWorker, LongSupplier nanos) {
+        this.httpWorker = httpWorker;
         this.nanos = nanos;
     }
 
@@ -75,7 +75,7 @@ final class ProcessEndpoints implements HttpEndpointGroup {
 
     private void threads(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
         int frames = (int) request.parameter("frames", DEFAULT_FRAMES, 0, MAX_FRAMES);
-        responder.respondAsync(CompletableFuture.supplyAsync(() -> Response.json(threads(dump(), frames)), pageThread));
+        responder.respondAsync(CompletableFuture.supplyAsync(() -> Response.json(threads(dump(), frames)), httpWorker));
     }
 
     /** A thread dump, sorted by thread name. */
@@ -112,18 +112,18 @@ final class ProcessEndpoints implements HttpEndpointGroup {
 
     private static ObjectNode threads(Dump dump, int frames) {
         ThreadMXBean bean = ManagementFactory.getThreadMXBean();
-        ObjectNode page = JsonNodeFactory.instance.objectNode();
-        page.put("at", dump.at().toString());
-        page.put("threads", dump.threads().size());
-        ArrayNode names = page.putArray("deadlocked");
-        ArrayNode lines = page.putArray("lines");
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("at", dump.at().toString());
+        json.put("threads", dump.threads().size());
+        ArrayNode names = json.putArray("deadlocked");
+        ArrayNode lines = json.putArray("lines");
         for (ThreadInfo thread : dump.threads()) {
             if (dump.deadlocked().contains(thread.getThreadId())) {
                 names.add(thread.getThreadName());
             }
             describe(lines.addObject(), thread, bean.getThreadCpuTime(thread.getThreadId()), frames);
         }
-        return page;
+        return json;
     }
 
     private static void describe(ObjectNode line, ThreadInfo thread, long cpuNanos, int maxFrames) {
@@ -149,14 +149,14 @@ final class ProcessEndpoints implements HttpEndpointGroup {
 
     /** Lists Murmur's loggers and any other logger with an explicit level. */
     private static ObjectNode levels() {
-        ObjectNode page = JsonNodeFactory.instance.objectNode();
-        ArrayNode lines = page.putArray("loggers");
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ArrayNode lines = json.putArray("loggers");
         for (Logger logger : loggers().getLoggerList()) {
             if (logger.getLevel() != null || logger.getName().startsWith("io.murmur")) {
                 describe(lines.addObject(), logger);
             }
         }
-        return page;
+        return json;
     }
 
     private static ObjectNode describe(ObjectNode line, Logger logger) {

@@ -52,15 +52,15 @@ final class RepairEndpoints implements HttpEndpointGroup {
                 "/hints",
                 (request, responder) -> responder.respondAsync(EngineShard.queryAll(node.shards(), HintsOfShard::of)
                         .thenApplyAsync(
-                                shards -> Response.json(json.hints(node.ringIfFormed(), shards)), node.pageThread())));
+                                shards -> Response.json(json.hints(node.ringIfFormed(), shards)), node.httpWorker())));
         routes.get(
                 "/anti-entropy",
                 (request, responder) -> responder.respondAsync(EngineShard.queryAll(node.shards(), SyncOfShard::of)
-                        .thenApplyAsync(shards -> Response.json(json.antiEntropy(shards)), node.pageThread())));
+                        .thenApplyAsync(shards -> Response.json(json.antiEntropy(shards)), node.httpWorker())));
         routes.get(
                 "/anti-entropy/digests",
                 (request, responder) ->
-                        responder.respondAsync(digests.page(node.requireRing()).thenApply(Response::json)));
+                        responder.respondAsync(digests.json(node.requireRing()).thenApply(Response::json)));
         routes.get("/partitions", this::partitions, "only");
         routes.get("/partitions/{p}", this::partition);
         routes.get("/keys/{cache}/{key}", this::key, "trace", "level");
@@ -78,7 +78,7 @@ final class RepairEndpoints implements HttpEndpointGroup {
                             shards.forEach(all::putAll);
                             return Response.json(json.partitions(ring, all, only));
                         },
-                        node.pageThread()));
+                        node.httpWorker()));
     }
 
     private static @Nullable PartitionFilter only(@Nullable String value) throws HttpStatusException {
@@ -118,7 +118,7 @@ final class RepairEndpoints implements HttpEndpointGroup {
                     .thenApplyAsync(
                             local -> Response.json(
                                     json.partition(seen, view.endpoints(), partition, shard.index(), local)),
-                            node.pageThread());
+                            node.httpWorker());
         }));
     }
 
@@ -146,7 +146,7 @@ final class RepairEndpoints implements HttpEndpointGroup {
                             }
                             return Response.json(page);
                         },
-                        node.pageThread()));
+                        node.httpWorker()));
     }
 
     /**

@@ -32,11 +32,11 @@ final class RequestEndpoints implements HttpEndpointGroup {
         routes.get(
                 "/requests",
                 (request, responder) -> responder.respondAsync(EngineShard.queryAll(node.shards(), InFlight::of)
-                        .thenApplyAsync(shards -> Response.json(inFlight(shards)), node.pageThread())));
+                        .thenApplyAsync(shards -> Response.json(inFlight(shards)), node.httpWorker())));
         routes.get(
                 "/requests/slow",
                 (request, responder) -> responder.respondAsync(EngineShard.queryAll(node.shards(), Slow::of)
-                        .thenApplyAsync(shards -> Response.json(slow(shards)), node.pageThread())));
+                        .thenApplyAsync(shards -> Response.json(slow(shards)), node.httpWorker())));
     }
 
     /** One shard's in-flight requests, sampled on its event loop. */
@@ -55,36 +55,36 @@ final class RequestEndpoints implements HttpEndpointGroup {
     }
 
     private ObjectNode inFlight(List<InFlight> shards) {
-        ObjectNode page = page();
-        page.put("underway", shards.stream().mapToInt(InFlight::number).sum());
+        ObjectNode json = json();
+        json.put("underway", shards.stream().mapToInt(InFlight::number).sum());
         List<Trace> oldest = shards.stream()
                 .flatMap(shard -> shard.oldest().stream())
                 .sorted(Comparator.comparingInt(Trace::micros).reversed())
                 .limit(MAX_TRACES)
                 .toList();
-        write(page.putArray("oldestFirst"), oldest);
-        return page;
+        write(json.putArray("oldestFirst"), oldest);
+        return json;
     }
 
     private ObjectNode slow(List<Slow> shards) {
-        ObjectNode page = page();
-        page.put("thresholdMillis", node.configuration().slowRequestThreshold().toMillis());
-        page.put("sinceStart", shards.stream().mapToLong(Slow::sinceStart).sum());
+        ObjectNode json = json();
+        json.put("thresholdMillis", node.configuration().slowRequestThreshold().toMillis());
+        json.put("sinceStart", shards.stream().mapToLong(Slow::sinceStart).sum());
         List<Trace> latest = shards.stream()
                 .flatMap(shard -> shard.latest().stream())
                 .sorted(Comparator.comparingLong(RequestEndpoints::endedAtMillis)
                         .reversed())
                 .limit(MAX_TRACES)
                 .toList();
-        write(page.putArray("latestFirst"), latest);
-        return page;
+        write(json.putArray("latestFirst"), latest);
+        return json;
     }
 
     private static long endedAtMillis(Trace trace) {
         return trace.startedAtMillis() + trace.micros() / 1000;
     }
 
-    private ObjectNode page() {
+    private ObjectNode json() {
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("node", node.configuration().name());

@@ -142,7 +142,7 @@ class RepairCommandTest {
     }
 
     @Test
-    void reportsCoordinatorThatLostItsRepair() throws IOException {
+    void reportsCoordinatorThatNoLongerKnowsRepairId() throws IOException {
         HttpServer b = server();
         stub(b, "/repairs", 202, "{\"id\": 1, \"partitions\": 2, \"done\": 1, \"over\": false, \"completed\": 1}");
         stub(b, "/repairs/1", 404, "{\"error\": \"no repair '1' is known\"}");

@@ -30,7 +30,7 @@ public interface DataBackend {
     Ring ring();
 
     /** Executes a read, a plain write or a clear. */
-    void call(ClientRequest request, long sinceNanos, Executor home, Consumer<ClientReply> callback);
+    void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> callback);
 
     /** Hints that these keys are about to be read, so that they can be loaded into the CPU's caches. */
     void prefetch(List<Key> keys);
@@ -41,7 +41,7 @@ public interface DataBackend {
             long sinceNanos,
             long deadlineNanos,
             ChangeFunction<R> change,
-            Executor home,
+            Executor callerLoop,
             Consumer<CasOutcome<R>> callback);
 
     /** Applies a function to the values of several keys of one slot. All its changes take effect, or none. */
@@ -50,14 +50,14 @@ public interface DataBackend {
             long sinceNanos,
             long deadlineNanos,
             TransactionFunction<R> change,
-            Executor home,
+            Executor callerLoop,
             Consumer<CasOutcome<R>> callback);
 
     /** Lists one page of the keys that hold a value, in key order. Exactly one of the callbacks runs. */
-    void listKeys(KeyQuery query, Executor home, Consumer<KeyPage> onPage, Consumer<Failure> onFailure);
+    void listKeys(KeyQuery query, Executor callerLoop, Consumer<KeyPage> onPage, Consumer<Failure> onFailure);
 
     /** Counts the replicas of a key that hold this version or a later one. */
-    CompletableFuture<Integer> countHolders(Key key, int replicas, Version version);
+    CompletableFuture<Integer> countReplicasWithVersion(Key key, int replicas, Version version);
 
     /**
      * Visits the live keys of one slot that this node stores itself.

@@ -42,10 +42,10 @@ public interface NodeFacts {
     CompletableFuture<Map<String, StoredKeys>> keys();
 
     /** Returns this node's hit, miss, expiry and eviction counts and cache sizes, by cache name. */
-    CompletableFuture<Map<String, Usage>> uses();
+    CompletableFuture<Map<String, Usage>> cacheUsage();
 
     /** Returns the number of requests in flight that this node coordinates. */
-    CompletableFuture<Long> pendingCalls();
+    CompletableFuture<Long> pendingRequests();
 
     /**
      * The fixed facts about a node.
@@ -73,9 +73,9 @@ public interface NodeFacts {
      *
      * @param bytes the size of the keys and their values
      * @param expiring how many of the keys have a TTL
-     * @param meanLifeMillis the mean remaining TTL of those keys
+     * @param meanTtlMillis the mean remaining TTL of those keys
      */
-    record StoredKeys(long keys, long bytes, long expiring, long meanLifeMillis) {
+    record StoredKeys(long keys, long bytes, long expiring, long meanTtlMillis) {
 
         public static final StoredKeys NONE = new StoredKeys(0, 0, 0, 0);
     }

@@ -59,7 +59,7 @@ public record RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, NodeEn
             return RedisTopology.id(member.id());
         }
 
-        public boolean serves() {
+        public boolean isServing() {
             return isAlive && respPort != 0;
         }
     }
@@ -93,7 +93,8 @@ public record RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, NodeEn
 
     /** Returns whether at least two nodes serve clients and at most one does not. */
     public boolean isMostlyHealthy() {
-        long serving = endpoints.values().stream().filter(NodeEndpoint::serves).count();
+        long serving =
+                endpoints.values().stream().filter(NodeEndpoint::isServing).count();
         return serving > 1 && serving >= endpoints.size() - 1;
     }
 

@@ -29,9 +29,9 @@ public final class CommandPermissions {
         if (command.flags().contains(Command.Flag.ADMIN) && !user.hasPermission(Permission.ADMIN, User.ANY_CACHE)) {
             return denialMessage(command, user, Permission.ADMIN, User.ANY_CACHE);
         }
-        for (Permission right : command.permissions()) {
-            if (!user.hasPermission(right, cache)) {
-                return denialMessage(command, user, right, cache);
+        for (Permission permission : command.permissions()) {
+            if (!user.hasPermission(permission, cache)) {
+                return denialMessage(command, user, permission, cache);
             }
         }
         // Function libraries are stored in a separate cache.
@@ -42,9 +42,9 @@ public final class CommandPermissions {
                 : null;
     }
 
-    private static String denialMessage(Command command, User user, Permission right, String cache) {
+    private static String denialMessage(Command command, User user, Permission permission, String cache) {
         return "User " + user.name() + " has no permissions to run the '" + command.name()
-                + "' command: it is not permitted to " + right.name().toLowerCase(Locale.ROOT) + " cache '" + cache
+                + "' command: it is not permitted to " + permission.name().toLowerCase(Locale.ROOT) + " cache '" + cache
                 + "'";
     }
 

@@ -27,7 +27,7 @@ record AppliedChange<R>(
             try {
                 Step<R> step = change.applyToCell(current, now);
                 AppliedChange<R> applied =
-                        new AppliedChange<>(step.answer(), KeyChange.of(Cell.visible(current, now), step), null);
+                        new AppliedChange<>(step.result(), KeyChange.of(Cell.visible(current, now), step), null);
                 return switch (step) {
                     case Step.Keep<R> ignored -> new Step.Keep<>(applied);
                     case Step.Put<R> put -> new Step.Put<>(put.value(), put.expiresAtMillis(), applied);

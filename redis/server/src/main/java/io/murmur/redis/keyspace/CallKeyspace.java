@@ -21,7 +21,7 @@ public final class CallKeyspace implements Keyspace {
     }
 
     private Keyspace keyspaceFor(CommandCall call) {
-        return call.stage() instanceof StagedKeyspace staged ? staged : cluster;
+        return call.stagingArea() instanceof StagedKeyspace staged ? staged : cluster;
     }
 
     /**

@@ -92,11 +92,11 @@ final class StagedCall<R> {
             @SuppressWarnings("ReferenceEquality") // Unchanged cells keep their identity.
             boolean isSame = next == current;
             if (isSame) {
-                return new ChangeFunction.Step.Keep<>(changed.answer());
+                return new ChangeFunction.Step.Keep<>(changed.result());
             }
             return next instanceof Cell.Live live
-                    ? new ChangeFunction.Step.Put<>(live.value(), live.expiresAtMillis(), changed.answer())
-                    : new ChangeFunction.Step.Remove<>(changed.answer(), true);
+                    ? new ChangeFunction.Step.Put<>(live.value(), live.expiresAtMillis(), changed.result())
+                    : new ChangeFunction.Step.Remove<>(changed.result(), true);
         };
     }
 
@@ -107,7 +107,7 @@ final class StagedCall<R> {
 
     private void commit(List<Key> all, TransactionFunction<Outcome<R>> change) {
         if (all.isEmpty()) {
-            onOutcome(change.apply(List.of(), keyspace.wallMillis()).answer());
+            onOutcome(change.apply(List.of(), keyspace.wallMillis()).result());
         } else {
             keyspace.commit(call, all, change, this::onOutcome);
         }
@@ -162,10 +162,10 @@ final class StagedCall<R> {
         }
         List<Key> all = List.copyOf(keys);
         CommandWorkerPool.submit(call, () -> attempt(all, offloaded.cells, offloaded.wallMillis, true), done -> {
-            if (done.answer().thrown() == null) {
+            if (done.result().thrown() == null) {
                 commit(all, (cells, now) -> commitIfUnchanged(offloaded, done, cells, now));
             } else {
-                onOutcome(done.answer());
+                onOutcome(done.result());
             }
         });
     }
@@ -182,6 +182,6 @@ final class StagedCall<R> {
             boolean isUnchanged = done.next().get(index) == before.get(index);
             next.add(isUnchanged ? cells.get(index) : done.next().get(index));
         }
-        return new Changed<>(next, done.answer());
+        return new Changed<>(next, done.result());
     }
 }

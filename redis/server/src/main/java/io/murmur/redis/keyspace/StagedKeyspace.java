@@ -227,7 +227,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             case ChangeFunction.Step.Put<R> put -> stageWrite(call, bytes, put.value(), put.expiresAtMillis());
             case ChangeFunction.Step.Remove<R> ignored -> remove(call, bytes);
         }
-        return step.answer();
+        return step.result();
     }
 
     @Override
@@ -239,9 +239,9 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback) {
         requireLoaded(
                 keys.stream().map(key -> new Key(call.cache().name(), key)).toList());
-        List<Cell.@Nullable Live> currentCell = new ArrayList<>();
-        keys.forEach(key -> currentCell.add(liveCell(call, key)));
-        callback.accept(currentCell);
+        List<Cell.@Nullable Live> cells = new ArrayList<>();
+        keys.forEach(key -> cells.add(liveCell(call, key)));
+        callback.accept(cells);
     }
 
     @Override

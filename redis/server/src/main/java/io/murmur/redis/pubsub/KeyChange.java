@@ -30,7 +30,7 @@ public record KeyChange(
     /** Describes the effect of an atomic operation, or returns null if it leaves the key unchanged. */
     public static @Nullable KeyChange of(Cell.@Nullable Live before, Step<?> step) {
         List<FieldChange> fieldChanges =
-                step.answer() instanceof ReplyWithFieldChanges reply ? reply.fieldChanges() : List.of();
+                step.result() instanceof ReplyWithFieldChanges reply ? reply.fieldChanges() : List.of();
         return switch (step) {
             case Step.Keep<?> ignored -> null;
             case Step.Remove<?> ignored -> new KeyChange(before != null, false, false, false, fieldChanges, true);

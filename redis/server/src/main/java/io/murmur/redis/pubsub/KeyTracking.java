@@ -228,9 +228,9 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
             long[] connected = ids.length < READER_PRUNE_THRESHOLD
                     ? ids
                     : Arrays.stream(ids).filter(sessions::containsKey).toArray();
-            long[] more = Arrays.copyOf(connected, connected.length + 1);
-            more[connected.length] = id;
-            return more;
+            long[] updated = Arrays.copyOf(connected, connected.length + 1);
+            updated[connected.length] = id;
+            return updated;
         });
         return isFirst[0];
     }

@@ -28,12 +28,12 @@ record CachedLibraries(Libraries libraries, long readStartNanos, long activation
     record Times(Duration lease, Duration activationDelay) {}
 
     /** Returns the cached state after a cluster read or write has returned the given libraries. */
-    CachedLibraries refresh(Libraries refresh, long startNanos, long nowNanos, Times times) {
-        if (refresh.version() > libraries.version()) {
+    CachedLibraries refresh(Libraries latest, long startNanos, long nowNanos, Times times) {
+        if (latest.version() > libraries.version()) {
             return new CachedLibraries(
-                    refresh, startNanos, nowNanos + times.activationDelay().toNanos());
+                    latest, startNanos, nowNanos + times.activationDelay().toNanos());
         }
-        boolean isLater = refresh.version() == libraries.version() && startNanos - readStartNanos > 0;
+        boolean isLater = latest.version() == libraries.version() && startNanos - readStartNanos > 0;
         return isLater ? new CachedLibraries(libraries, startNanos, activationNanos) : this;
     }
 

@@ -55,7 +55,8 @@ final class LibraryStore {
         if (call.isStaged()) {
             throw StagedKeyspace.restartAfter((parent, restart) -> get(parent, ignored -> restart.run()));
         }
-        keyspace.get(part(call), KEY, cell -> whenActive(call, refreshCache(of(cell), startNanos), callback));
+        keyspace.get(
+                onFunctionsCache(call), KEY, cell -> whenActive(call, refreshCache(of(cell), startNanos), callback));
     }
 
     /**
@@ -79,7 +80,7 @@ final class LibraryStore {
             }
         };
         keyspace.change(
-                part(call),
+                onFunctionsCache(call),
                 KEY,
                 function,
                 changed -> whenActive(call, refreshCache(changed.next(), startNanos), ignored -> {
@@ -91,7 +92,7 @@ final class LibraryStore {
                 }));
     }
 
-    private static CommandCall part(CommandCall call) {
+    private static CommandCall onFunctionsCache(CommandCall call) {
         return call.child(CACHE, Levels.CACHE_DEFAULTS, call::reply);
     }
 
@@ -104,15 +105,15 @@ final class LibraryStore {
         return cached;
     }
 
-    private void whenActive(CommandCall call, CachedLibraries refreshCache, Consumer<Libraries> callback) {
-        long waitNanos = refreshCache.activationNanos() - System.nanoTime();
+    private void whenActive(CommandCall call, CachedLibraries snapshot, Consumer<Libraries> callback) {
+        long waitNanos = snapshot.activationNanos() - System.nanoTime();
         if (waitNanos <= 0) {
-            callback.accept(refreshCache.libraries());
+            callback.accept(snapshot.libraries());
         } else {
             call.session()
                     .loop()
                     .schedule(
-                            () -> call.runStep(() -> callback.accept(refreshCache.libraries())),
+                            () -> call.runStep(() -> callback.accept(snapshot.libraries())),
                             waitNanos,
                             TimeUnit.NANOSECONDS);
         }

@@ -43,7 +43,7 @@ final class ScriptStore {
      * Returns a child execution on database 0, which stores the scripts for all databases of a cache. Inside a
      * transaction, returns {@code call} itself.
      */
-    private static CommandCall inParent(CommandCall call) {
+    private static CommandCall onDatabaseZero(CommandCall call) {
         return call.isStaged()
                 ? call
                 : call.child(
@@ -66,7 +66,7 @@ final class ScriptStore {
     void text(CommandCall call, String sha1, Consumer<byte @Nullable []> callback) {
         // Verify the digest, because any client with write permission can overwrite this key.
         keyspace.get(
-                inParent(call),
+                onDatabaseZero(call),
                 key(call, sha1),
                 found -> callback.accept(found != null && sha1(found.value()).equals(sha1) ? found.value() : null));
     }
@@ -93,13 +93,13 @@ final class ScriptStore {
     /** Stores a script locally and in the cluster, and then runs the callback. */
     void store(CommandCall call, byte[] text, LuaScript script, Runnable callback) {
         cached.put(script.sha1(), script);
-        keyspace.put(inParent(call), key(call, script.sha1()), text, ClientRequest.TTL_NONE, callback);
+        keyspace.put(onDatabaseZero(call), key(call, script.sha1()), text, ClientRequest.TTL_NONE, callback);
     }
 
     /** Deletes all locally cached scripts from this node's cache and from the cluster's storage. */
     void flush(CommandCall call) {
         for (String sha1 : cached.asMap().keySet()) {
-            keyspace.delete(inParent(call.child(ignored -> {})), key(call, sha1), () -> {});
+            keyspace.delete(onDatabaseZero(call.child(ignored -> {})), key(call, sha1), () -> {});
         }
         cached.invalidateAll();
     }

@@ -124,7 +124,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         this.replies = new ReplyStream(server, channel);
         this.buffers = server.buffers().register(channel, requests::backlogBytes);
         this.stall = new OutputStall(channel, this::resume);
-        session.recordWith(server.statistics()::newRecorder);
+        session.setRecorderFactory(server.statistics()::newRecorder);
         session.setTrackedCaches(server.tracking()::tracks);
     }
 

@@ -412,7 +412,7 @@ public final class ClientSession {
     }
 
     /** Sets the factory of recorders for this session's transactions and scripts. */
-    public void recordWith(Function<ClientSession, CommandRecorder> factory) {
+    public void setRecorderFactory(Function<ClientSession, CommandRecorder> factory) {
         recorders = factory;
     }
 

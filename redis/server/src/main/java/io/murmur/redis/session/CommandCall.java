@@ -96,7 +96,7 @@ public final class CommandCall {
     }
 
     /** Returns the staging area of the enclosing transaction or script, or null if there is none. */
-    public @Nullable StagingArea stage() {
+    public @Nullable StagingArea stagingArea() {
         return staged;
     }
 

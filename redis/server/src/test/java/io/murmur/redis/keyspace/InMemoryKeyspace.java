@@ -225,6 +225,6 @@ public final class InMemoryKeyspace implements Keyspace {
             case ChangeFunction.Step.Put<R> put -> store(key, put.value(), put.expiresAtMillis());
             case ChangeFunction.Step.Remove<R> ignored -> cells.remove(name(key));
         }
-        return step.answer();
+        return step.result();
     }
 }

@@ -59,7 +59,7 @@ class ReplyWriterTest {
 
     @ParameterizedTest
     @CsvSource({"0", "9", "10", "-1", "9223372036854775807", "-9223372036854775808", "-10"})
-    void numbersAreDecimal(long number) {
+    void encodesIntegersInDecimal(long number) {
         assertThat(written(new Reply.Int(number), 2)).isEqualTo(":" + number + "\r\n");
     }
 

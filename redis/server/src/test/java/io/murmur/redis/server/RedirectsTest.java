@@ -88,7 +88,7 @@ class RedirectsTest {
 
     /** As other nodes failed in turn, every slot was assigned to this node in some slot map. */
     @Test
-    void matchesEachSlotMapSeparately() {
+    void comparesClientKeysWithEachSlotMapSeparately() {
         assignSlots(0, Slots.COUNT / 2);
         assignSlots(Slots.COUNT / 2, Slots.COUNT);
 

@@ -17,7 +17,7 @@ class RingChangeTest {
     private static final int KEYS_PER_THREAD = 250;
 
     @Test
-    void noWriteIsLostWhenJoiningNodeIsKilledAndFounderLeaves() throws Exception {
+    void noWriteIsLostWhenJoiningNodeIsKilledAndInitialMemberLeaves() throws Exception {
         // The newcomer needs several seconds for its 3 MB at this rate, so the kill interrupts the transfer.
         try (Nodes nodes = Nodes.start("ring-change", 26_120, "streaming-rate=512KiB");
                 MurmurClient client = nodes.client()) {

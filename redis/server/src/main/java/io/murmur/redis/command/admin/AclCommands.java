@@ -268,8 +268,8 @@ public final class AclCommands implements CommandGroup {
         Command command = commands.get().of(inner);
         String cache = CommandPermissions.cache(cacheLookup, call.session(), command, inner)
                 .name();
-        String refusal = user == null ? null : CommandPermissions.denialMessage(command, user, cache);
-        call.reply(refusal == null ? Reply.OK : Reply.bulk(refusal));
+        String denial = user == null ? null : CommandPermissions.denialMessage(command, user, cache);
+        call.reply(denial == null ? Reply.OK : Reply.bulk(denial));
     }
 
     // ---- ACL LOG

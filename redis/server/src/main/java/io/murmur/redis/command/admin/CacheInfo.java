@@ -37,7 +37,7 @@ record CacheInfo(
 
     /** Returns the bytes that count against {@link MaxMemoryConfig#maxMemory}. */
     long bytesTowardLimit() {
-        return memoryConfig().hasOwnMaxMemory()
+        return memoryConfig().hasPerCacheLimit()
                 ? bytes(selected)
                 : caches.all().stream().mapToLong(this::bytes).sum();
     }
@@ -76,7 +76,7 @@ record CacheInfo(
             if (keys.keys() > 0 && (user == null || user.hasPermission(Permission.READ, cache.name()))) {
                 lines.put(
                         "db" + Database.of(cache.name()).index(),
-                        "keys=" + keys.keys() + ",expires=" + keys.expiring() + ",avg_ttl=" + keys.meanLifeMillis());
+                        "keys=" + keys.keys() + ",expires=" + keys.expiring() + ",avg_ttl=" + keys.meanTtlMillis());
             }
         }
     }

@@ -47,7 +47,7 @@ public final class InfoReport {
     private final Clients clients;
     private final Statistics statistics;
     private final Collection<ClientInfo> connected;
-    private final long pendingCalls;
+    private final long pendingRequests;
     private final CacheInfo caches;
 
     InfoReport(
@@ -55,44 +55,44 @@ public final class InfoReport {
             Clients clients,
             Collection<ClientInfo> connected,
             Statistics statistics,
-            long pendingCalls,
+            long pendingRequests,
             CacheInfo caches) {
         this.facts = facts;
         this.clients = clients;
         this.connected = connected;
         this.statistics = statistics;
-        this.pendingCalls = pendingCalls;
+        this.pendingRequests = pendingRequests;
         this.caches = caches;
     }
 
     /**
      * Returns the text of the INFO reply.
      *
-     * @param wanted lowercase section names, or an empty list for the default sections
+     * @param requestedSections lowercase section names, or an empty list for the default sections
      */
-    String text(List<String> wanted) {
-        StringBuilder page = new StringBuilder();
-        for (String section : sections(wanted)) {
+    String text(List<String> requestedSections) {
+        StringBuilder report = new StringBuilder();
+        for (String section : sections(requestedSections)) {
             Map<String, Object> lines = section(section);
-            if (page.length() > 0) {
-                page.append("\r\n");
+            if (report.length() > 0) {
+                report.append("\r\n");
             }
-            page.append("# ")
+            report.append("# ")
                     .append(section.substring(0, 1).toUpperCase(Locale.ROOT))
                     .append(section.substring(1))
                     .append("\r\n");
-            lines.forEach(
-                    (name, value) -> page.append(name).append(':').append(value).append("\r\n"));
+            lines.forEach((name, value) ->
+                    report.append(name).append(':').append(value).append("\r\n"));
         }
-        return page.toString();
+        return report.toString();
     }
 
-    private static Set<String> sections(List<String> wanted) {
+    private static Set<String> sections(List<String> requestedSections) {
         Set<String> sections = new LinkedHashSet<>();
-        if (wanted.isEmpty()) {
+        if (requestedSections.isEmpty()) {
             sections.addAll(DEFAULT_SECTIONS);
         }
-        for (String section : wanted) {
+        for (String section : requestedSections) {
             switch (section) {
                 case "default" -> sections.addAll(DEFAULT_SECTIONS);
                 case "all", "everything" -> {
@@ -161,7 +161,7 @@ public final class InfoReport {
                 "blocked_clients",
                 connected.stream().filter(ClientInfo::isBlocked).count());
         lines.put("tracking_clients", clients.tracking().clients());
-        lines.put("murmur_pending_calls", pendingCalls);
+        lines.put("murmur_pending_calls", pendingRequests);
     }
 
     private void memory(Map<String, Object> lines) {

@@ -33,12 +33,12 @@ public final class LatencyCommands implements CommandGroup {
         this.statistics = statistics;
     }
 
-    private CommandObserver watch() {
+    private CommandObserver observer() {
         return statistics.get().observer();
     }
 
     private Map<String, Series> series() {
-        return watch().latencies().series();
+        return observer().latencies().series();
     }
 
     @Override
@@ -116,7 +116,7 @@ public final class LatencyCommands implements CommandGroup {
     }
 
     private void doctor(CommandCall call) {
-        if (watch().spikeMillis() == 0) {
+        if (observer().spikeMillis() == 0) {
             call.reply(new Reply.Verbatim("Latency monitoring is disabled on this node. Enable it with"
                     + " CONFIG SET latency-monitor-threshold <milliseconds>.\n"));
             return;
@@ -126,7 +126,7 @@ public final class LatencyCommands implements CommandGroup {
                 report.append(event).append(": ").append(describe(series)).append('\n'));
         call.reply(new Reply.Verbatim(
                 report.isEmpty()
-                        ? "No command took " + watch().spikeMillis() + " ms or longer.\n"
+                        ? "No command took " + observer().spikeMillis() + " ms or longer.\n"
                         : report
                                 + "\nSLOWLOG GET lists slow commands. The HTTP endpoint /requests/slow shows which"
                                 + " nodes they waited for.\nLATENCY HISTOGRAM shows latency by command.\n"));
@@ -151,8 +151,8 @@ public final class LatencyCommands implements CommandGroup {
         for (int index = 2; index < request.size(); index++) {
             events.add(request.text(index));
         }
-        call.reply(
-                Reply.number(events.stream().filter(watch().latencies()::reset).count()));
+        call.reply(Reply.number(
+                events.stream().filter(observer().latencies()::reset).count()));
     }
 
     /** Handles LATENCY HISTOGRAM. A container command such as CONFIG selects all its subcommands. */

@@ -50,11 +50,11 @@ final class MaxMemoryConfig {
 
     /** Returns the cache's per-node size limit in bytes, or else the node-wide limit, or 0 if there is neither. */
     long maxMemory() {
-        long maxBytes = hasOwnMaxMemory() ? cache.sizeLimit().maxBytes() : caches.maxBytes();
+        long maxBytes = hasPerCacheLimit() ? cache.sizeLimit().maxBytes() : caches.maxBytes();
         return maxBytes == Long.MAX_VALUE ? 0 : maxBytes;
     }
 
-    boolean hasOwnMaxMemory() {
+    boolean hasPerCacheLimit() {
         return cache.sizeLimit().maxBytes() != Long.MAX_VALUE;
     }
 
@@ -75,7 +75,7 @@ final class MaxMemoryConfig {
         return Stream.of(CacheSizeLimit.Eviction.values())
                 .filter(eviction -> policy(eviction).equals(policy))
                 .findAny()
-                .orElseThrow(() -> refusal(
+                .orElseThrow(() -> configError(
                         POLICY, "expected allkeys-lfu, allkeys-lru, volatile-ttl or noeviction, not '" + policy + "'"));
     }
 
@@ -88,7 +88,7 @@ final class MaxMemoryConfig {
         String policy = parameters.getOrDefault(POLICY, policy()).toLowerCase(Locale.ROOT);
         CacheSizeLimit.Eviction eviction = eviction(policy);
         List<String> settings = new ArrayList<>();
-        boolean hasMaxMemory = hasOwnMaxMemory();
+        boolean hasMaxMemory = hasPerCacheLimit();
         if (parameters.containsKey(MAX_MEMORY)) {
             long maxMemory = bytes(parameters.get(MAX_MEMORY));
             hasMaxMemory = maxMemory != 0;
@@ -97,7 +97,7 @@ final class MaxMemoryConfig {
         if (hasMaxMemory || cache.sizeLimit().maxEntries() != Long.MAX_VALUE || caches.maxBytes() != Long.MAX_VALUE) {
             settings.add("eviction=" + eviction.name().toLowerCase(Locale.ROOT));
         } else if (eviction != CacheSizeLimit.Eviction.NONE && parameters.containsKey(POLICY)) {
-            throw refusal(
+            throw configError(
                     POLICY,
                     "eviction requires a size limit; set both: CONFIG SET maxmemory 1gb maxmemory-policy " + policy);
         }
@@ -110,14 +110,14 @@ final class MaxMemoryConfig {
                 ? LongMath.saturatedMultiply(Long.parseLong(size.group(1)), UNITS.getOrDefault(size.group(2), 1L))
                 : Long.MAX_VALUE;
         if (bytes == Long.MAX_VALUE) {
-            throw refusal(
+            throw configError(
                     MAX_MEMORY,
                     "argument must be a memory value, such as 512mb, or 0 for no limit; got '" + text + "'");
         }
         return bytes;
     }
 
-    private static CommandException refusal(String name, String reason) {
+    private static CommandException configError(String name, String reason) {
         return new CommandException(ConfigTable.failure(name, reason));
     }
 }

@@ -16,16 +16,16 @@ final class NodeLocalConfig {
 
     private final Map<String, Setting> settings;
 
-    NodeLocalConfig(CommandObserver watch, KeyTracking tracking) {
+    NodeLocalConfig(CommandObserver observer, KeyTracking tracking) {
         this.settings = Map.of(
                 "acllog-max-len",
-                new Setting(0, watch.aclLog()::maxLength, watch.aclLog()::maxLength),
+                new Setting(0, observer.aclLog()::maxLength, observer.aclLog()::maxLength),
                 "latency-monitor-threshold",
-                new Setting(0, watch::spikeMillis, watch::spikeMillis),
+                new Setting(0, observer::spikeMillis, observer::spikeMillis),
                 "slowlog-log-slower-than",
-                new Setting(-1, watch::slowMicros, watch::slowMicros),
+                new Setting(-1, observer::slowMicros, observer::slowMicros),
                 "slowlog-max-len",
-                new Setting(0, watch.slowLog()::maxLength, watch.slowLog()::maxLength),
+                new Setting(0, observer.slowLog()::maxLength, observer.slowLog()::maxLength),
                 "tracking-table-max-keys",
                 new Setting(0, tracking::maxKeys, tracking::maxKeys));
     }

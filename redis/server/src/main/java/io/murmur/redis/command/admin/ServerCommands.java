@@ -53,7 +53,7 @@ public final class ServerCommands implements CommandGroup {
         this.clients = clients;
         this.statistics = statistics;
         this.cluster = cluster;
-        this.baseline = new CountsBaseline(facts::uses);
+        this.baseline = new CountsBaseline(facts::cacheUsage);
     }
 
     @Override
@@ -135,7 +135,7 @@ public final class ServerCommands implements CommandGroup {
             sections.add(request.text(index).toLowerCase(Locale.ROOT));
         }
         ClientSession session = call.session();
-        CompletableFuture<Map<String, Usage>> usageFuture = facts.uses();
+        CompletableFuture<Map<String, Usage>> usageFuture = facts.cacheUsage();
         CompletableFuture<Map<String, CacheCounts>> sinceReset = baseline.sinceReset();
         CompletableFuture<CacheInfo> cacheInfo = facts.keys()
                 .thenCompose(keys -> usageFuture.thenCombine(
@@ -143,7 +143,7 @@ public final class ServerCommands implements CommandGroup {
                         (uses, counts) ->
                                 new CacheInfo(facts.caches(), session.cache(), session.user(), keys, uses, counts)));
         CommandSupport.onResult(
-                facts.pendingCalls()
+                facts.pendingRequests()
                         .thenCombine(
                                 clients.get().list(),
                                 (pending, lines) -> cacheInfo.thenApply(known ->

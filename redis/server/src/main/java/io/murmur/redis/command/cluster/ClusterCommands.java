@@ -305,7 +305,7 @@ public final class ClusterCommands implements CommandGroup {
         for (NodeEndpoint node : topology.endpoints().values()) {
             NodeId id = node.member().id();
             boolean isSelf = id.equals(topology.self());
-            if (!isSelf && !node.serves() && !node.isStopping()) {
+            if (!isSelf && !node.isServing() && !node.isStopping()) {
                 continue;
             }
             text.append(node.id())
@@ -332,7 +332,7 @@ public final class ClusterCommands implements CommandGroup {
 
     private static Reply info(RedisTopology topology, List<SlotMap.Range> ranges) {
         int served = ranges.stream()
-                .filter(range -> range.owners().stream().anyMatch(NodeEndpoint::serves))
+                .filter(range -> range.owners().stream().anyMatch(NodeEndpoint::isServing))
                 .mapToInt(range -> range.last() - range.first() + 1)
                 .sum();
         int assigned = topology.ring() == null ? 0 : Slots.COUNT;

@@ -41,15 +41,15 @@ final class SentinelMasterSelector {
                 .min()
                 .orElse(0);
         return candidates.stream()
-                .filter(place -> {
-                    long age = wallMillis / 1000 - place.startedSeconds();
+                .filter(endpoint -> {
+                    long age = wallMillis / 1000 - endpoint.startedSeconds();
                     // Nodes that started together do not count as restarted. A start time in the future means clock
                     // skew.
-                    boolean isRestarted = place.startedSeconds() > earliestStart + RAMP_UP_SECONDS && age >= 0;
-                    return !isRestarted || age >= Long.remainderUnsigned(hash(client, place), RAMP_UP_SECONDS);
+                    boolean isRestarted = endpoint.startedSeconds() > earliestStart + RAMP_UP_SECONDS && age >= 0;
+                    return !isRestarted || age >= Long.remainderUnsigned(hash(client, endpoint), RAMP_UP_SECONDS);
                 })
-                .max(Comparator.comparingDouble((NodeEndpoint place) -> score(client, place))
-                        .thenComparing(place -> place.member().id()))
+                .max(Comparator.comparingDouble((NodeEndpoint endpoint) -> score(client, endpoint))
+                        .thenComparing(endpoint -> endpoint.member().id()))
                 .orElse(null);
     }
 
@@ -65,7 +65,7 @@ final class SentinelMasterSelector {
                 member -> self != null && member.region().equals(self.member().region()));
         for (Predicate<Member> preference : preferences) {
             List<NodeEndpoint> found = serving.stream()
-                    .filter(place -> preference.test(place.member()))
+                    .filter(endpoint -> preference.test(endpoint.member()))
                     .toList();
             if (!found.isEmpty()) {
                 return found;
@@ -82,10 +82,11 @@ final class SentinelMasterSelector {
         }
         Transition transition = ring.transition();
         return topology.endpoints().values().stream()
-                .filter(NodeEndpoint::serves)
-                .filter(place -> isAmong(ring.members(), place.member().id())
+                .filter(NodeEndpoint::isServing)
+                .filter(endpoint -> isAmong(ring.members(), endpoint.member().id())
                         && (transition == null
-                                || isAmong(transition.members(), place.member().id())))
+                                || isAmong(
+                                        transition.members(), endpoint.member().id())))
                 .toList();
     }
 
@@ -94,13 +95,13 @@ final class SentinelMasterSelector {
     }
 
     /** Returns the rendezvous score. The highest score wins, with a probability proportional to the node's weight. */
-    private static double score(String client, NodeEndpoint place) {
-        double share = ((hash(client, place) >>> 11) + 0.5) * 0x1.0p-53;
-        return -place.member().weight() / Math.log(share);
+    private static double score(String client, NodeEndpoint endpoint) {
+        double share = ((hash(client, endpoint) >>> 11) + 0.5) * 0x1.0p-53;
+        return -endpoint.member().weight() / Math.log(share);
     }
 
-    private static long hash(String client, NodeEndpoint place) {
-        NodeId node = place.member().id();
+    private static long hash(String client, NodeEndpoint endpoint) {
+        NodeId node = endpoint.member().id();
         return Hashing.murmur3_128()
                 .newHasher()
                 .putLong(node.high())

@@ -80,21 +80,22 @@ public final class SlotMap {
             List<RedisTopology.NodeEndpoint> reachable = ids.stream()
                     .filter(topology.endpoints()::containsKey)
                     .map(topology.endpoints()::get)
-                    .filter(place -> place.respPort() != 0)
-                    .sorted(Comparator.comparing(place -> place.member().id()))
+                    .filter(endpoint -> endpoint.respPort() != 0)
+                    .sorted(Comparator.comparing(endpoint -> endpoint.member().id()))
                     .toList();
             List<RedisTopology.NodeEndpoint> alive = reachable.stream()
-                    .filter(RedisTopology.NodeEndpoint::serves)
+                    .filter(RedisTopology.NodeEndpoint::isServing)
                     .toList();
             List<RedisTopology.NodeEndpoint> shown = alive.isEmpty() ? reachable : alive;
-            List<RedisTopology.NodeEndpoint> near =
-                    shown.stream().filter(place -> isIn(region, place.member())).toList();
+            List<RedisTopology.NodeEndpoint> near = shown.stream()
+                    .filter(endpoint -> isIn(region, endpoint.member()))
+                    .toList();
             return near.isEmpty()
                     ? new Owners(shown, List.of())
                     : new Owners(
                             near,
                             shown.stream()
-                                    .filter(place -> !isIn(region, place.member()))
+                                    .filter(endpoint -> !isIn(region, endpoint.member()))
                                     .toList());
         }
 

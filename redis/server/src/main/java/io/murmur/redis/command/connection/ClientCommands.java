@@ -207,7 +207,7 @@ public final class ClientCommands implements CommandGroup {
 
     private void list(CommandCall call) {
         CommandRequest request = call.request();
-        Predicate<ClientInfo> matcher = line -> true;
+        Predicate<ClientInfo> matcher = client -> true;
         if (request.size() == 4 && request.is(2, "type")) {
             matcher = ofType(request.text(3));
         } else if (request.size() > 3 && request.is(2, "id")) {
@@ -215,7 +215,7 @@ public final class ClientCommands implements CommandGroup {
             for (int index = 3; index < request.size(); index++) {
                 ids.add(CommandRequest.integer(request.argument(index), "ERR Invalid client ID"));
             }
-            matcher = line -> ids.contains(line.id());
+            matcher = client -> ids.contains(client.id());
         } else if (request.size() > 2) {
             throw CommandException.syntax();
         }
@@ -223,9 +223,9 @@ public final class ClientCommands implements CommandGroup {
         CommandSupport.onResult(
                 clients.get().list(),
                 call,
-                lines -> call.reply(new Reply.Verbatim(lines.stream()
+                clientInfos -> call.reply(new Reply.Verbatim(clientInfos.stream()
                         .filter(filter)
-                        .map(line -> line.text() + "\n")
+                        .map(client -> client.text() + "\n")
                         .collect(Collectors.joining()))));
     }
 
@@ -233,7 +233,7 @@ public final class ClientCommands implements CommandGroup {
         if (!TYPES.contains(type.toLowerCase(Locale.ROOT))) {
             throw new CommandException("ERR Unknown client type '" + type + "'");
         }
-        return line -> type.equalsIgnoreCase(line.isSubscriber() ? "pubsub" : "normal");
+        return client -> type.equalsIgnoreCase(client.isSubscriber() ? "pubsub" : "normal");
     }
 
     private void kill(CommandCall call) {
@@ -242,7 +242,7 @@ public final class ClientCommands implements CommandGroup {
             String address = request.text(2);
             killAll(
                     call,
-                    line -> line.address().equals(address),
+                    client -> client.address().equals(address),
                     false,
                     killed -> call.reply(killed > 0 ? Reply.OK : new Reply.Failed("ERR No such client")));
             return;
@@ -250,28 +250,28 @@ public final class ClientCommands implements CommandGroup {
         if (request.size() % 2 != 0) {
             throw CommandException.syntax();
         }
-        Predicate<ClientInfo> matcher = line -> true;
+        Predicate<ClientInfo> matcher = client -> true;
         boolean skipsMe = true;
         for (int index = 2; index < request.size(); index += 2) {
             String value = request.text(index + 1);
             if (request.is(index, "id")) {
                 long id = positive(request.argument(index + 1), BAD_ID, BAD_ID);
-                matcher = matcher.and(line -> line.id() == id);
+                matcher = matcher.and(client -> client.id() == id);
             } else if (request.is(index, "addr")) {
-                matcher = matcher.and(line -> line.address().equals(value));
+                matcher = matcher.and(client -> client.address().equals(value));
             } else if (request.is(index, "laddr")) {
-                matcher = matcher.and(line -> line.localAddress().equals(value));
+                matcher = matcher.and(client -> client.localAddress().equals(value));
             } else if (request.is(index, "maxage")) {
                 long seconds = positive(
                         request.argument(index + 1),
                         "ERR maxage is not an integer or out of range",
                         "ERR maxage should be greater than 0");
-                matcher = matcher.and(line -> line.ageSeconds() >= seconds);
+                matcher = matcher.and(client -> client.ageSeconds() >= seconds);
             } else if (request.is(index, "user")) {
                 if (!clients.get().isUser(value)) {
                     throw new CommandException("ERR No such user '" + value + "'");
                 }
-                matcher = matcher.and(line -> line.user().equals(value));
+                matcher = matcher.and(client -> client.user().equals(value));
             } else if (request.is(index, "type")) {
                 matcher = matcher.and(ofType(value));
             } else if (request.is(index, "skipme") && (request.is(index + 1, "yes") || request.is(index + 1, "no"))) {
@@ -299,8 +299,8 @@ public final class ClientCommands implements CommandGroup {
             throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
         }
         Clients all = clients.get();
-        CommandSupport.onResult(all.list(), call, lines -> {
-            boolean isBlocked = lines.stream().anyMatch(line -> line.id() == id && line.isBlocked());
+        CommandSupport.onResult(all.list(), call, clientInfos -> {
+            boolean isBlocked = clientInfos.stream().anyMatch(client -> client.id() == id && client.isBlocked());
             if (isBlocked) {
                 all.forEachSession(session -> {
                     if (session.id() == id) {
@@ -316,14 +316,14 @@ public final class ClientCommands implements CommandGroup {
     private void killAll(CommandCall call, Predicate<ClientInfo> matcher, boolean skipsMe, Consumer<Integer> callback) {
         Clients all = clients.get();
         ClientSession session = call.session();
-        CommandSupport.onResult(all.list(), call, (Collection<ClientInfo> lines) -> {
+        CommandSupport.onResult(all.list(), call, (Collection<ClientInfo> clientInfos) -> {
             int killed = 0;
-            for (ClientInfo line : lines) {
-                if (!matcher.test(line)) {
+            for (ClientInfo client : clientInfos) {
+                if (!matcher.test(client)) {
                     continue;
                 }
-                if (line.id() != session.id()) {
-                    killed += all.kill(line.id()) ? 1 : 0;
+                if (client.id() != session.id()) {
+                    killed += all.kill(client.id()) ? 1 : 0;
                 } else if (!skipsMe) {
                     killed++;
                     session.connection().closeAfterReplies();

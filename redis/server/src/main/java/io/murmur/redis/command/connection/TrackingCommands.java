@@ -100,7 +100,7 @@ final class TrackingCommands {
             }
         }
 
-        private Mode choice() {
+        private Mode mode() {
             return isOptIn ? Mode.OPT_IN : isOptOut ? Mode.OPT_OUT : Mode.ALL;
         }
 
@@ -109,7 +109,7 @@ final class TrackingCommands {
          *
          * @param previous the current options, or null if tracking is off
          */
-        TrackingState.Options terms(TrackingState.@Nullable Options previous) {
+        TrackingState.Options toTrackingOptions(TrackingState.@Nullable Options previous) {
             if (!isBroadcast && !prefixes.isEmpty()) {
                 throw new CommandException("ERR PREFIX option requires BCAST mode to be enabled");
             }
@@ -123,15 +123,11 @@ final class TrackingCommands {
             if (isOptIn && isOptOut) {
                 throw new CommandException("ERR You can't specify both OPTIN mode and OPTOUT mode");
             }
-            if (previous != null
-                    && previous.mode() != Mode.ALL
-                    && choice() != Mode.ALL
-                    && previous.mode() != choice()) {
+            if (previous != null && previous.mode() != Mode.ALL && mode() != Mode.ALL && previous.mode() != mode()) {
                 throw new CommandException("ERR You can't switch OPTIN/OPTOUT mode before disabling tracking for this"
                         + " client, and then re-enabling it with a different mode.");
             }
-            return new TrackingState.Options(
-                    redirectId, isBroadcast ? allPrefixes(previous) : null, choice(), isNoLoop);
+            return new TrackingState.Options(redirectId, isBroadcast ? allPrefixes(previous) : null, mode(), isNoLoop);
         }
 
         /**
@@ -172,9 +168,9 @@ final class TrackingCommands {
         CommandRequest request = call.request();
         Options options = new Options(request, clients.get());
         if (request.is(2, "on")) {
-            TrackingState.Options terms =
-                    options.terms(call.session().tracking().options());
-            clients.get().tracking().start(call.session(), terms, () -> call.reply(Reply.OK));
+            TrackingState.Options trackingOptions =
+                    options.toTrackingOptions(call.session().tracking().options());
+            clients.get().tracking().start(call.session(), trackingOptions, () -> call.reply(Reply.OK));
         } else if (request.is(2, "off")) {
             call.session().stopTracking();
             call.reply(Reply.OK);
@@ -196,8 +192,8 @@ final class TrackingCommands {
     private void caching(CommandCall call) {
         rejectIfStaged(call);
         TrackingState tracking = call.session().tracking();
-        TrackingState.Options terms = tracking.options();
-        if (terms == null || terms.mode() == Mode.ALL) {
+        TrackingState.Options options = tracking.options();
+        if (options == null || options.mode() == Mode.ALL) {
             throw new CommandException("ERR CLIENT CACHING can be called only when the client is in tracking mode with"
                     + " OPTIN or OPTOUT mode enabled");
         }
@@ -205,7 +201,7 @@ final class TrackingCommands {
         if (!isYes && !call.request().is(2, "no")) {
             throw CommandException.syntax();
         }
-        if (isYes != (terms.mode() == Mode.OPT_IN)) {
+        if (isYes != (options.mode() == Mode.OPT_IN)) {
             throw new CommandException("ERR CLIENT CACHING " + (isYes ? "YES" : "NO")
                     + " is only valid when tracking is enabled in " + (isYes ? "OPTIN" : "OPTOUT") + " mode.");
         }
@@ -215,10 +211,10 @@ final class TrackingCommands {
 
     private void info(CommandCall call) {
         TrackingState tracking = call.session().tracking();
-        TrackingState.Options terms = tracking.options();
-        Set<String> prefixes = terms == null || terms.prefixes() == null ? Set.of() : terms.prefixes();
+        TrackingState.Options options = tracking.options();
+        Set<String> prefixes = options == null || options.prefixes() == null ? Set.of() : options.prefixes();
         call.reply(new Reply.Pairs(List.of(
-                CommandSupport.pair("flags", new Reply.Distinct(flags(tracking, terms))),
+                CommandSupport.pair("flags", new Reply.Distinct(flags(tracking, options))),
                 CommandSupport.pair("redirect", Reply.number(tracking.target())),
                 CommandSupport.pair(
                         "prefixes",
@@ -227,22 +223,22 @@ final class TrackingCommands {
                                 .toList())))));
     }
 
-    private static List<Reply> flags(TrackingState tracking, TrackingState.@Nullable Options terms) {
-        if (terms == null) {
+    private static List<Reply> flags(TrackingState tracking, TrackingState.@Nullable Options options) {
+        if (options == null) {
             return List.of(CommandSupport.bulk("off"));
         }
         List<String> flags = new ArrayList<>(List.of("on"));
-        if (terms.prefixes() != null) {
+        if (options.prefixes() != null) {
             flags.add("bcast");
         }
-        if (terms.mode() != Mode.ALL) {
-            boolean isOptIn = terms.mode() == Mode.OPT_IN;
+        if (options.mode() != Mode.ALL) {
+            boolean isOptIn = options.mode() == Mode.OPT_IN;
             flags.add(isOptIn ? "optin" : "optout");
             if (tracking.hasCachingOverride()) {
                 flags.add(isOptIn ? "caching-yes" : "caching-no");
             }
         }
-        if (terms.isNoLoop()) {
+        if (options.isNoLoop()) {
             flags.add("noloop");
         }
         if (tracking.isRedirectBroken()) {

@@ -141,7 +141,7 @@ public final class WaitCommand implements CommandGroup {
 
         private void poll() {
             List<Integer> indexes = IntStream.range(0, confirmedReplicas.length)
-                    .filter(index -> !suffices(confirmedReplicas[index]))
+                    .filter(index -> !hasEnoughReplicas(confirmedReplicas[index]))
                     .boxed()
                     .toList();
             // Queries may complete synchronously, so add one count that is released after the loop.
@@ -162,7 +162,7 @@ public final class WaitCommand implements CommandGroup {
          * Returns whether a write with {@code count} confirmed replicas needs no more polling. That is so if WAIT's
          * target is met, or if an older write, which can no longer be polled, limits the reply to this count anyway.
          */
-        private boolean suffices(int count) {
+        private boolean hasEnoughReplicas(int count) {
             return count > requiredReplicas || count >= minAcksOfOlderWrites;
         }
 
@@ -171,7 +171,7 @@ public final class WaitCommand implements CommandGroup {
             if (call.hasReplied()) {
                 return;
             }
-            if (Arrays.stream(confirmedReplicas).allMatch(this::suffices)
+            if (Arrays.stream(confirmedReplicas).allMatch(this::hasEnoughReplicas)
                     || !call.session().connection().isOpen()) {
                 replyWithCount();
             } else if (pendingQueries == 0) {

@@ -393,11 +393,11 @@ public final class BlockingCommands implements CommandGroup {
         private int size(Cell.@Nullable Live cell) {
             try {
                 return decoder.of(cell, keyspace.wallMillis()).size();
-            } catch (CommandException refusal) {
-                if (scheduledPoll != null && isWrongType(refusal.reply())) {
+            } catch (CommandException error) {
+                if (scheduledPoll != null && isWrongType(error.reply())) {
                     return 0;
                 }
-                throw refusal;
+                throw error;
             }
         }
 

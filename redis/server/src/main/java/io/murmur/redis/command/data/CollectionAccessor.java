@@ -90,12 +90,12 @@ final class CollectionAccessor<C extends RedisCollection> {
     private <R> ChangeFunction<R> function(CommandCall call, Function<C, R> change) {
         return (current, now) -> {
             C collection = DECODED.take(decoder, current, now);
-            R answer = change.apply(collection);
+            R result = change.apply(collection);
             if (!collection.isChanged()) {
                 DECODED.store(decoder, current, collection);
-                return new Step.Keep<>(answer);
+                return new Step.Keep<>(result);
             }
-            Step<R> next = store(call, collection, current, now, answer);
+            Step<R> next = store(call, collection, current, now, result);
             DECODED.store(decoder, next, collection);
             return next;
         };
@@ -106,12 +106,12 @@ final class CollectionAccessor<C extends RedisCollection> {
      * of {@code current}, or gets the cache's default TTL if that is null.
      */
     private static <R> Step<R> store(
-            CommandCall call, RedisCollection collection, Cell.@Nullable Live current, long nowMillis, R answer) {
+            CommandCall call, RedisCollection collection, Cell.@Nullable Live current, long nowMillis, R result) {
         if (collection.size() == 0) {
-            return new Step.Remove<>(answer);
+            return new Step.Remove<>(result);
         }
         long expiresAtMillis = new Lifetime.KeepTtl(Lifetime.of(call.cache())).expiresAtMillis(current, nowMillis);
-        return ExpiryChanges.put(collection.encode(), expiresAtMillis, nowMillis, answer);
+        return ExpiryChanges.put(collection.encode(), expiresAtMillis, nowMillis, result);
     }
 
     // ---- keys in a transaction
@@ -137,7 +137,7 @@ final class CollectionAccessor<C extends RedisCollection> {
     }
 
     /** Returns the step that overwrites a key with a collection and resets its TTL to the cache's default. */
-    static <R> Step<R> replacement(CommandCall call, RedisCollection collection, long nowMillis, R answer) {
-        return store(call, collection, null, nowMillis, answer);
+    static <R> Step<R> replacement(CommandCall call, RedisCollection collection, long nowMillis, R result) {
+        return store(call, collection, null, nowMillis, result);
     }
 }

@@ -1,7 +1,7 @@
 package io.murmur.redis.command.data;
 
 import static io.murmur.redis.command.data.ElementExpiryCommands.each;
-import static io.murmur.redis.command.data.HashCommands.changing;
+import static io.murmur.redis.command.data.HashCommands.readWrite;
 import static io.murmur.redis.command.data.HashCommands.value;
 import static io.murmur.redis.command.data.HashCommands.writing;
 
@@ -38,9 +38,9 @@ public final class FieldExpiryCommands implements CommandGroup {
     public List<Command> commands() {
         List<Command> commands = new ArrayList<>(
                 new ElementExpiryCommands<>(keyspace, hashes, ElementClause.FIELDS, "h", "7.4.0").commands());
-        commands.add(changing("hgetdel", -5, "8.0.0", "Deletes fields and returns their values.", this::getAndDelete)
+        commands.add(readWrite("hgetdel", -5, "8.0.0", "Deletes fields and returns their values.", this::getAndDelete)
                 .with(Flag.FAST));
-        commands.add(changing("hgetex", -5, "8.0.0", "Returns field values and sets their expiry.", this::getAndExpire)
+        commands.add(readWrite("hgetex", -5, "8.0.0", "Returns field values and sets their expiry.", this::getAndExpire)
                 .with(Flag.FAST));
         commands.add(writing("hsetex", -6, "8.0.0", "Sets fields and their expiry.", this::setAndExpire)
                 .with(Flag.DENYOOM, Flag.FAST));

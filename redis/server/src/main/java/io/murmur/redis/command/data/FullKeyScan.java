@@ -64,7 +64,7 @@ final class FullKeyScan {
             return;
         }
         int end = Math.min(last, keyspace.lastSlotOfPartition(first));
-        keyspace.list(firstReply.part(), first, end, after, pageSize, listed -> {
+        keyspace.list(firstReply.subRequest(), first, end, after, pageSize, listed -> {
             if (!firstReply.isSent()) {
                 Key resumeAfter = listed.last();
                 onPage.accept(listed.keys(), () -> {
@@ -93,7 +93,7 @@ final class FullKeyScan {
         }
 
         /** Creates a sub-request with the same consistency levels, whose failure becomes the command's reply. */
-        CommandCall part() {
+        CommandCall subRequest() {
             return call.child(this::send);
         }
 

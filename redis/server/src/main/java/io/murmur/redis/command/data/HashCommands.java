@@ -55,9 +55,9 @@ public final class HashCommands implements CommandGroup {
                         .with(Flag.DENYOOM, Flag.FAST),
                 writing("hdel", -3, "2.0.0", "Deletes fields of a hash.", this::delete)
                         .with(Flag.FAST),
-                changing("hincrby", 4, "2.0.0", "Increments a field by an integer.", this::increment)
+                readWrite("hincrby", 4, "2.0.0", "Increments a field by an integer.", this::increment)
                         .with(Flag.DENYOOM, Flag.FAST),
-                changing(
+                readWrite(
                                 "hincrbyfloat",
                                 4,
                                 "2.6.0",
@@ -117,7 +117,7 @@ public final class HashCommands implements CommandGroup {
         return Command.writing(name, arity, KeyPositions.ONE, since, summary, handler);
     }
 
-    static Command changing(String name, int arity, String since, String summary, Command.Handler handler) {
+    static Command readWrite(String name, int arity, String since, String summary, Command.Handler handler) {
         return Command.readWrite(name, arity, KeyPositions.ONE, since, summary, handler);
     }
 

@@ -1,6 +1,6 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.HashCommands.changing;
+import static io.murmur.redis.command.data.HashCommands.readWrite;
 import static io.murmur.redis.command.data.HashCommands.reading;
 import static io.murmur.redis.command.data.HashCommands.word;
 import static io.murmur.redis.command.data.HashCommands.writing;
@@ -46,9 +46,9 @@ public final class ListCommands implements CommandGroup {
                 pushCommand("rpush", "1.0.0", "Appends elements to a list.", false, false),
                 pushCommand("lpushx", "2.2.0", "Prepends elements to an existing list.", true, true),
                 pushCommand("rpushx", "2.2.0", "Appends elements to an existing list.", false, true),
-                changing("lpop", -2, "1.0.0", "Removes and returns the first elements.", call -> pop(call, true))
+                readWrite("lpop", -2, "1.0.0", "Removes and returns the first elements.", call -> pop(call, true))
                         .with(Flag.FAST),
-                changing("rpop", -2, "1.0.0", "Removes and returns the last elements.", call -> pop(call, false))
+                readWrite("rpop", -2, "1.0.0", "Removes and returns the last elements.", call -> pop(call, false))
                         .with(Flag.FAST),
                 reading(
                                 "llen",

@@ -236,7 +236,12 @@ public final class ScanCommands implements CommandGroup {
             Key resumeAfter = after;
             for (RangeResult range : batch) {
                 keyspace.list(
-                        reply.part(), first, range.lastSlot, resumeAfter, Math.max(count, MIN_PAGE_SIZE), listed -> {
+                        reply.subRequest(),
+                        first,
+                        range.lastSlot,
+                        resumeAfter,
+                        Math.max(count, MIN_PAGE_SIZE),
+                        listed -> {
                             range.listed = listed;
                             if (--pending[0] == 0 && !reply.isSent()) {
                                 collect(batch);
@@ -328,7 +333,7 @@ public final class ScanCommands implements CommandGroup {
             int[] pending = {nextKeys.size()};
             for (int i = 0; i < nextKeys.size(); i++) {
                 int index = i;
-                keyspace.get(reply.part(), nextKeys.get(index), value -> {
+                keyspace.get(reply.subRequest(), nextKeys.get(index), value -> {
                     isOfType[index] = ValueType.name(value).equalsIgnoreCase(wanted);
                     if (--pending[0] > 0 || reply.isSent()) {
                         return;
@@ -438,7 +443,7 @@ public final class ScanCommands implements CommandGroup {
         int next = first;
         int soFar = slotsScanned + slotCount;
         for (int[] range : ranges) {
-            nextKeys(reply.part(), range[0], range[1], null, keys -> {
+            nextKeys(reply.subRequest(), range[0], range[1], null, keys -> {
                 found.addAll(keys);
                 if (--pending[0] > 0 || reply.isSent()) {
                     return;

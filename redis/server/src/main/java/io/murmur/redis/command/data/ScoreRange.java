@@ -22,8 +22,8 @@ final class ScoreRange {
     private ScoreRange() {}
 
     /** Parses a number or an infinity. Returns null if the argument is neither, or overflows or underflows a double. */
-    static @Nullable Double number(byte[] word) {
-        return parse(new String(word, ISO_8859_1), true);
+    static @Nullable Double number(byte[] argument) {
+        return parse(new String(argument, ISO_8859_1), true);
     }
 
     private static @Nullable Double parse(String text, boolean checksRange) {
@@ -45,8 +45,8 @@ final class ScoreRange {
      *
      * @throws CommandException if the argument is not a valid float
      */
-    static double score(byte[] word) {
-        Double number = number(word);
+    static double score(byte[] argument) {
+        Double number = number(argument);
         if (number == null) {
             throw new CommandException(CommandException.NOT_A_FLOAT);
         }
@@ -68,8 +68,8 @@ final class ScoreRange {
     }
 
     private static double bound(byte[] bound) {
-        byte[] word = isOpen(bound) ? Arrays.copyOfRange(bound, 1, bound.length) : bound;
-        Double number = parse(word.length == 0 ? "0" : new String(word, ISO_8859_1).stripLeading(), false);
+        byte[] argument = isOpen(bound) ? Arrays.copyOfRange(bound, 1, bound.length) : bound;
+        Double number = parse(argument.length == 0 ? "0" : new String(argument, ISO_8859_1).stripLeading(), false);
         if (number == null) {
             throw new CommandException("ERR min or max is not a float");
         }

@@ -1,6 +1,6 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.HashCommands.changing;
+import static io.murmur.redis.command.data.HashCommands.readWrite;
 import static io.murmur.redis.command.data.HashCommands.reading;
 import static io.murmur.redis.command.data.HashCommands.word;
 import static io.murmur.redis.command.data.HashCommands.writing;
@@ -92,7 +92,7 @@ public final class SetCommands implements CommandGroup {
                         .with(Flag.DENYOOM, Flag.FAST),
                 writing("srem", -3, "1.0.0", "Removes members from a set.", this::remove)
                         .with(Flag.FAST),
-                changing("spop", -2, "1.0.0", "Removes and returns random members.", this::pop)
+                readWrite("spop", -2, "1.0.0", "Removes and returns random members.", this::pop)
                         .with(Flag.FAST),
                 reading(
                         "smembers",

@@ -82,7 +82,7 @@ public final class SortCommands implements CommandGroup {
         byte[] source = call.request().argument(1);
         byte[] target = options.target();
         if (target == null) {
-            keyspace.get(call, source, found -> result(call, options, found, values -> answer(call, values)));
+            keyspace.get(call, source, found -> result(call, options, found, values -> replyWithValues(call, values)));
         } else {
             keyspace.change(call, source, StringChanges.reading(Optional::ofNullable), read -> {
                 Cell.Live found = read.orElse(null);
@@ -91,7 +91,7 @@ public final class SortCommands implements CommandGroup {
         }
     }
 
-    private static void answer(CommandCall call, List<byte @Nullable []> values) {
+    private static void replyWithValues(CommandCall call, List<byte @Nullable []> values) {
         call.reply(new Reply.Array(values.stream()
                 .map(value -> value == null ? Reply.NIL : new Reply.Bulk(value))
                 .toList()));

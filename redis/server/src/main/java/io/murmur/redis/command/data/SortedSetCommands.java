@@ -1,6 +1,6 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.HashCommands.changing;
+import static io.murmur.redis.command.data.HashCommands.readWrite;
 import static io.murmur.redis.command.data.HashCommands.reading;
 import static io.murmur.redis.command.data.HashCommands.word;
 import static io.murmur.redis.command.data.HashCommands.writing;
@@ -55,7 +55,7 @@ public final class SortedSetCommands implements CommandGroup {
         return List.of(
                 writing("zadd", -4, "1.2.0", "Adds members with scores.", this::add)
                         .with(Flag.DENYOOM, Flag.FAST),
-                changing("zincrby", 4, "1.2.0", "Increments a member's score.", this::increment)
+                readWrite("zincrby", 4, "1.2.0", "Increments a member's score.", this::increment)
                         .with(Flag.DENYOOM, Flag.FAST),
                 writing("zrem", -3, "1.2.0", "Removes members.", this::remove).with(Flag.FAST),
                 reading(
@@ -132,9 +132,9 @@ public final class SortedSetCommands implements CommandGroup {
                         "Removes members in a lexicographic range.",
                         call -> removeIf(call, lexRange(call.request()))),
                 writing("zremrangebyrank", 4, "2.0.0", "Removes members in a rank range.", this::removeBetween),
-                changing("zpopmin", -2, "5.0.0", "Pops the lowest-scoring members.", call -> pop(call, true))
+                readWrite("zpopmin", -2, "5.0.0", "Pops the lowest-scoring members.", call -> pop(call, true))
                         .with(Flag.FAST),
-                changing("zpopmax", -2, "5.0.0", "Pops the highest-scoring members.", call -> pop(call, false))
+                readWrite("zpopmax", -2, "5.0.0", "Pops the highest-scoring members.", call -> pop(call, false))
                         .with(Flag.FAST),
                 reading("zrandmember", -2, "6.2.0", "Returns random members.", this::randomMembers),
                 reading("zscan", -3, "2.8.0", "Iterates over the members.", this::scan));

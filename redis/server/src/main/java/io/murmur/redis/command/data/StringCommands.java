@@ -227,11 +227,11 @@ public final class StringCommands implements CommandGroup {
         return Lifetime.of(call.cache());
     }
 
-    private byte[] value(byte[] word) {
-        if (word.length > maxBytes) {
+    private byte[] value(byte[] argument) {
+        if (argument.length > maxBytes) {
             throw new CommandException(StringChanges.TOO_LONG);
         }
-        return word;
+        return argument;
     }
 
     // ---- GET and SET
@@ -344,12 +344,12 @@ public final class StringCommands implements CommandGroup {
     }
 
     private void setAll(CommandCall call) {
-        List<byte[]> words = new ArrayList<>();
+        List<byte[]> keysAndValues = new ArrayList<>();
         for (KeyValue pair : pairs(call.request())) {
-            words.add(pair.key());
-            words.add(pair.value());
+            keysAndValues.add(pair.key());
+            keysAndValues.add(pair.value());
         }
-        keyspace.putAll(call, words, ClientRequest.TTL_CACHE_DEFAULT, () -> call.reply(Reply.OK));
+        keyspace.putAll(call, keysAndValues, ClientRequest.TTL_CACHE_DEFAULT, () -> call.reply(Reply.OK));
     }
 
     /**

@@ -54,7 +54,7 @@ class SlotMapTest {
         int next = 0;
         for (SlotMap.Range range : ranges) {
             assertThat(range.first()).isEqualTo(next);
-            assertThat(range.owners()).allMatch(RedisTopology.NodeEndpoint::serves);
+            assertThat(range.owners()).allMatch(RedisTopology.NodeEndpoint::isServing);
             next = range.last() + 1;
         }
         assertThat(next).isEqualTo(Slots.COUNT);

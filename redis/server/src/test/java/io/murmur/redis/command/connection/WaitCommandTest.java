@@ -65,7 +65,7 @@ class WaitCommandTest {
     }
 
     @Test
-    void olderWritesLimitTheCountOnlyOnce() throws Exception {
+    void evictedWritesLimitReplicaCountOfFirstWaitOnly() throws Exception {
         for (int i = 0; i < 130; i++) {
             wrote("key-" + i, i, 1);
         }

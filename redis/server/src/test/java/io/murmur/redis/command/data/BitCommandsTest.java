@@ -179,7 +179,7 @@ final class BitCommandsTest {
     }
 
     @Test
-    void numbersOfAnyWidthAreReadAndWritten() {
+    void bitfieldReadsAndWritesIntegersOfAnyWidth() {
         transcript.check("""
                 > BITFIELD a
                 []

@@ -48,7 +48,7 @@ final class CollectionCountAndMoveCommandsTest {
     }
 
     @Test
-    void elementsAreMovedOneByOneOrTogether() {
+    void lmovemMovesElementsOneByOneOrInBulk() {
         transcript.check("""
                 > RPUSH a 1 2 3 4
                 4
@@ -86,7 +86,7 @@ final class CollectionCountAndMoveCommandsTest {
     }
 
     @Test
-    void membersAreMovedWithTheirScores() {
+    void zmoveMovesMembersWithScores() {
         transcript.check("""
                 > ZADD a 1 one 2 two 3 three 4 four
                 4
@@ -112,7 +112,7 @@ final class CollectionCountAndMoveCommandsTest {
     }
 
     @Test
-    void membersAreMovedByName() {
+    void zmovememberMovesNamedMembers() {
         transcript.check("""
                 > ZADD a 1 old 2 new 3 NX
                 3

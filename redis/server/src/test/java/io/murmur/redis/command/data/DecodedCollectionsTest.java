@@ -36,7 +36,7 @@ final class DecodedCollectionsTest {
     }
 
     @Test
-    void cachedCollectionIsTakenOnlyOnce() {
+    void takeRemovesCollectionFromCache() {
         HashFields hash = large();
         Cell.Live cell = cell(hash);
         decoded.store(DECODER, cell, hash);

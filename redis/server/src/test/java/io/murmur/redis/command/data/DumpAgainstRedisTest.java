@@ -120,13 +120,13 @@ final class DumpAgainstRedisTest {
     @Tag("soak")
     @ParameterizedTest
     @ValueSource(longs = {2, 3})
-    void valuesMoveBothWaysWithMoreSeeds(long seed) throws IOException {
-        valuesMoveBothWays(seed);
+    void dumpAndRestoreInteroperateWithRedisWithMoreSeeds(long seed) throws IOException {
+        dumpAndRestoreInteroperateWithRedis(seed);
     }
 
     @ParameterizedTest
     @ValueSource(longs = 1)
-    void valuesMoveBothWays(long seed) throws IOException {
+    void dumpAndRestoreInteroperateWithRedis(long seed) throws IOException {
         random = new Random(seed);
         try (RespClient client = requireNonNull(redis).client()) {
             for (int i = 0; i < VALUES; i++) {

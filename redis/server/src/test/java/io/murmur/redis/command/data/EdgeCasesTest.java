@@ -56,7 +56,7 @@ final class EdgeCasesTest {
     }
 
     @Test
-    void sumsScoresFromTheSmallestSet() {
+    void sumsScoresStartingWithSmallestSet() {
         transcript.check("""
                 > ZADD large 1.5 a 1 b
                 2

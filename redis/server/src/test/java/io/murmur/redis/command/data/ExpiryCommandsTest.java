@@ -11,7 +11,7 @@ final class ExpiryCommandsTest {
     private final Transcript transcript = new Transcript();
 
     @Test
-    void aKeyExpires() {
+    void keyExpiresAfterTtl() {
         transcript.check("""
                 > TTL a
                 -2

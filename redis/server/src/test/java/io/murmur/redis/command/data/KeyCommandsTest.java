@@ -31,7 +31,7 @@ final class KeyCommandsTest {
     }
 
     @Test
-    void aValueIsCopiedWithItsExpiry() {
+    void copyPreservesExpiry() {
         transcript.check("""
                 > COPY a b
                 0
@@ -65,7 +65,7 @@ final class KeyCommandsTest {
     }
 
     @Test
-    void aKeyIsRenamed() {
+    void renamesKey() {
         transcript.check("""
                 > RENAME a b
                 (error) ERR no such key

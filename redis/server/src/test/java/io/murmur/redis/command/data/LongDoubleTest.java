@@ -42,7 +42,7 @@ final class LongDoubleTest {
         "1e+2, 1E2, 200",
         "0e999999999999, 5, 5"
     })
-    void sumsHaveTheDigitsOfExtendedPrecision(String a, String b, String sum) {
+    void addsWithLongDoublePrecision(String a, String b, String sum) {
         LongDouble found = number(a).plus(number(b));
         assertNotNull(found);
         assertEquals(sum, new String(found.format(), US_ASCII));

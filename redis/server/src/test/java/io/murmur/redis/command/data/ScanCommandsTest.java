@@ -156,7 +156,7 @@ final class ScanCommandsTest {
     }
 
     @Test
-    void aScanMatchesAPatternAndAType() {
+    void scanFiltersByPatternAndType() {
         set("a:", 100);
         set("b:", 100);
 
@@ -172,7 +172,7 @@ final class ScanCommandsTest {
     /** The TYPE filter finds the same keys regardless of COUNT. */
     @ParameterizedTest
     @ValueSource(strings = {"1", "100", "100000"})
-    void collectionsAreFoundByTheirType(String count) {
+    void scanFiltersByCollectionType(String count) {
         set("{tag}", 1100);
         set("key:", 100);
         commands.execute("HSET {tag}hash a 1");
@@ -191,7 +191,7 @@ final class ScanCommandsTest {
     }
 
     @Test
-    void cursorsAreNumbersBelowTwoToTheFiftyThree() {
+    void cursorsFitIn53Bits() {
         commands.execute("SET {yR} first"); // in the last slots
         set("key:", 2000);
         String cursor = "0";

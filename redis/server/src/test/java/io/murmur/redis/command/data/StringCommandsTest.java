@@ -15,7 +15,7 @@ final class StringCommandsTest {
     private final Transcript transcript = new Transcript();
 
     @Test
-    void aValueIsSetAndRead() {
+    void setsAndGetsValue() {
         transcript.check("""
                 > GET a
                 nil
@@ -79,7 +79,7 @@ final class StringCommandsTest {
     }
 
     @Test
-    void setTakesAnExpiry() {
+    void setAcceptsExpiryOptions() {
         long now = transcript.commands.keyspace.wallMillis();
         transcript.check("""
                 > SET a 1 EX 100
@@ -238,7 +238,7 @@ final class StringCommandsTest {
     }
 
     @Test
-    void rangesOfBytesAreReadAndWritten() {
+    void readsAndWritesByteRanges() {
         transcript.check("""
                 > APPEND a ""
                 0
