@@ -39,7 +39,7 @@ public record CallTrace(
      * @param attempt the attempt number
      * @param askedAfter when the request was sent
      * @param answeredAfter when the reply arrived; empty if there was none
-     * @param answer a summary of the reply, or {@code none}
+     * @param answer a summary of the reply, or {@code "none"}
      */
     public record Step(
             String node,

@@ -143,7 +143,12 @@ class IdentityTest {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
                 Copy copy = start(cluster, "c", copyDataDirectory(cluster, "c"))) {
             assertThat(copy.fatalReason().get(30, TimeUnit.SECONDS))
-                    .contains("copied from", "'c'", "127.0.0.1:" + cluster.port("c"), "--replace", "empty data directory");
+                    .contains(
+                            "copied from",
+                            "'c'",
+                            "127.0.0.1:" + cluster.port("c"),
+                            "--replace",
+                            "empty data directory");
             assertThat(copy.node().readiness().isReady()).isFalse();
             assertOriginalIsMember(cluster, "c");
         }
