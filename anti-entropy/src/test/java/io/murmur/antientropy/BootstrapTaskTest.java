@@ -559,7 +559,7 @@ class BootstrapTaskTest {
     void failsForUnownedPartition() {
         sync = new SyncWorld(1, THREE);
 
-        assertThat(sync.failureOf(sync.startCatchUp(D, partition))).contains("nothing");
+        assertThat(sync.failureOf(sync.startCatchUp(D, partition))).contains("is not owned by this node");
     }
 
     // ---- network faults
