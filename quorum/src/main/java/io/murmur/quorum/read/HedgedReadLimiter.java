@@ -4,7 +4,7 @@ package io.murmur.quorum.read;
  * Limits hedged reads (speculative retries): extra requests to another replica when the first is slow. This token
  * bucket allows hedges for a fixed fraction of all reads, plus a small burst.
  *
- * <p>{@link PendingRead} sends the hedged requests, after the delay that {@code ReplicaPlans.hedgeDelayNanos} computes.
+ * <p>{@link HedgedRead} sends the hedged requests, after the delay that {@code ReplicaPlans.hedgeDelayNanos} computes.
  * Not thread-safe.
  */
 final class HedgedReadLimiter {

@@ -26,31 +26,22 @@ import org.jspecify.annotations.Nullable;
  * <p>If the digests match, the read completes. Otherwise it fetches the cells that may be newer, and starts or joins a
  * {@link ReadRepair}. Stale replicas that the level does not need are repaired in the background.
  *
- * <p>A replica that rejects the read is replaced immediately. If one is slower than its 99th percentile, a hedged
- * request goes to another replica, subject to the {@link HedgedReadLimiter}. Any set of replies that meets the level
- * suffices.
+ * <p>A replica that rejects the read is replaced immediately. If one is slow, {@link HedgedRead} contacts
+ * another. Any set of replies that meets the level suffices.
  *
  * <p>When the ring changes, the read restarts with its original deadline. If a replica reports a ring that this node
  * does not have yet, the read waits for that ring until the deadline.
  */
-final class PendingRead implements PendingOperation {
+final class PendingRead implements PendingOperation, HedgedRead.Read {
 
     /** A read waits for an earlier atomic operation for at most its remaining time divided by this number. */
     private static final int START_DELAY_DIVISOR = 2;
-
-    /** Interval between attempts to hedge a slow read. */
-    private static final Duration HEDGE_CHECK_INTERVAL = Duration.ofMillis(10);
-
-    /**
-     * A replica that sends this shard no reply during this many hedge checks is considered stalled, and is replaced
-     * regardless of the hedge limit.
-     */
-    private static final int CHECKS_UNTIL_STALLED = 5;
 
     private final ReadCall call;
     private final CallContext context;
     private final ReplicaPlan plan;
     private final QuorumRule rule;
+    private final HedgedRead hedge;
 
     private final ReadResponses responses;
     private int contacted;
@@ -66,14 +57,9 @@ final class PendingRead implements PendingOperation {
     private long id;
     private boolean hasStarted;
     private boolean hasMismatch;
-    private int hedgeChecks;
-    /** Each replica's total reply count when the hedge delay elapsed, by replica index. */
-    private long[] replyCountsAtHedge = {};
-
     private boolean ended;
     private @Nullable Failure rejection;
     private @Nullable Timer deadline;
-    private @Nullable Timer hedge;
 
     PendingRead(ReadCall call) {
         this.call = call;
@@ -81,6 +67,7 @@ final class PendingRead implements PendingOperation {
         this.plan = call.plan();
         this.rule = call.rule();
         this.responses = new ReadResponses(plan.size());
+        this.hedge = new HedgedRead(call, this);
     }
 
     @Override
@@ -148,7 +135,7 @@ final class PendingRead implements PendingOperation {
         requestCell(first, call.trace().reason());
         if (!ended) {
             scheduleResendOrExpiry();
-            scheduleHedge();
+            hedge.schedule();
         }
     }
 
@@ -175,9 +162,9 @@ final class PendingRead implements PendingOperation {
         context.calls().register(id, this);
         scheduleResendOrExpiry();
         if (shouldHedge) {
-            hedge();
+            hedge.start();
         } else {
-            scheduleHedge();
+            hedge.schedule();
         }
     }
 
@@ -195,7 +182,8 @@ final class PendingRead implements PendingOperation {
         context.requests().send(call.trace(), plan, index, call.read(id), reason);
     }
 
-    private void requestCells(int indexes, Reason reason) {
+    @Override
+    public void requestCells(int indexes, Reason reason) {
         for (int index = 0; index < plan.size() && !ended; index++) {
             if ((indexes & (1 << index)) != 0) {
                 requestCell(index, reason);
@@ -214,67 +202,18 @@ final class PendingRead implements PendingOperation {
                         call.trace().reason());
     }
 
-    private void scheduleHedge() {
-        if (call.replacements(contacted | failed, replied()) == 0) {
-            return;
-        }
-        long delayNanos = context.plans().hedgeDelayNanos(plan, contacted & ~failed & ~responses.all());
-        hedge = context.timers().after(Duration.ofNanos(delayNanos), this::hedge);
+    @Override
+    public int awaitedReplicas() {
+        return contacted & ~failed & ~responses.all();
+    }
+
+    @Override
+    public int spareReplicas() {
+        return call.replacements(contacted | failed, replied());
     }
 
     private boolean isAwaited(int index) {
-        return (contacted & ~failed & (1 << index)) != 0 && responses.hasNotReplied(index);
-    }
-
-    private void hedge() {
-        if (ended) {
-            return;
-        }
-        recordOutstandingLatencies();
-        replyCountsAtHedge = new long[plan.size()];
-        for (int index = 0; index < plan.size(); index++) {
-            replyCountsAtHedge[index] = replyCount(index);
-        }
-        tryHedge();
-    }
-
-    private long replyCount(int index) {
-        return context.calls().replyCount(plan.node(index));
-    }
-
-    private void tryHedge() {
-        if (ended) {
-            return;
-        }
-        int others = call.replacements(contacted | failed, replied());
-        int number = Integer.bitCount(others);
-        if (number == 0) {
-            return;
-        }
-        hedgeChecks++;
-        if (isAnyReplicaStalled()) {
-            requestCells(others, Reason.REPLACEMENT);
-        } else if (call.hedgeLimiter().tryAcquire(number)) {
-            context.counters().countHedges(number);
-            requestCells(others, Reason.HEDGE);
-        }
-        if (!ended && call.replacements(contacted | failed, replied()) != 0) {
-            // Keep checking, or the read would wait for a stalled replica until its deadline. Blocked clients earn no
-            // hedge tokens.
-            hedge = context.timers().after(HEDGE_CHECK_INTERVAL, this::tryHedge);
-        }
-    }
-
-    /** Returns whether an awaited replica is down or has stopped replying to all requests. */
-    private boolean isAnyReplicaStalled() {
-        int alive = context.plans().alive(plan);
-        for (int index = 0; index < plan.size(); index++) {
-            boolean isSilent = hedgeChecks > CHECKS_UNTIL_STALLED && replyCount(index) == replyCountsAtHedge[index];
-            if (isAwaited(index) && (isSilent || (alive & (1 << index)) == 0)) {
-                return true;
-            }
-        }
-        return false;
+        return (awaitedReplicas() & (1 << index)) != 0;
     }
 
     /** Returns the replicas that have replied to all requests of this read. */
@@ -335,11 +274,8 @@ final class PendingRead implements PendingOperation {
         }
     }
 
-    /**
-     * Records the time waited so far as the latency of each outstanding replica. Otherwise a stalled replica would
-     * remain the preferred one.
-     */
-    private void recordOutstandingLatencies() {
+    @Override
+    public void recordOutstandingLatencies() {
         for (int index = 0; index < plan.size(); index++) {
             if (isAwaited(index)) {
                 recordLatency(index);
@@ -489,7 +425,7 @@ final class PendingRead implements PendingOperation {
             }
         }
         if (!ended) {
-            requestCells(call.replacements(contacted | failed, replied()), Reason.REPLACEMENT);
+            requestCells(spareReplicas(), Reason.REPLACEMENT);
         }
     }
 
@@ -512,8 +448,6 @@ final class PendingRead implements PendingOperation {
         if (deadline != null) {
             deadline.cancel();
         }
-        if (hedge != null) {
-            hedge.cancel();
-        }
+        hedge.cancel();
     }
 }

@@ -1,0 +1,119 @@
+package io.murmur.quorum.read;
+
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.protocol.Trace.Reason;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.plan.ReplicaPlan;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hedges one read: sends requests to other replicas when a replica is slower than its 99th percentile (Dean and
+ * Barroso, "The Tail at Scale", 2013). {@link HedgedReadLimiter} limits these requests, unless the slow replica has
+ * stalled or is down. Not thread-safe.
+ */
+final class HedgedRead {
+
+    /** The read that is hedged. Sets of replicas are bit masks over their indexes in the plan. */
+    interface Read {
+
+        /** Returns the replicas that were contacted, and have neither replied nor failed. */
+        int awaitedReplicas();
+
+        /** Returns the replicas that could replace the awaited ones. */
+        int spareReplicas();
+
+        /** Records the time waited so far as each awaited replica's latency, so that later reads avoid it. */
+        void recordOutstandingLatencies();
+
+        /** Requests the cell from these replicas. The read may end before this method returns. */
+        void requestCells(int indexes, Reason reason);
+    }
+
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(10);
+
+    /** A replica that sends this shard no reply during this many checks is considered stalled. */
+    private static final int CHECKS_UNTIL_STALLED = 5;
+
+    private final CallContext context;
+    private final ReplicaPlan plan;
+    private final HedgedReadLimiter limiter;
+    private final Read read;
+
+    /** Each replica's total reply count when hedging started, by replica index. */
+    private long[] initialReplyCounts = {};
+
+    private int checks;
+    private boolean isCancelled;
+    private @Nullable Timer timer;
+
+    HedgedRead(ReadCall call, Read read) {
+        this.context = call.context();
+        this.plan = call.plan();
+        this.limiter = call.hedgeLimiter();
+        this.read = read;
+    }
+
+    /** Starts hedging once the awaited replicas are overdue, unless there is no spare replica. */
+    void schedule() {
+        if (read.spareReplicas() != 0) {
+            long delayNanos = context.plans().hedgeDelayNanos(plan, read.awaitedReplicas());
+            timer = context.timers().after(Duration.ofNanos(delayNanos), this::start);
+        }
+    }
+
+    /** Starts hedging immediately. */
+    void start() {
+        if (isCancelled) {
+            return;
+        }
+        read.recordOutstandingLatencies();
+        initialReplyCounts = new long[plan.size()];
+        for (int index = 0; index < plan.size(); index++) {
+            initialReplyCounts[index] = replyCount(index);
+        }
+        check();
+    }
+
+    /** Stops hedging, because the read has ended. */
+    void cancel() {
+        isCancelled = true;
+        if (timer != null) {
+            timer.cancel();
+        }
+    }
+
+    private void check() {
+        int spares = isCancelled ? 0 : read.spareReplicas();
+        if (spares == 0) {
+            return;
+        }
+        checks++;
+        if (isAnyReplicaStalled()) {
+            read.requestCells(spares, Reason.REPLACEMENT);
+        } else if (limiter.tryAcquire(Integer.bitCount(spares))) {
+            context.counters().countHedges(Integer.bitCount(spares));
+            read.requestCells(spares, Reason.HEDGE);
+        }
+        if (!isCancelled && read.spareReplicas() != 0) {
+            // Keep checking, or the read would wait for a stalled replica until its deadline. Blocked clients earn no
+            // hedge tokens.
+            timer = context.timers().after(CHECK_INTERVAL, this::check);
+        }
+    }
+
+    /** Returns whether an awaited replica is down or has stopped replying to all requests. */
+    private boolean isAnyReplicaStalled() {
+        int stalled = ~context.plans().alive(plan);
+        for (int index = 0; index < plan.size(); index++) {
+            if (checks > CHECKS_UNTIL_STALLED && replyCount(index) == initialReplyCounts[index]) {
+                stalled |= 1 << index;
+            }
+        }
+        return (stalled & read.awaitedReplicas()) != 0;
+    }
+
+    private long replyCount(int index) {
+        return context.calls().replyCount(plan.node(index));
+    }
+}
