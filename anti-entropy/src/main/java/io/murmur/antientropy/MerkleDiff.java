@@ -119,7 +119,7 @@ final class MerkleDiff {
                 switch (summary) {
                     case SlotDigestProvider.Result.Computed computed -> compareSlots(computed.digests());
                     case SlotDigestProvider.Result.Cancelled ignored ->
-                        throw new IllegalStateException("unexpected cancellation");
+                        throw new IllegalStateException("unexpected cancellation of the slot digest computation");
                     case SlotDigestProvider.Result.Refused refused ->
                         replica.refused(refused.fault(), refused.detail(), this::start);
                 }

@@ -229,7 +229,7 @@ final class RepairSession {
                     roots.put(partition, new SyncRequest.Root(partition.number, root.sum(), root.entries()));
                 }
                 case SlotDigestProvider.Result.Cancelled ignored ->
-                    throw new IllegalStateException("unexpected cancellation");
+                    throw new IllegalStateException("unexpected cancellation of the slot digest computation");
                 case SlotDigestProvider.Result.Refused refused -> {
                     LOG.debug("partition {}: {} {}", partition.number, refused.fault(), refused.detail());
                     partition.isIncomplete = true;

@@ -40,7 +40,7 @@ public record SyncSettings(
     public SyncSettings {
         if (shard < 0 || shard > 255 || shards <= shard) {
             throw new IllegalArgumentException(
-                    "shard must be 0 to 255 and less than the shard count: " + shard + ", " + shards);
+                    "shard must be 0 to 255 and less than the shard count: shard=" + shard + ", shards=" + shards);
         }
         if (bytesPerSecond < 1) {
             throw new IllegalArgumentException("bytes per second must be at least 1: " + bytesPerSecond);
@@ -49,14 +49,17 @@ public record SyncSettings(
             throw new IllegalArgumentException("page bytes must be 1 KiB to 8 MiB: " + pageBytes);
         }
         if (!isPositive(roundInterval) || !isPositive(purgeAfter)) {
-            throw new IllegalArgumentException("durations must be positive: " + roundInterval + ", " + purgeAfter);
+            throw new IllegalArgumentException(
+                    "durations must be positive: roundInterval=" + roundInterval + ", purgeAfter=" + purgeAfter);
         }
         if (!isPositive(requestTimeout) || !isPositive(minBackoff) || maxBackoff.compareTo(minBackoff) < 0) {
-            throw new IllegalArgumentException("durations must be positive, and the maximum backoff at least the"
-                    + " minimum: " + requestTimeout + ", " + minBackoff + ", " + maxBackoff);
+            throw new IllegalArgumentException(
+                    "durations must be positive, and the maximum backoff at least the minimum: requestTimeout="
+                            + requestTimeout + ", minBackoff=" + minBackoff + ", maxBackoff=" + maxBackoff);
         }
         if (maxServed < 1 || maxParked < 0) {
-            throw new IllegalArgumentException("need maxServed >= 1, maxParked >= 0: " + maxServed + ", " + maxParked);
+            throw new IllegalArgumentException(
+                    "need maxServed >= 1, maxParked >= 0: maxServed=" + maxServed + ", maxParked=" + maxParked);
         }
     }
 

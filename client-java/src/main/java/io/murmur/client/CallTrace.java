@@ -77,7 +77,7 @@ public record CallTrace(
         if (outcome instanceof Trace.Outcome.Failed failed) {
             return failed.failure().name();
         }
-        throw new IllegalStateException("unexpected: " + outcome);
+        throw new IllegalStateException("unknown trace outcome type: " + outcome);
     }
 
     private static Step step(Trace.Step step, Trace trace, @Nullable Ring ring) {

@@ -44,8 +44,9 @@ public record LoadingOptions(
 
     public LoadingOptions {
         if (staleWhileRevalidate.isNegative() || absences.isNegative()) {
-            throw new IllegalArgumentException("staleWhileRevalidate and absences must not be negative: "
-                    + staleWhileRevalidate + ", " + absences);
+            throw new IllegalArgumentException(
+                    "staleWhileRevalidate and absences must not be negative: staleWhileRevalidate="
+                            + staleWhileRevalidate + ", absences=" + absences);
         }
         if (isTooShort(timeToLive) || isTooShort(refreshAfterWrite) || isTooShort(lease) || isTooShort(loadTimeout)) {
             throw new IllegalArgumentException(

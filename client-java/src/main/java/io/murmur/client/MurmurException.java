@@ -91,7 +91,7 @@ public abstract sealed class MurmurException extends RuntimeException {
         if (failure instanceof Failure.CacheFull) {
             return new CacheFull(message, effect);
         }
-        throw new IllegalStateException("unexpected: " + failure);
+        throw new IllegalStateException("unknown failure type: " + failure);
     }
 
     /** Too few replicas are alive for the consistency level, so the coordinator did not send the request to any. */

@@ -15,8 +15,8 @@ public record HintLimits(
 
     public HintLimits {
         if (bytesPerTarget < 1 || totalBytes < 1 || indexBytes < 1 || pendingBytes < 1) {
-            throw new IllegalArgumentException("limits must be at least 1: " + bytesPerTarget + ", " + totalBytes + ", "
-                    + indexBytes + ", " + pendingBytes);
+            throw new IllegalArgumentException("limits must be at least 1: bytesPerTarget=" + bytesPerTarget
+                    + ", totalBytes=" + totalBytes + ", indexBytes=" + indexBytes + ", pendingBytes=" + pendingBytes);
         }
         if (!(freeDiskFloor >= 0 && freeDiskFloor < 1)) {
             throw new IllegalArgumentException(

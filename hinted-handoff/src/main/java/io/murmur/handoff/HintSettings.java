@@ -28,14 +28,15 @@ public record HintSettings(
     public HintSettings {
         if (shard < 0 || shard > 255 || shards <= shard) {
             throw new IllegalArgumentException(
-                    "shard must be 0 to 255 and less than the shard count: " + shard + ", " + shards);
+                    "shard must be 0 to 255 and less than the shard count: shard=" + shard + ", shards=" + shards);
         }
         if (window.compareTo(delivery.requestTimeout()) <= 0) {
             throw new IllegalArgumentException("the hint window must exceed the request timeout: " + window);
         }
         if (segmentBytes < 1 || liveTargetHintsPerSecond < 0 || liveTargetBytesPerSecond < 0) {
-            throw new IllegalArgumentException("invalid segment size or live-target rate limits: " + segmentBytes + ", "
-                    + liveTargetHintsPerSecond + ", " + liveTargetBytesPerSecond);
+            throw new IllegalArgumentException("invalid segment size or live-target rate limits: segmentBytes="
+                    + segmentBytes + ", liveTargetHintsPerSecond=" + liveTargetHintsPerSecond
+                    + ", liveTargetBytesPerSecond=" + liveTargetBytesPerSecond);
         }
     }
 

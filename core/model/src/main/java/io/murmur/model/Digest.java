@@ -22,6 +22,6 @@ public record Digest(Version version, int checksum) {
             int checksum = (int) crc.getValue() + 31 * Long.hashCode(live.expiresAtMillis()) + 1;
             return new Digest(live.version(), checksum);
         }
-        throw new IllegalStateException("unexpected: " + cell);
+        throw new IllegalStateException("unknown cell type: " + cell);
     }
 }

@@ -60,7 +60,7 @@ public sealed interface Failure {
         if (this instanceof CacheFull) {
             return "cache-full";
         }
-        throw new IllegalStateException("unexpected: " + this);
+        throw new IllegalStateException("unknown failure type: " + this);
     }
 
     /**

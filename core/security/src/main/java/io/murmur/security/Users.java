@@ -97,7 +97,8 @@ public final class Users {
         try {
             JsonNode root = YAML.readTree(Files.readString(file));
             if (root == null || !root.isArray() || root.isEmpty()) {
-                throw new IllegalArgumentException("it must be a list of users, '- name: ...', and hold at least one");
+                throw new IllegalArgumentException(
+                        "the file must be a list of users, '- name: ...', and hold at least one");
             }
             List<User> users = new ArrayList<>();
             root.forEach(entry -> users.add(user(entry)));

@@ -10,9 +10,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Orders late writes, whose cells are older than their slot's purge boundary. Accepting one depends on the stored cell,
- * which must be read first. Late writes of a key therefore run one at a time, so that each sees the result of the
- * previous one. Confined to the shard's thread.
+ * Runs the late writes of each key one at a time. A write is late if its cell is older than the slot's purge boundary,
+ * the time before which tombstones may have been removed. The shard reads the key's stored cell to decide whether to
+ * accept a late write, and that read must see the result of the previous late write. Confined to the shard's thread.
  */
 final class LateWrites {
 

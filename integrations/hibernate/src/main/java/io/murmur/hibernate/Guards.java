@@ -124,7 +124,8 @@ final class Guards {
             names.forEach(name -> update(name, guard -> guard.released(owner, now, stamp)));
         } catch (RuntimeException e) {
             LOG.warn(
-                    "cannot release {} locks; their data is not cached for up to {} ms: {}",
+                    "cannot release {} locks; reads of the locked data bypass the cache until the locks expire,"
+                            + " in at most {} ms: {}",
                     names.size(),
                     leaseMillis,
                     e.toString());

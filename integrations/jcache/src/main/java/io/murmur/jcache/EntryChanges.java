@@ -99,7 +99,7 @@ final class EntryChanges<K, V> {
                 return true;
             }
         }
-        throw new IllegalStateException("unexpected: " + step);
+        throw new IllegalStateException("unknown step type: " + step);
     }
 
     /** Changes an entry if it holds the expected bytes, and returns whether it did. Null stands for no value. */

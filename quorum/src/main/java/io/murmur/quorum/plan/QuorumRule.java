@@ -63,7 +63,12 @@ public record QuorumRule(int[] requiredTotal, int[][] requiredPerRegion) {
         requiredTotal[list] = Math.max(1, sum);
     }
 
-    /** Returns whether these replicas satisfy the rule in every replica list. */
+    /**
+     * Returns whether the given replicas form a quorum in the partition's current replica list and, while the partition
+     * moves, also in its next replica list.
+     *
+     * @param replicas a bit mask of indexes in {@code plan}
+     */
     public boolean isMetBy(int replicas, ReplicaPlan plan) {
         for (int list = 0; list < requiredTotal.length; list++) {
             if (!isMetIn(list, replicas, plan)) {

@@ -131,7 +131,10 @@ public final class TransactionSteps {
         /** The coordinator may still commit. */
         record Pending() implements Status {}
 
-        /** The coordinator has committed, or a waiter has aborted the transaction. */
+        /**
+         * The transaction's outcome is final: its coordinator committed it, or an operation blocked by one of its locks
+         * aborted it.
+         */
         record Decided(TransactionDecision decision) implements Status {}
 
         /** A later transaction has been decided, so this lock has no effect. */

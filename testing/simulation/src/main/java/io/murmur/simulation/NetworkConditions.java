@@ -23,8 +23,9 @@ public record NetworkConditions(
 
     public NetworkConditions {
         if (minDelayMicros < 0 || maxDelayMicros < minDelayMicros || maxStragglerMicros < maxDelayMicros) {
-            throw new IllegalArgumentException("delays must not decrease from min to max to straggler: "
-                    + minDelayMicros + ", " + maxDelayMicros + ", " + maxStragglerMicros);
+            throw new IllegalArgumentException(
+                    "delays must not decrease from min to max to straggler: minDelayMicros=" + minDelayMicros
+                            + ", maxDelayMicros=" + maxDelayMicros + ", maxStragglerMicros=" + maxStragglerMicros);
         }
     }
 

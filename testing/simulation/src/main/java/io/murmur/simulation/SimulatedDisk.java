@@ -269,7 +269,7 @@ public final class SimulatedDisk implements Disk {
         private void requireUsable() throws IOException {
             requireGeneration(generation);
             if (closed) {
-                throw new IOException("closed: " + name);
+                throw new IOException("file is closed: " + name);
             }
         }
 

@@ -94,8 +94,11 @@ final class HitCounters {
     }
 
     /**
-     * Discards the statistics of dropped caches, so that a recreated cache starts at zero, and the forecasts of caches
-     * without a size limit.
+     * Discards the statistics of dropped caches, so that a recreated cache starts at zero. Also discards the hit ratio
+     * forecast of each cache that has no size limit.
+     *
+     * @param caches the names of all existing caches
+     * @param bounded the names of the caches that have a size limit
      */
     void retain(Set<String> caches, Set<String> bounded) {
         hits.keySet().retainAll(caches);

@@ -169,8 +169,9 @@ final class KeyReports {
     }
 
     /**
-     * Returns which of the given nodes store {@link #cell()} according to their latest report, as a bit mask by index
-     * in the replica plan.
+     * Finds the nodes in {@code nodes} whose latest report says that they store the key's newest cell, {@link #cell()}.
+     *
+     * @return a bit mask in which bit {@code i} stands for replica {@code i} of the key's {@link ReplicaPlan}
      */
     int holdersAmong(Set<NodeId> nodes) {
         int mask = 0;

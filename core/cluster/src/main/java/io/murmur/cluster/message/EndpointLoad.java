@@ -16,8 +16,9 @@ public record EndpointLoad(
 
     public EndpointLoad {
         if (storedBytes < 0 || requestsPerSecond < 0 || p99Micros < 0 || hints < 0 || partitionsCaughtUp < 0) {
-            throw new IllegalArgumentException("load must not be negative: " + storedBytes + ", " + requestsPerSecond
-                    + ", " + p99Micros + ", " + hints + ", " + partitionsCaughtUp);
+            throw new IllegalArgumentException("load must not be negative: storedBytes=" + storedBytes
+                    + ", requestsPerSecond=" + requestsPerSecond + ", p99Micros=" + p99Micros + ", hints=" + hints
+                    + ", partitionsCaughtUp=" + partitionsCaughtUp);
         }
     }
 

@@ -66,7 +66,7 @@ public final class GossipCodec {
             writeHeader(out, PONG, m);
             writeDigest(out, m.digest());
         } else {
-            throw new IllegalStateException("unexpected: " + message);
+            throw new IllegalStateException("unknown gossip message type: " + message);
         }
     }
 

@@ -83,7 +83,7 @@ final class PeerCodec {
             writeLinks(out, m.links());
             FieldCodec.writeOptionalVersion(out, m.next());
         } else {
-            throw new IllegalStateException("unexpected: " + request);
+            throw new IllegalStateException("unknown peer request type: " + request);
         }
     }
 
@@ -127,7 +127,7 @@ final class PeerCodec {
             HeaderCodec.writeReply(out, REFUSED, m);
             FailureCodec.write(out, m.failure());
         } else {
-            throw new IllegalStateException("unexpected: " + reply);
+            throw new IllegalStateException("unknown peer reply type: " + reply);
         }
     }
 

@@ -76,7 +76,7 @@ public final class RingMessageCodec {
                 out.writeTruncatedText(m.rejection(), FieldCodec.MAX_DETAIL_BYTES);
             }
         } else {
-            throw new IllegalStateException("unexpected: " + message);
+            throw new IllegalStateException("unknown ring message type: " + message);
         }
     }
 

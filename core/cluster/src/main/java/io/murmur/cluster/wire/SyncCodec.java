@@ -86,7 +86,7 @@ final class SyncCodec {
         if (request instanceof SyncRequest.Heads) {
             return HEADS;
         }
-        throw new IllegalStateException("unexpected: " + request);
+        throw new IllegalStateException("unknown sync request type: " + request);
     }
 
     static int typeOf(SyncReply reply) {
@@ -117,7 +117,7 @@ final class SyncCodec {
         if (reply instanceof SyncReply.HeadsReply) {
             return HEADS_REPLY;
         }
-        throw new IllegalStateException("unexpected: " + reply);
+        throw new IllegalStateException("unknown sync reply type: " + reply);
     }
 
     static void write(WireWriter out, SyncRequest request) {
@@ -166,7 +166,7 @@ final class SyncCodec {
             out.writeCount(m.limit(), SyncRequest.MAX_HEADS);
             out.writeVarint(m.changedSinceMillis());
         } else {
-            throw new IllegalStateException("unexpected: " + request);
+            throw new IllegalStateException("unknown sync request type: " + request);
         }
     }
 
@@ -287,7 +287,7 @@ final class SyncCodec {
         } else if (reply instanceof SyncReply.Refused m) {
             FailureCodec.write(out, m.failure());
         } else if (!(reply instanceof SyncReply.PushAck)) {
-            throw new IllegalStateException("unexpected: " + reply);
+            throw new IllegalStateException("unknown sync reply type: " + reply);
         }
     }
 

@@ -62,7 +62,7 @@ public final class CacheSteps {
             }
             caches.remove(name);
         } else {
-            throw new IllegalStateException("unexpected: " + change);
+            throw new IllegalStateException("unknown cache change type: " + change);
         }
         return ring.next(ring.members(), ring.owners(), ring.voters(), ring.ownershipEpoch(), ring.transition())
                 .withCaches(caches.values(), closed);
@@ -84,7 +84,7 @@ public final class CacheSteps {
         if (change instanceof CacheChange.Drop) {
             return existing == null;
         }
-        throw new IllegalStateException("unexpected: " + change);
+        throw new IllegalStateException("unknown cache change type: " + change);
     }
 
     private static CacheSettings checkReplicas(Ring ring, CacheSettings settings) throws RingSteps.Refused {

@@ -405,7 +405,7 @@ public final class RingSteps {
         if (change instanceof RingChange.Abort) {
             return "the current change is aborted";
         }
-        throw new IllegalStateException("unexpected: " + change);
+        throw new IllegalStateException("unknown ring change type: " + change);
     }
 
     private static String name(Ring ring, NodeId id) {

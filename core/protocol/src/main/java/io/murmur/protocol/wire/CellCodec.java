@@ -126,7 +126,7 @@ public final class CellCodec {
             }
             out.writeBytes(live.value(), Limits.VALUE_CEILING_BYTES);
         } else {
-            throw new IllegalStateException("unexpected: " + cell);
+            throw new IllegalStateException("unknown cell type: " + cell);
         }
     }
 

@@ -129,7 +129,7 @@ final class ClientCodec {
             FieldCodec.writeBoolean(out, m.traced());
             header.writeOrigin(out, m.origin(), null);
         } else {
-            throw new IllegalStateException("unexpected: " + request);
+            throw new IllegalStateException("unknown client request type: " + request);
         }
     }
 
@@ -154,7 +154,7 @@ final class ClientCodec {
             out.writeCount(m.caches().size(), MAX_LISTED);
             m.caches().forEach(cache -> CacheSettingsCodec.write(out, cache));
         } else {
-            throw new IllegalStateException("unexpected: " + reply);
+            throw new IllegalStateException("unknown client reply type: " + reply);
         }
     }
 
@@ -318,7 +318,7 @@ final class ClientCodec {
             out.writeByte(FAILED);
             FailureCodec.write(out, failed.failure());
         } else {
-            throw new IllegalStateException("unexpected: " + result);
+            throw new IllegalStateException("unknown client result type: " + result);
         }
     }
 

@@ -42,7 +42,7 @@ public final class FailureCodec {
             out.writeByte(8);
             CellCodec.writeCache(out, f.cache());
         } else {
-            throw new IllegalStateException("unexpected: " + failure);
+            throw new IllegalStateException("unknown failure type: " + failure);
         }
     }
 

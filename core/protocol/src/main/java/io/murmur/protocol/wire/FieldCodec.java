@@ -71,7 +71,7 @@ public final class FieldCodec {
             out.writeByte(LEVEL_COUNT);
             out.writeByte(count.replicas());
         } else {
-            throw new IllegalStateException("unexpected: " + level);
+            throw new IllegalStateException("unknown consistency level type: " + level);
         }
     }
 

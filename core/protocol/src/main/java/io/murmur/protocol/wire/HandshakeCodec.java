@@ -69,7 +69,7 @@ final class HandshakeCodec {
         } else if (message instanceof Handshake.GoAway) {
             out.writeByte(GO_AWAY);
         } else {
-            throw new IllegalStateException("unexpected: " + message);
+            throw new IllegalStateException("unknown handshake message type: " + message);
         }
     }
 
@@ -100,7 +100,7 @@ final class HandshakeCodec {
             out.writeByte(TOKEN);
             out.writeText(m.token(), Credentials.MAX_SECRET_BYTES);
         } else if (credentials != null) {
-            throw new IllegalStateException("unexpected: " + credentials.getClass());
+            throw new IllegalStateException("unknown handshake credentials type: " + credentials.getClass());
         }
     }
 

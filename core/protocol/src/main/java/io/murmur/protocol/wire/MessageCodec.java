@@ -117,7 +117,7 @@ public class MessageCodec {
 
     /** Writes the body of a message that is not part of the client protocol. */
     protected void writePeerMessage(Message message, WireWriter out, HeaderCodec headerCodec) {
-        throw new IllegalStateException("unexpected: " + message);
+        throw new IllegalStateException("unknown message type: " + message);
     }
 
     private Message readBody(WireReader in) {

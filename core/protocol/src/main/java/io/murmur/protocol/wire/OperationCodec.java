@@ -44,7 +44,7 @@ final class OperationCodec {
             out.writeLong(m.delta());
             out.writeVarint(m.timeToLiveMillis());
         } else {
-            throw new IllegalStateException("unexpected: " + operation);
+            throw new IllegalStateException("unknown operation type: " + operation);
         }
     }
 

@@ -206,7 +206,7 @@ public final class RingCodec {
         } else if (change instanceof RingChange.Abort abort) {
             writeKindAndSubject(out, ABORT, abort);
         } else {
-            throw new IllegalStateException("unexpected: " + change);
+            throw new IllegalStateException("unknown ring change type: " + change);
         }
     }
 

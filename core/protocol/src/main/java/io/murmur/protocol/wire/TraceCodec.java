@@ -86,7 +86,7 @@ final class TraceCodec {
             out.writeByte(FAILED);
             FailureCodec.write(out, failed.failure());
         } else {
-            throw new IllegalStateException("unexpected: " + outcome);
+            throw new IllegalStateException("unknown trace outcome type: " + outcome);
         }
     }
 

@@ -59,7 +59,7 @@ public final class WireReader {
         return switch (value) {
             case 0 -> false;
             case 1 -> true;
-            default -> throw new MalformedException("not a boolean: " + value);
+            default -> throw new MalformedException("not a boolean: " + value + " (expected 0 or 1)");
         };
     }
 

@@ -37,7 +37,10 @@ record CachedLibraries(Libraries libraries, long readStartNanos, long activation
         return isLater ? new CachedLibraries(libraries, startNanos, activationNanos) : this;
     }
 
-    /** Returns whether this version is active and its lease has not expired. */
+    /**
+     * Returns whether the node may use these cached libraries now: their activation time has been reached, and the
+     * lease from the last cluster read has not expired.
+     */
     boolean isValid(long nowNanos, Times times) {
         return nowNanos - readStartNanos < times.lease().toNanos() && nowNanos - activationNanos >= 0;
     }

@@ -254,7 +254,8 @@ public final class LinearizabilityCheck {
         }
 
         /**
-         * Returns whether an equivalent, earlier operation of unknown outcome remains, which makes this one redundant.
+         * Returns whether the search can skip operation {@code i} because an earlier operation has the same effect, has
+         * an unknown outcome and is not yet linearized. Always false for an operation that sets a TTL.
          */
         private boolean hasEquivalent(int i) {
             RegisterOperation operation = operations.get(i);

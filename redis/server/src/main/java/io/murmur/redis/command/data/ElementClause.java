@@ -11,7 +11,7 @@ enum ElementClause {
     FIELDS,
     MEMBERS;
 
-    /** Parses the options outside the clause. */
+    /** Parses a command's options that come before or after its FIELDS or MEMBERS clause. */
     interface OptionParser {
 
         /** Consumes the option at an index. Returns the index of its last argument, or -1 if it is not recognized. */
