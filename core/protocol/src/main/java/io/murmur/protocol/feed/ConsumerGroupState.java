@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * <p>Shares are never revoked from a live member. It releases surplus shares itself after processing the changes it has
  * received, which preserves the order of changes per key.
  *
- * @param members each member's session expiry time by name, in milliseconds since the Unix epoch
+ * @param members maps each member's name to its session expiry time, in milliseconds since the Unix epoch
  */
 public record ConsumerGroupState(SortedMap<String, Long> members, List<Share> shares) {
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * failed node's clients.
  *
  * <p>A restarted node regains its clients gradually over {@link #RAMP_UP_SECONDS}. Its caches are cold, and clients
- * that poll every second would otherwise all return at once.
+ * that poll every second would otherwise all return simultaneously.
  */
 final class SentinelMasterSelector {
 
