@@ -1,7 +1,11 @@
 package io.murmur.client;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmur.client.internal.codec.JsonCodec;
+import io.murmur.client.internal.codec.ObjectCodec;
+import io.murmur.client.internal.codec.RawCodec;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.function.Function;
 
 /**
@@ -11,6 +15,7 @@ import java.util.function.Function;
  */
 public interface Codec<T> {
 
+    /** Encodes a non-null value. Throws an unchecked exception if it cannot be encoded. */
     byte[] encode(T value);
 
     /** Decodes bytes produced by {@link #encode}. Throws an unchecked exception if they are malformed. */
@@ -20,7 +25,7 @@ public interface Codec<T> {
      * Returns the variant of this codec that gives equal objects equal bytes in every JVM. {@link MurmurClient#cache}
      * uses it for keys. The default is this codec itself.
      *
-     * <p>The variants of {@link #json} and {@link #serialized} sort sets and maps. The latter throws an
+     * <p>The variants of {@link #json} and {@link #javaSerialization} sort sets and maps. The latter throws an
      * {@link IllegalArgumentException} for an object that has no canonical form, such as one with a serialized field
      * that {@code equals} ignores. Neither detects an {@code equals} that compares a field loosely, for example
      * ignoring case.
@@ -38,8 +43,8 @@ public interface Codec<T> {
      * Returns a codec for raw stored values, including Redis hashes, sets and lists. Use it to copy values between
      * caches.
      */
-    static Codec<byte[]> stored() {
-        return StoredCodec.INSTANCE;
+    static Codec<byte[]> raw() {
+        return RawCodec.INSTANCE;
     }
 
     /** Returns a codec for UTF-8 strings. */
@@ -66,13 +71,16 @@ public interface Codec<T> {
      * Returns a codec that uses Java serialization. Declare a {@code serialVersionUID}, so that other versions of a
      * class can read the stored values. The JVM's deserialization filter (JEP 290) applies.
      *
-     * @param classes the class loader for the values' classes
+     * @param classLoader the class loader for the values' classes
      */
-    static <T> Codec<T> serialized(ClassLoader classes) {
-        return new ObjectCodec<>(classes);
+    static <T> Codec<T> javaSerialization(ClassLoader classLoader) {
+        return new ObjectCodec<>(classLoader);
     }
 
+    /** Returns a codec made of two thread-safe functions, which must not return null. */
     static <T> Codec<T> of(Function<T, byte[]> encode, Function<byte[], T> decode) {
+        Objects.requireNonNull(encode, "encode");
+        Objects.requireNonNull(decode, "decode");
         return new Codec<>() {
             @Override
             public byte[] encode(T value) {

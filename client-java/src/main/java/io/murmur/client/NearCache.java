@@ -1,22 +1,6 @@
 package io.murmur.client;
 
-import com.github.benmanes.caffeine.cache.Caffeine;
-import io.murmur.client.NearCacheSource.Found;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An in-process cache of recently read values, in front of a cluster cache. A hit needs no network request. Callers
@@ -27,206 +11,48 @@ import org.slf4j.LoggerFactory;
  * refreshed in the background before then. Writes through this instance are visible to it immediately. The bound
  * requires overlapping read and write levels, such as QUORUM for both.
  */
-public final class NearCache<K, V> {
-
-    private static final Logger LOG = LoggerFactory.getLogger(NearCache.class);
-
-    /** Approximate memory overhead per entry. */
-    private static final int OVERHEAD_BYTES = 150;
-
-    /** Maximum number of keys in one refresh batch. */
-    private static final int MAX_REFRESH_BATCH = 1000;
-
-    /** Refreshes are delayed by the staleness bound divided by this number, so that they can be batched. */
-    private static final int BATCH_DELAY_DIVISOR = 12;
-
-    private final NearCacheSource<K, V> source;
-    private final ConcurrentMap<K, LocalEntry<V>> entries;
-    private final long maxStalenessNanos;
-
-    /** The age after which a hit triggers a background refresh. */
-    private final long refreshAfterNanos;
-
-    private final Queue<Map.Entry<K, LocalEntry<V>>> refreshQueue = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean isRefreshing = new AtomicBoolean();
-    private final Executor delayedExecutor;
-
-    /** The time of the last clear. Results of reads that started earlier are not cached. */
-    private volatile long clearedNanos = System.nanoTime();
-
-    /** A locally cached result of a read or a write. */
-    private static final class LocalEntry<V> {
-        private final Found<V> found;
-
-        /** The unwrapped value, which saves two pointer dereferences per hit. */
-        private final @Nullable V value;
-
-        /** Orders concurrent updates of a key: the later one wins. */
-        private final long orderNanos;
-
-        /** The entry reflects all writes before this time. Its age is measured from here. */
-        private volatile long sinceNanos;
-
-        /** Whether a refresh is queued. Two threads may both queue one, which is harmless. */
-        private volatile boolean isRefreshQueued;
-
-        LocalEntry(Found<V> found, long sinceNanos, long orderNanos) {
-            this.found = found;
-            this.value = found.value().orElse(null);
-            this.sinceNanos = sinceNanos;
-            this.orderNanos = orderNanos;
-        }
-    }
-
-    NearCache(NearCacheSource<K, V> source, long maxBytes, Duration maxStaleness) {
-        if (maxBytes < 1 || maxStaleness.toMillis() < 1) {
-            throw new IllegalArgumentException("maxBytes and maxStaleness must be at least 1 byte and 1 ms, not "
-                    + maxBytes + " bytes and " + maxStaleness);
-        }
-        this.source = source;
-        this.maxStalenessNanos = maxStaleness.toNanos();
-        this.refreshAfterNanos = maxStalenessNanos / 3 * 2;
-        this.delayedExecutor = CompletableFuture.delayedExecutor(
-                maxStalenessNanos / BATCH_DELAY_DIVISOR, TimeUnit.NANOSECONDS, LoadingOptions.DEFAULT.background());
-        this.entries = Caffeine.newBuilder()
-                .maximumWeight(maxBytes)
-                .weigher((K key, LocalEntry<V> entry) -> entry.found.bytes() + OVERHEAD_BYTES)
-                .<K, LocalEntry<V>>build()
-                .asMap();
-    }
+public interface NearCache<K, V> {
 
     /**
      * Returns the key's value, or empty if it has none. On a local miss, reads the underlying cache and propagates its
      * exceptions.
      */
-    public Optional<V> get(K key) {
-        LocalEntry<V> entry = entries.get(key);
-        return entry != null && isFresh(key, entry)
-                ? Optional.ofNullable(entry.value)
-                : read(key, () -> source.find(key));
-    }
+    Optional<V> get(K key);
 
     /**
      * Returns the key's value like {@link #get(Object)}, but uses the given loader on a miss.
      *
      * @throws UnsupportedOperationException if the underlying cache is not a {@link LoadingCache}
      */
-    public Optional<V> get(K key, CacheLoader<? super K, V> by) {
-        LocalEntry<V> entry = entries.get(key);
-        // A cached empty result may come from a lookup that had no loader.
-        return entry != null && entry.value != null && isFresh(key, entry)
-                ? Optional.ofNullable(entry.value)
-                : read(key, () -> source.find(key, by));
-    }
-
-    /** Returns whether an entry is within the staleness bound, and queues a refresh if it is close to it. */
-    private boolean isFresh(K key, LocalEntry<V> entry) {
-        long ageNanos = System.nanoTime() - entry.sinceNanos;
-        if (ageNanos >= maxStalenessNanos) {
-            return false;
-        }
-        if (ageNanos > refreshAfterNanos && !entry.isRefreshQueued) {
-            entry.isRefreshQueued = true;
-            refreshQueue.add(Map.entry(key, entry));
-            scheduleRefresh();
-        }
-        return true;
-    }
-
-    private Optional<V> read(K key, Supplier<Found<V>> lookup) {
-        long sinceNanos = System.nanoTime();
-        Found<V> found = lookup.get();
-        storeLocally(key, new LocalEntry<>(found, sinceNanos, sinceNanos));
-        return found.value();
-    }
-
-    private void scheduleRefresh() {
-        if (!refreshQueue.isEmpty() && isRefreshing.compareAndSet(false, true)) {
-            delayedExecutor.execute(this::refreshQueued);
-        }
-    }
-
-    private void refreshQueued() {
-        try {
-            Map<K, LocalEntry<V>> batch;
-            do {
-                batch = takeBatch();
-                refresh(batch);
-            } while (batch.size() == MAX_REFRESH_BATCH);
-        } catch (RuntimeException e) {
-            LOG.debug("near-cache refresh failed; the values will be read on demand", e);
-        } finally {
-            isRefreshing.set(false);
-            scheduleRefresh();
-        }
-    }
-
-    private Map<K, LocalEntry<V>> takeBatch() {
-        Map<K, LocalEntry<V>> batch = new HashMap<>();
-        while (batch.size() < MAX_REFRESH_BATCH && !refreshQueue.isEmpty()) {
-            Map.Entry<K, LocalEntry<V>> next = refreshQueue.remove();
-            batch.put(next.getKey(), next.getValue());
-        }
-        return batch;
-    }
-
-    @SuppressWarnings("ReferenceEquality") // An unchanged value is the same object.
-    private void refresh(Map<K, LocalEntry<V>> batch) {
-        Map<K, Found<V>> before = new HashMap<>();
-        batch.forEach((key, entry) -> before.put(key, entry.found));
-        long sinceNanos = System.nanoTime();
-        source.revalidate(before).forEach((key, found) -> {
-            LocalEntry<V> entry = batch.get(key);
-            if (entry != null && entry.found == found) {
-                entry.sinceNanos = sinceNanos;
-                entry.isRefreshQueued = false;
-            } else {
-                storeLocally(key, new LocalEntry<>(found, sinceNanos, sinceNanos));
-            }
-        });
-    }
+    Optional<V> get(K key, CacheLoader<? super K, V> loader);
 
     /** Returns the local value if there is one within the staleness bound. Never blocks or waits for the cluster. */
-    public Optional<V> getIfHeld(K key) {
-        LocalEntry<V> entry = entries.get(key);
-        return entry != null && isFresh(key, entry) ? Optional.ofNullable(entry.value) : Optional.empty();
-    }
+    Optional<V> getIfPresent(K key);
 
-    public void put(K key, V value) {
-        long sinceNanos = System.nanoTime();
-        int bytes = source.store(key, value);
-        // Order the entry by the write's end, because a read that started earlier may still return the previous value.
-        storeLocally(key, new LocalEntry<>(new Found<>(Optional.of(value), bytes), sinceNanos, System.nanoTime()));
-    }
+    /**
+     * Stores a value in the underlying cache, and then locally.
+     *
+     * @throws MurmurException if the request fails
+     */
+    void put(K key, V value);
 
-    public void delete(K key) {
-        source.delete(key);
-        invalidate(key);
-    }
+    /**
+     * Deletes a key from the underlying cache, and discards its local copy.
+     *
+     * @throws MurmurException if the request fails
+     */
+    void delete(K key);
 
     /**
      * Discards the local copy of a key, without changing the cluster. Call it after a write that bypassed this
      * instance.
      */
-    public void invalidate(K key) {
-        // Store an expired entry: it overrides reads that are in flight, and makes the next caller read again.
-        long now = System.nanoTime();
-        storeLocally(key, new LocalEntry<>(Found.nothing(), now - maxStalenessNanos, now));
-    }
+    void evictLocal(K key);
 
-    /** Clears the cluster's cache, as {@link Cache#clear} does, and discards all local copies. */
-    public void clear() {
-        source.clear();
-        clearedNanos = System.nanoTime();
-        entries.clear();
-    }
-
-    private void storeLocally(K key, LocalEntry<V> latest) {
-        entries.compute(key, (ignored, before) -> {
-            if (latest.orderNanos - clearedNanos < 0 || (before != null && latest.orderNanos - before.orderNanos < 0)) {
-                return before;
-            }
-            return latest;
-        });
-    }
+    /**
+     * Clears the cluster's cache, as {@link Cache#clear} does, and discards all local copies.
+     *
+     * @throws MurmurException if the request fails
+     */
+    void clear();
 }

@@ -1,14 +1,6 @@
 package io.murmur.client;
 
-import io.murmur.model.Key;
-import io.murmur.model.Marker;
-import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.UUID;
 
 /**
  * Writes a cache's values to a database asynchronously, in batches. It writes the latest value of each key, and never
@@ -25,46 +17,22 @@ import java.util.UUID;
  * }
  * }</pre>
  */
-public final class WriteBehind<K, V> implements AutoCloseable {
-
-    private static final CallOptions NO_EXPIRY = FeedCalls.QUORUM.withoutExpiry();
-
-    private final CacheCodec<K, V> codec;
-    private final BlockingCache<Key, byte[]> stored;
-    private final SetAsideList setAside;
-    private final WriteBehindWorker worker;
+public interface WriteBehind<K, V> extends AutoCloseable {
 
     /**
      * An entry that could not be written to the database. It is retried with an exponential backoff of up to one
-     * minute, and whenever it changes.
-     *
-     * @param key the key's bytes as UTF-8 text
-     * @param why a description of the last failure
+     * minute, and whenever it changes. Immutable.
      */
-    public record SetAside(String key, int tries, String why) {}
+    interface FailedWrite {
 
-    WriteBehind(Cache<K, V> cache, CacheWriter<K, V> writer, WriteBehindOptions options) {
-        this.codec = cache.codec();
-        this.stored = cache.stored().blocking();
-        this.setAside = new SetAsideList(cache);
-        this.worker =
-                new WriteBehindWorker(cache.stored(), rows -> write(cache.codec(), rows, writer), setAside, options);
-        worker.start();
-    }
+        /** Returns the key's bytes as UTF-8 text. */
+        String key();
 
-    private static <K, V> void write(CacheCodec<K, V> codec, List<UnwrittenRow> rows, CacheWriter<K, V> writer)
-            throws Exception {
-        Map<K, V> values = new LinkedHashMap<>();
-        Set<K> deleted = new LinkedHashSet<>();
-        for (UnwrittenRow row : rows) {
-            byte[] value = row.value();
-            if (value == null) {
-                deleted.add(codec.exactKey(row.key()));
-            } else {
-                values.put(codec.exactKey(row.key()), codec.decoded(value));
-            }
-        }
-        writer.writeAll(values, deleted);
+        /** Returns the number of failed attempts. */
+        int attempts();
+
+        /** Returns a description of the last failure. */
+        String lastError();
     }
 
     /**
@@ -72,9 +40,7 @@ public final class WriteBehind<K, V> implements AutoCloseable {
      *
      * @throws MurmurException if the write fails
      */
-    public void put(K key, V value) {
-        store(key, codec.value(value));
-    }
+    void put(K key, V value);
 
     /**
      * Deletes a key from the cache now, and from the database later. A {@link LoadingCache} does not load the key in
@@ -82,35 +48,25 @@ public final class WriteBehind<K, V> implements AutoCloseable {
      *
      * @throws MurmurException if the write fails
      */
-    public void delete(K key) {
-        store(key, Marker.deletion(UUID.randomUUID()));
-    }
-
-    private void store(K key, byte[] entry) {
-        worker.throwIfRejected();
-        stored.put(codec.key(key), entry, NO_EXPIRY);
-    }
+    void delete(K key);
 
     /**
-     * Returns the entries that any process has set aside after a failed write. Use {@link Cache#delete} to abandon one.
+     * Returns the entries that any process has failed to write. Use {@link Cache#delete} to abandon one.
+     *
+     * @throws MurmurException if the request fails
      */
-    public List<SetAside> setAside() {
-        return setAside.read().stream()
-                .map(item -> new SetAside(
-                        new String(item.key().bytes(), StandardCharsets.UTF_8), item.attempts(), item.lastError()))
-                .toList();
-    }
+    List<FailedWrite> failedWrites();
 
-    /** Schedules all set-aside entries for a retry with the next batch. */
-    public void retrySetAside() {
-        setAside.makeDue();
-    }
+    /**
+     * Schedules all failed writes for a retry with the next batch.
+     *
+     * @throws MurmurException if the request fails
+     */
+    void retryFailedWrites();
 
     /**
      * Waits for the current batch and stops. Remaining changes are written by other processes, or after the next start.
      */
     @Override
-    public void close() {
-        worker.stop();
-    }
+    void close();
 }

@@ -1,57 +1,52 @@
 package io.murmur.client;
 
+import io.murmur.client.internal.options.DefaultWriteBehindOptions;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Options for {@link WriteBehind}. Immutable.
+ * Options for {@link WriteBehind}. By default, written values stay in the cache, and only {@link WriteBehind#delete}
+ * deletes database rows.
  *
- * @param maxDelay how long a change may wait for its batch to fill, from 1 ms to 30 minutes
- * @param batchSize the maximum number of entries per call of the writer, at least 1
- * @param timeToLive see {@link #withTimeToLiveOnceWritten}; null if written values get no TTL
- * @param mirrorsRemovals see {@link #mirroringRemovals}
+ * <p>Immutable and thread-safe: each setter returns a modified copy. Applications must not implement this interface.
  */
-public record WriteBehindOptions(
-        Duration maxDelay, int batchSize, @Nullable Duration timeToLive, boolean mirrorsRemovals) {
+public interface WriteBehindOptions {
 
-    public WriteBehindOptions {
-        if (maxDelay.toMillis() < 1 || maxDelay.compareTo(CallOptions.MAX_TIMEOUT) > 0) {
-            throw new IllegalArgumentException("maxDelay must be from 1 ms to 30 minutes, not " + maxDelay);
-        }
-        if (batchSize < 1) {
-            throw new IllegalArgumentException("batchSize must be at least 1, not " + batchSize);
-        }
-        if (timeToLive != null && timeToLive.toMillis() < 1) {
-            throw new IllegalArgumentException("a time to live must be at least 1 ms, not " + timeToLive);
-        }
-        if (timeToLive != null && mirrorsRemovals) {
-            throw new IllegalArgumentException(
-                    "every row would be deleted when its value expires: choose a time to live or mirrored removals");
-        }
+    /** Returns the options with nothing set. */
+    static WriteBehindOptions defaults() {
+        return DefaultWriteBehindOptions.DEFAULTS;
     }
 
     /**
-     * Returns options with which written values stay in the cache, and only {@link WriteBehind#delete} deletes database
-     * rows.
+     * Sets how long a change may wait for its batch to fill. The default is 1 s.
+     *
+     * @param duration from 1 ms to 30 minutes
+     * @throws IllegalArgumentException if the argument is out of range
      */
-    public static WriteBehindOptions of(Duration maxDelay, int batchSize) {
-        return new WriteBehindOptions(maxDelay, batchSize, null, false);
-    }
+    WriteBehindOptions maxDelay(Duration duration);
 
     /**
-     * Returns a copy that gives each value this TTL once it is in the database. A cache with
-     * {@link CacheOptions.Eviction#TTL} then evicts only written values. Costs one atomic operation per value.
+     * Sets the maximum size of a batch. The default is 500.
+     *
+     * @param entries at least 1
+     * @throws IllegalArgumentException if the argument is out of range
      */
-    public WriteBehindOptions withTimeToLiveOnceWritten(Duration time) {
-        return new WriteBehindOptions(maxDelay, batchSize, time, mirrorsRemovals);
-    }
+    WriteBehindOptions batchSize(int entries);
 
     /**
-     * Returns a copy that also deletes a database row when its key expires or any client deletes it. Use this only if
-     * the cache holds all rows, because the row of any absent key may be deleted. Removals are missed after a clear,
-     * and when write-behind lags by more than {@code hint-window}; both cases are logged as errors.
+     * Gives each value a TTL once it is in the database. A cache with {@link CacheOptions.Eviction#TTL} then evicts
+     * only written values. Costs one atomic operation per value, and cannot be combined with {@link #propagateDeletes}.
+     *
+     * @param ttl at least 1 ms
+     * @throws IllegalArgumentException if the argument is out of range
      */
-    public WriteBehindOptions mirroringRemovals() {
-        return new WriteBehindOptions(maxDelay, batchSize, timeToLive, true);
-    }
+    WriteBehindOptions ttlAfterWrite(Duration ttl);
+
+    /**
+     * Also deletes a database row when its key expires or any client deletes it. Use this only if the cache holds all
+     * rows, because the row of any absent key may be deleted. Deletions are missed after a clear, and when write-behind
+     * lags by more than {@code hint-window}; both cases are logged as errors.
+     *
+     * @throws IllegalArgumentException if {@link #ttlAfterWrite} is set
+     */
+    WriteBehindOptions propagateDeletes();
 }

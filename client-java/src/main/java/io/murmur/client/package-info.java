@@ -3,18 +3,21 @@
  *
  * <ul>
  *   <li>{@link io.murmur.client.MurmurClient}: connects to a cluster; start here.
- *   <li>{@link io.murmur.client.Cache}, {@link io.murmur.client.BlockingCache}: the asynchronous and synchronous cache
+ *   <li>{@link io.murmur.client.Cache}, {@link io.murmur.client.AsyncCache}: the blocking and asynchronous cache
  *       APIs.
  *   <li>{@link io.murmur.client.CacheOptions}, {@link io.murmur.client.CacheDescription}: the requested and current
  *       settings of a cache.
- *   <li>{@link io.murmur.client.CallOptions}: the consistency level, TTL and timeout of one operation.
+ *   <li>{@link io.murmur.client.RequestOptions}: the consistency level, TTL and timeout of one operation.
  *   <li>{@link io.murmur.client.Codec}: serializes keys and values.
- *   <li>{@link io.murmur.client.Read}, {@link io.murmur.client.Receipt}, {@link io.murmur.client.Change},
+ *   <li>{@link io.murmur.client.Read}, {@link io.murmur.client.WriteResult}, {@link io.murmur.client.Change},
  *       {@link io.murmur.client.Batch}: the results of operations.
  *   <li>{@link io.murmur.client.MurmurException}: failures, and whether a failed write may have been applied.
  *   <li>{@link io.murmur.client.ChangeFeed}: consumes a cache's changes.
  *   <li>{@link io.murmur.client.WriteBehind}: writes a cache's changes to a database.
  * </ul>
+ *
+ * <p>Every method throws {@link java.lang.NullPointerException} for a null argument, unless the parameter is marked
+ * {@code @Nullable}.
  */
 @NullMarked
 package io.murmur.client;

@@ -3,6 +3,8 @@ package io.murmur.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.client.MurmurException.Effect;
+import io.murmur.client.internal.connection.SimulatedClock;
+import io.murmur.client.internal.result.DefaultBatchResult;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
@@ -30,8 +32,8 @@ class BatchTest {
         cluster.close();
     }
 
-    private BlockingCache<String, String> cache() {
-        return FakeCluster.texts(new SimulatedClock(cluster).client()).blocking();
+    private Cache<String, String> cache() {
+        return FakeCluster.texts(new SimulatedClock(cluster).client());
     }
 
     private static Map<String, String> entries(int count) {
@@ -54,32 +56,32 @@ class BatchTest {
     @Test
     void getAllReturnsEntriesOfPutAll() {
         enableReplication();
-        BlockingCache<String, String> cache = cache();
+        Cache<String, String> cache = cache();
 
-        Batch<String, Receipt> put = cache.putAll(entries(100));
-        Batch<String, String> got = cache.getAll(entries(101).keySet());
+        BatchResult<String, WriteResult> put = cache.putAll(entries(100));
+        BatchResult<String, String> got = cache.getAll(entries(101).keySet());
 
-        assertThat(put.done()).hasSize(100);
+        assertThat(put.succeeded()).hasSize(100);
         assertThat(put.failed()).isEmpty();
-        assertThat(got.done()).isEqualTo(entries(100));
+        assertThat(got.succeeded()).isEqualTo(entries(100));
         assertThat(got.failed()).isEmpty();
     }
 
     @Test
     void emptyBatchReturnsEmptyResult() {
-        BlockingCache<String, String> cache = cache();
+        Cache<String, String> cache = cache();
 
-        assertThat(cache.getAll(List.of())).isEqualTo(new Batch<>(Map.of(), Map.of()));
-        assertThat(cache.putAll(Map.of())).isEqualTo(new Batch<>(Map.of(), Map.of()));
+        assertThat(cache.getAll(List.of())).isEqualTo(new DefaultBatchResult<>(Map.of(), Map.of()));
+        assertThat(cache.putAll(Map.of())).isEqualTo(new DefaultBatchResult<>(Map.of(), Map.of()));
     }
 
     @Test
     void splitsBatchAtKeyLimit() {
         enableReplication();
 
-        Batch<String, Receipt> put = cache().putAll(entries(2500));
+        BatchResult<String, WriteResult> put = cache().putAll(entries(2500));
 
-        assertThat(put.done()).hasSize(2500);
+        assertThat(put.succeeded()).hasSize(2500);
         assertThat(putAlls())
                 .extracting(request -> request.entries().size())
                 .containsExactlyInAnyOrder(1024, 1024, 452);
@@ -132,19 +134,19 @@ class BatchTest {
                                     new ClientReply.Failed(new Failure.Unavailable(1, 2))))));
         }
 
-        Batch<String, Receipt> put = cache().putAll(entries(3));
+        BatchResult<String, WriteResult> put = cache().putAll(entries(3));
 
-        assertThat(put.done()).containsOnlyKeys("key0");
+        assertThat(put.succeeded()).containsOnlyKeys("key0");
         assertThat(put.failed()).containsOnlyKeys("key1", "key2");
-        assertThat(put.failed().get("key1")).isInstanceOfSatisfying(MurmurException.Timeout.class, timeout -> {
+        assertThat(put.failed().get("key1")).isInstanceOfSatisfying(RequestTimeoutException.class, timeout -> {
             assertThat(timeout.effect()).isEqualTo(Effect.UNKNOWN);
-            assertThat(timeout.acknowledged()).isEqualTo(1);
+            assertThat(timeout.received()).isEqualTo(1);
             assertThat(timeout.required()).isEqualTo(2);
         });
         // The batch was retried, and an earlier attempt may have applied any of its keys.
         assertThat(put.failed().get("key2"))
                 .isInstanceOfSatisfying(
-                        MurmurException.Unavailable.class,
+                        UnavailableException.class,
                         unavailable -> assertThat(unavailable.effect()).isEqualTo(Effect.UNKNOWN));
     }
 
@@ -152,13 +154,13 @@ class BatchTest {
     void failedRequestFailsAllItsKeys() {
         cluster.nodes().forEach(node -> node.when(ClientRequest.PutAll.class, FakeNode.reset()));
 
-        Batch<String, Receipt> put =
-                cache().putAll(entries(3), CallOptions.DEFAULT.withTimeout(Duration.ofMillis(500)));
+        BatchResult<String, WriteResult> put =
+                cache().putAll(entries(3), RequestOptions.defaults().timeout(Duration.ofMillis(500)));
 
-        assertThat(put.done()).isEmpty();
+        assertThat(put.succeeded()).isEmpty();
         assertThat(put.failed()).containsOnlyKeys("key0", "key1", "key2");
         assertThat(put.failed().values()).allSatisfy(failure -> {
-            assertThat(failure).isInstanceOf(MurmurException.ConnectionLost.class);
+            assertThat(failure).isInstanceOf(ConnectionException.class);
             assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
         });
     }
@@ -172,7 +174,7 @@ class BatchTest {
                             new ClientReply.Many(request.id(), 1, List.of(new ClientReply.Value(null, null, 2)))));
         }
 
-        Batch<String, String> got = cache().getAll(List.of("a", "b"));
+        BatchResult<String, String> got = cache().getAll(List.of("a", "b"));
 
         assertThat(got.failed()).containsOnlyKeys("b");
     }
@@ -181,10 +183,10 @@ class BatchTest {
     void rejectsInvalidKeyAndSendsTheRest() {
         String tooLong = "k".repeat(1 << 17);
 
-        Batch<String, String> got = cache().getAll(List.of("a", tooLong, "b"));
+        BatchResult<String, String> got = cache().getAll(List.of("a", tooLong, "b"));
 
         assertThat(got.failed()).containsOnlyKeys(tooLong);
-        assertThat(got.failed().get(tooLong)).isInstanceOf(MurmurException.BadRequest.class);
+        assertThat(got.failed().get(tooLong)).isInstanceOf(InvalidRequestException.class);
         List<ClientRequest.GetAll> sent = new ArrayList<>();
         cluster.nodes().forEach(node -> sent.addAll(node.received(ClientRequest.GetAll.class)));
         assertThat(sent)
@@ -194,19 +196,19 @@ class BatchTest {
 
     @Test
     void rejectsOnlyRequestsOverInFlightLimit() {
-        MurmurClient client = cluster.client(builder -> builder.maxInFlight(2).callTimeout(Duration.ofSeconds(30)));
+        MurmurClient client = cluster.client(builder -> builder.maxInFlight(2).requestTimeout(Duration.ofSeconds(30)));
         cluster.nodes().forEach(node -> node.when(ClientRequest.PutAll.class, node.hold()));
 
-        CompletableFuture<Batch<String, Receipt>> putting =
-                FakeCluster.texts(client).putAll(entries(5 * ClientRequest.MAX_BATCH));
+        CompletableFuture<BatchResult<String, WriteResult>> putting =
+                FakeCluster.texts(client).async().putAll(entries(5 * ClientRequest.MAX_BATCH));
         FakeCluster.await(() -> cluster.node(1).held() + cluster.node(2).held() == 2);
         cluster.nodes().forEach(FakeNode::serveHeld);
-        Batch<String, Receipt> put = putting.join();
+        BatchResult<String, WriteResult> put = putting.join();
 
-        assertThat(put.done()).hasSize(2 * ClientRequest.MAX_BATCH);
+        assertThat(put.succeeded()).hasSize(2 * ClientRequest.MAX_BATCH);
         assertThat(put.failed()).hasSize(3 * ClientRequest.MAX_BATCH);
         assertThat(put.failed().values()).allSatisfy(failure -> {
-            assertThat(failure).isInstanceOf(MurmurException.Overloaded.class);
+            assertThat(failure).isInstanceOf(OverloadedException.class);
             assertThat(failure.effect()).isEqualTo(Effect.NONE);
         });
     }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 class CanonicalKeysTest {
 
     private final Codec<Object> codec =
-            Codec.serialized(getClass().getClassLoader()).canonical();
+            Codec.javaSerialization(getClass().getClassLoader()).canonical();
 
     private record Pair(Object first, Object second) implements Serializable {}
 
@@ -95,7 +95,7 @@ class CanonicalKeysTest {
     @Test
     void bytesAreTheSameInEveryJvm() {
         assertThat(UUID.nameUUIDFromBytes(codec.encode(equalKeys())))
-                .hasToString("3bde69ed-a053-320f-8267-08f8ab501fe1");
+                .hasToString("28655c3d-4a17-3695-8ece-ddb6bf4481c5");
     }
 
     private static class Identified implements Serializable {

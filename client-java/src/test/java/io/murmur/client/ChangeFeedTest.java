@@ -33,8 +33,8 @@ class ChangeFeedTest {
 
     @BeforeEach
     void change() {
-        cache.blocking().put("told", 11L);
-        cache.blocking().put("unread", 2L);
+        cache.put("told", 11L);
+        cache.put("unread", 2L);
         ClientReply.ChangedKeys changed = new ClientReply.ChangedKeys(
                 1,
                 4,
@@ -60,18 +60,18 @@ class ChangeFeedTest {
         return Optional.of(new Value(new Cell.Live(VERSION, Cell.NEVER, text.getBytes(UTF_8)), VERSION, 2));
     }
 
-    private static String text(EntryChange<String, Long> change) {
-        if (change instanceof EntryChange.Put<String, Long> put) {
+    private static String text(ChangeEvent<String, Long> change) {
+        if (change instanceof ChangeEvent.Put<String, Long> put) {
             return put.key() + "=" + put.value();
         }
-        return change instanceof EntryChange.Unreadable<String, Long> odd
+        return change instanceof ChangeEvent.Unreadable<String, Long> odd
                 ? odd.key() + " unreadable"
-                : ((EntryChange.Removed<String, Long>) change).key() + " removed";
+                : ((ChangeEvent.Delete<String, Long>) change).key() + " removed";
     }
 
     @Test
     void readsOnlyKeysReportedWithoutValue() {
-        assertThat(cache.changes().next(TIMEOUT))
+        assertThat(cache.changes().poll(TIMEOUT))
                 .extracting(ChangeFeedTest::text)
                 .containsExactly("told=1", "unread=2", "gone removed", "odd unreadable");
         assertThat(node.received(ClientRequest.GetAll.class))
@@ -86,11 +86,11 @@ class ChangeFeedTest {
         node.when(
                 ClientRequest.GetAll.class,
                 (request, peer) -> peer.reply(new ClientReply.Many(request.id(), request.epoch(), List.of(refused))));
-        assertThatThrownBy(() -> feed.next(TIMEOUT)).isInstanceOf(MurmurException.Overloaded.class);
+        assertThatThrownBy(() -> feed.poll(TIMEOUT)).isInstanceOf(OverloadedException.class);
 
         node.clearRules();
 
-        assertThat(feed.next(TIMEOUT))
+        assertThat(feed.poll(TIMEOUT))
                 .extracting(ChangeFeedTest::text)
                 .containsExactly("told=11", "unread=2", "gone removed", "odd removed");
     }

@@ -1,6 +1,10 @@
 package io.murmur.client;
 
+import io.murmur.client.internal.DefaultClientBuilder;
+import io.murmur.client.internal.DefaultMurmurClient;
+import io.murmur.client.internal.result.DefaultEntryVersion;
 import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +19,7 @@ import org.assertj.core.api.Assertions;
  * A cluster of fake nodes n1, n2, ... in zones z1, z2, ..., with one partition. Also creates and closes the test's
  * clients.
  */
-final class FakeCluster implements AutoCloseable {
+public final class FakeCluster implements AutoCloseable {
 
     static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -36,7 +40,7 @@ final class FakeCluster implements AutoCloseable {
         return nodes.get(number - 1);
     }
 
-    FakeNode nodeAt(String address) {
+    public FakeNode nodeAt(String address) {
         return nodes.stream()
                 .filter(node -> node.address().equals(address))
                 .findFirst()
@@ -60,24 +64,28 @@ final class FakeCluster implements AutoCloseable {
     }
 
     /** Returns a client that is connected to all nodes. Its long attempt timeout prevents retries on a busy machine. */
-    MurmurClient client(UnaryOperator<MurmurClient.Builder> customizer) {
-        MurmurClient.Builder builder = MurmurClient.builder()
-                .callTimeout(Duration.ofSeconds(10))
+    public DefaultMurmurClient client(UnaryOperator<DefaultClientBuilder> customizer) {
+        DefaultClientBuilder builder = new DefaultClientBuilder()
+                .requestTimeout(Duration.ofSeconds(10))
                 .startTimeout(TIMEOUT)
                 .minAttemptTimeout(TIMEOUT);
         nodes.forEach(node -> builder.seed(node.address()));
-        MurmurClient client = customizer.apply(builder).build();
+        DefaultMurmurClient client = customizer.apply(builder).build();
         clients.add(client);
-        await(() -> client.connectedNodes() == nodes.size());
+        await(() -> client.connectedNodeCount() == nodes.size());
         return client;
     }
 
-    MurmurClient client() {
+    public DefaultMurmurClient client() {
         return client(builder -> builder);
     }
 
     static Cache<String, String> texts(MurmurClient client) {
         return client.cache("texts", Codec.string(), Codec.string());
+    }
+
+    static Version wireVersion(WriteResult write) {
+        return ((DefaultEntryVersion) write.version()).wireVersion();
     }
 
     /** Waits until the condition holds, and fails the test on timeout. */

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * A scriptable node on the loopback interface, which stores its values in a map. A request is handled by the newest
  * matching {@link #when rule}, or served normally if none matches.
  */
-final class FakeNode implements AutoCloseable {
+public final class FakeNode implements AutoCloseable {
 
     /** Handles a request, on the node's event loop. */
     interface Reaction {
@@ -151,11 +151,11 @@ final class FakeNode implements AutoCloseable {
         return ((InetSocketAddress) server.localAddress()).getPort();
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + port();
     }
 
-    NodeId id() {
+    public NodeId id() {
         return id;
     }
 
@@ -220,7 +220,7 @@ final class FakeNode implements AutoCloseable {
     }
 
     /** Returns whether the request with this id has arrived and was dropped by {@link #silence}. */
-    boolean hasIgnored(long requestId) {
+    public boolean hasIgnored(long requestId) {
         return peers.stream().anyMatch(peer -> peer.ignored().contains(requestId));
     }
 

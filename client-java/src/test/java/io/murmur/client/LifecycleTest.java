@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.murmur.client.MurmurException.Effect;
+import io.murmur.client.internal.DefaultClientBuilder;
+import io.murmur.client.internal.DefaultMurmurClient;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Handshake;
@@ -51,7 +53,7 @@ class LifecycleTest {
             failure = failureToBuild(builder, timeout);
         }
         assertThat(failure)
-                .isInstanceOf(MurmurException.ConnectionLost.class)
+                .isInstanceOf(ConnectionException.class)
                 .hasMessageContaining("no node answered within %d ms", timeout.toMillis())
                 .hasMessageContaining(reason);
         return failure;
@@ -68,10 +70,10 @@ class LifecycleTest {
         try (FakeCluster starting = FakeCluster.of(1)) {
             FakeNode node = starting.node(1);
             node.when(ClientRequest.GetRing.class, node.hold());
-            Cache<String, String> early = FakeCluster.texts(starting.client(MurmurClient.Builder::startWithoutNodes));
+            Cache<String, String> early = FakeCluster.texts(starting.client(DefaultClientBuilder::connectInBackground));
 
-            CompletableFuture<Receipt> put = early.put("k", "v");
-            early.get("k").join();
+            CompletableFuture<WriteResult> put = early.async().put("k", "v");
+            early.async().get("k").join();
 
             assertThat(node.received(ClientRequest.Put.class)).isEmpty();
             node.clearRules();
@@ -97,7 +99,7 @@ class LifecycleTest {
     @Test
     void reportsAuthFailureOnlyIfAllSeedsReject() throws IOException {
         node.replyToHandshakeWith(new Handshake.Rejected("who are you", Handshake.Cause.NOT_AUTHENTICATED));
-        assertThat(failureToBuild(seeded(), FakeCluster.TIMEOUT)).isInstanceOf(MurmurException.NotAuthenticated.class);
+        assertThat(failureToBuild(seeded(), FakeCluster.TIMEOUT)).isInstanceOf(AuthenticationException.class);
         int closedPort;
         try (ServerSocket closed = new ServerSocket(0)) {
             closedPort = closed.getLocalPort();
@@ -127,12 +129,12 @@ class LifecycleTest {
     void reconnectsAfterHandshakeTimeout() {
         node.ignoreHandshakes();
 
-        try (MurmurClient client = seeded().startWithoutNodes().build()) {
+        try (DefaultMurmurClient client =
+                (DefaultMurmurClient) seeded().connectInBackground().build()) {
             FakeCluster.await(() -> node.accepted() >= 2);
 
             assertThatThrownBy(() -> FakeCluster.texts(client)
-                            .blocking()
-                            .get("k", CallOptions.DEFAULT.withTimeout(Duration.ofMillis(1))))
+                            .get("k", RequestOptions.defaults().timeout(Duration.ofMillis(1))))
                     .hasMessageContaining("no handshake reply within 2000 ms")
                     .hasMessageContaining("not the Redis or HTTP port");
         }
@@ -145,8 +147,8 @@ class LifecycleTest {
 
     @Test
     void resolvesSeedHostName() {
-        try (MurmurClient client =
-                MurmurClient.builder().seed("localhost:" + node.port()).build()) {
+        try (DefaultMurmurClient client =
+                new DefaultClientBuilder().seed("localhost:" + node.port()).build()) {
             assertThat(client.ring().members()).hasSize(1);
         }
     }
@@ -155,11 +157,11 @@ class LifecycleTest {
     void startsWithOneReachableSeed() {
         try (FakeCluster gone = FakeCluster.of(1)) {
             gone.node(1).close();
-            try (MurmurClient client = MurmurClient.builder()
+            try (DefaultMurmurClient client = new DefaultClientBuilder()
                     .seed(gone.node(1).address())
                     .seed(node.address())
                     .build()) {
-                assertThat(FakeCluster.texts(client).blocking().get("k")).isEmpty();
+                assertThat(FakeCluster.texts(client).get("k")).isEmpty();
             }
         }
     }
@@ -168,7 +170,7 @@ class LifecycleTest {
     void retriesUntilNodeHasRing() {
         node.when(ClientRequest.GetRing.class, 3, node.failure(new Failure.BadRequest("no ring yet")));
 
-        MurmurClient client = cluster.client();
+        DefaultMurmurClient client = cluster.client();
 
         assertThat(client.ring().epoch()).isEqualTo(1);
         assertThat(node.received(ClientRequest.GetRing.class)).hasSize(4);
@@ -189,22 +191,22 @@ class LifecycleTest {
         assertThatThrownBy(builder::build).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> builder.maxInFlight(0)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> builder.connectTimeout(Duration.ZERO)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> builder.callTimeout(Duration.ofHours(1))).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> builder.requestTimeout(Duration.ofHours(1)))
+                .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> builder.startTimeout(Duration.ofSeconds(-1)))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> builder.clientName("n".repeat(256))).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> CallOptions.DEFAULT.withTimeout(Duration.ofHours(1)))
+        assertThatThrownBy(() -> RequestOptions.defaults().timeout(Duration.ofHours(1)))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> CallOptions.DEFAULT.withTimeToLive(Duration.ZERO))
+        assertThatThrownBy(() -> RequestOptions.defaults().ttl(Duration.ZERO))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void supportsMaximumTimeout() {
-        BlockingCache<String, String> cache =
-                FakeCluster.texts(cluster.client()).blocking();
+        Cache<String, String> cache = FakeCluster.texts(cluster.client());
 
-        cache.put("k", "v", CallOptions.DEFAULT.withTimeout(CallOptions.MAX_TIMEOUT));
+        cache.put("k", "v", RequestOptions.defaults().timeout(RequestOptions.MAX_TIMEOUT));
 
         assertThat(cache.get("k")).contains("v");
         assertThat(node.accepted()).isEqualTo(1);
@@ -214,43 +216,43 @@ class LifecycleTest {
 
     @Test
     void reconnectsAfterConnectionReset() {
-        MurmurClient client = cluster.client();
-        BlockingCache<String, String> cache = FakeCluster.texts(client).blocking();
+        DefaultMurmurClient client = cluster.client();
+        Cache<String, String> cache = FakeCluster.texts(client);
         cache.put("k", "v");
 
         node.resetAll();
 
-        FakeCluster.await(() -> node.accepted() == 2 && client.connectedNodes() == 1);
+        FakeCluster.await(() -> node.accepted() == 2 && client.connectedNodeCount() == 1);
         assertThat(cache.get("k")).contains("v");
     }
 
     @Test
     void requestWaitsForNodeRestart() {
-        MurmurClient client = cluster.client();
+        DefaultMurmurClient client = cluster.client();
         node.close();
-        FakeCluster.await(() -> client.connectedNodes() == 0);
+        FakeCluster.await(() -> client.connectedNodeCount() == 0);
 
-        CompletableFuture<Receipt> waiting = FakeCluster.texts(client).put("k", "v");
+        CompletableFuture<WriteResult> waiting =
+                FakeCluster.texts(client).async().put("k", "v");
 
         try (FakeNode again = new FakeNode(1, "z1", node.port())) {
             again.setRing(cluster.ring(1, node));
-            assertThat(waiting.join().version().wireVersion().node()).isEqualTo(again.id());
+            assertThat(FakeCluster.wireVersion(waiting.join()).node()).isEqualTo(again.id());
         }
     }
 
     @Test
     void failsWithoutEffectWhenNoNodeIsReachable() {
-        MurmurClient client = cluster.client();
+        DefaultMurmurClient client = cluster.client();
         node.close();
-        FakeCluster.await(() -> client.connectedNodes() == 0);
+        FakeCluster.await(() -> client.connectedNodeCount() == 0);
 
         MurmurException failure = catchThrowableOfType(
                 MurmurException.class,
                 () -> FakeCluster.texts(client)
-                        .blocking()
-                        .put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofMillis(200))));
+                        .put("k", "v", RequestOptions.defaults().timeout(Duration.ofMillis(200))));
 
-        assertThat(failure).isInstanceOf(MurmurException.ConnectionLost.class);
+        assertThat(failure).isInstanceOf(ConnectionException.class);
         assertThat(failure.effect()).isEqualTo(Effect.NONE);
         assertThat(failure).hasMessageContaining("no node could be reached in time: " + node.address());
     }
@@ -259,38 +261,39 @@ class LifecycleTest {
 
     @Test
     void drainsConnectionToStoppingNode() {
-        MurmurClient client = cluster.client();
+        DefaultMurmurClient client = cluster.client();
         Cache<String, String> cache = FakeCluster.texts(client);
         node.when(ClientRequest.Put.class, 1, node.hold());
-        CompletableFuture<Receipt> before = cache.put("before", "v");
+        CompletableFuture<WriteResult> before = cache.async().put("before", "v");
         FakeCluster.await(() -> node.held() == 1);
         int accepted = node.accepted();
 
         node.announceShutdown();
-        FakeCluster.await(() -> client.connectedNodes() == 0);
-        CompletableFuture<Receipt> after = cache.put("after", "v");
+        FakeCluster.await(() -> client.connectedNodeCount() == 0);
+        CompletableFuture<WriteResult> after = cache.async().put("after", "v");
         assertThat(node.connections()).isEqualTo(1);
         assertThat(before).isNotDone();
 
         node.serveHeld();
 
-        assertThat(before.join().version().wireVersion().node()).isEqualTo(node.id());
-        assertThat(after.join().version().wireVersion().node()).isEqualTo(node.id());
+        assertThat(FakeCluster.wireVersion(before.join()).node()).isEqualTo(node.id());
+        assertThat(FakeCluster.wireVersion(after.join()).node()).isEqualTo(node.id());
         assertThat(node.accepted()).isEqualTo(accepted + 1);
-        assertThat(client.retries()).isZero();
+        assertThat(client.retryCount()).isZero();
     }
 
     @Test
     void disconnectsFromStoppingNodeThatNeverReplies() {
-        MurmurClient client = cluster.client(builder -> builder.minAttemptTimeout(Duration.ofMillis(50)));
+        DefaultMurmurClient client = cluster.client(builder -> builder.minAttemptTimeout(Duration.ofMillis(50)));
         node.when(ClientRequest.Put.class, 1, node.hold());
-        CompletableFuture<Receipt> unanswered = FakeCluster.texts(client).put("k", "v");
+        CompletableFuture<WriteResult> unanswered =
+                FakeCluster.texts(client).async().put("k", "v");
         FakeCluster.await(() -> node.held() == 1);
         int accepted = node.accepted();
 
         node.announceShutdown();
 
-        assertThat(unanswered.join().acknowledged()).isEqualTo(2);
+        assertThat(unanswered.join().receivedAcks()).isEqualTo(2);
         FakeCluster.await(() -> node.accepted() == accepted + 1);
     }
 
@@ -298,12 +301,12 @@ class LifecycleTest {
 
     @Test
     void closeFailsInFlightRequests() {
-        MurmurClient client = cluster.client();
+        DefaultMurmurClient client = cluster.client();
         Cache<String, String> cache = FakeCluster.texts(client);
         node.when(ClientRequest.Put.class, node.hold());
         node.when(ClientRequest.Get.class, node.hold());
-        CompletableFuture<Receipt> put = cache.put("k", "v");
-        CompletableFuture<?> get = cache.get("k");
+        CompletableFuture<WriteResult> put = cache.async().put("k", "v");
+        CompletableFuture<?> get = cache.async().get("k");
         FakeCluster.await(() -> node.held() == 2);
 
         client.close();
@@ -314,26 +317,25 @@ class LifecycleTest {
 
     @Test
     void closeFailsRequestsInBackoff() {
-        MurmurClient client = cluster.client();
+        DefaultMurmurClient client = cluster.client();
         node.when(ClientRequest.Put.class, node.failure(new Failure.Overloaded("the shard")));
-        List<CompletableFuture<Receipt>> puts = new ArrayList<>();
+        List<CompletableFuture<WriteResult>> puts = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
-            puts.add(FakeCluster.texts(client).put("k" + i, "v"));
+            puts.add(FakeCluster.texts(client).async().put("k" + i, "v"));
         }
         FakeCluster.await(() -> node.received(ClientRequest.Put.class).size() >= 50);
 
         client.close();
 
-        assertThat(puts)
-                .allSatisfy(put -> assertThat(failureOf(put)).isInstanceOf(MurmurException.ConnectionLost.class));
+        assertThat(puts).allSatisfy(put -> assertThat(failureOf(put)).isInstanceOf(ConnectionException.class));
     }
 
     @Test
     void closeFailsRequestsWaitingForNode() {
-        MurmurClient client = cluster.client();
+        DefaultMurmurClient client = cluster.client();
         node.close();
-        FakeCluster.await(() -> client.connectedNodes() == 0);
-        CompletableFuture<Receipt> put = FakeCluster.texts(client).put("k", "v");
+        FakeCluster.await(() -> client.connectedNodeCount() == 0);
+        CompletableFuture<WriteResult> put = FakeCluster.texts(client).async().put("k", "v");
 
         client.close();
 
@@ -342,21 +344,20 @@ class LifecycleTest {
 
     @Test
     void closedClientFailsRequestsImmediately() {
-        MurmurClient client = cluster.client();
+        DefaultMurmurClient client = cluster.client();
         client.close();
 
         for (int i = 0; i < 3; i++) {
-            MurmurException failure = failureOf(FakeCluster.texts(client).put("k", "v"));
-            assertThat(failure)
-                    .isInstanceOf(MurmurException.ConnectionLost.class)
-                    .hasMessage("the client was closed");
+            MurmurException failure =
+                    failureOf(FakeCluster.texts(client).async().put("k", "v"));
+            assertThat(failure).isInstanceOf(ConnectionException.class).hasMessage("the client was closed");
             assertThat(failure.effect()).isEqualTo(Effect.NONE);
         }
     }
 
     @Test
     void closeIsIdempotent() {
-        MurmurClient client = cluster.client();
+        DefaultMurmurClient client = cluster.client();
 
         client.close();
         client.close();
@@ -366,9 +367,10 @@ class LifecycleTest {
 
     @Test
     void allowsCloseOnEventLoop() {
-        MurmurClient client = cluster.client();
+        DefaultMurmurClient client = cluster.client();
 
-        CompletableFuture<Void> closed = FakeCluster.texts(client).get("k").thenAccept(value -> client.close());
+        CompletableFuture<Void> closed =
+                FakeCluster.texts(client).async().get("k").thenAccept(value -> client.close());
 
         assertThat(closed).succeedsWithin(Duration.ofSeconds(10));
         FakeCluster.await(() -> node.connections() == 0);
@@ -377,12 +379,12 @@ class LifecycleTest {
     @Test
     void requestsRacingWithCloseAllComplete() throws InterruptedException {
         for (int round = 0; round < 20; round++) {
-            MurmurClient client = cluster.client();
+            DefaultMurmurClient client = cluster.client();
             Cache<String, String> cache = FakeCluster.texts(client);
             List<CompletableFuture<?>> calls = new ArrayList<>();
             Thread caller = new Thread(() -> {
                 for (int i = 0; i < 2000; i++) {
-                    calls.add(cache.get("k"));
+                    calls.add(cache.async().get("k"));
                 }
             });
             caller.start();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class LoadingCacheTest {
 
-    private static final LoadingOptions LONG_TTL = LoadingOptions.DEFAULT.withTimeToLive(Duration.ofMinutes(10));
+    private static final LoadingOptions LONG_TTL = LoadingOptions.defaults().ttl(Duration.ofMinutes(10));
 
     private final FakeCluster cluster = FakeCluster.of(1);
     private final Cache<String, String> cache = FakeCluster.texts(cluster.client());
@@ -58,7 +58,7 @@ class LoadingCacheTest {
     void loadsMissOnceAndCachesIt() {
         assertThat(loading.get("k")).contains("k1");
         assertThat(loading.get("k")).contains("k1");
-        assertThat(cache.blocking().get("k")).contains("k1");
+        assertThat(cache.get("k")).contains("k1");
     }
 
     @Test
@@ -77,7 +77,7 @@ class LoadingCacheTest {
             }
         }
         FakeCluster.await(() -> leases() == 3);
-        assertThat(cache.blocking().get("k")).as("a lease must read as absent").isEmpty();
+        assertThat(cache.get("k")).as("a lease must read as absent").isEmpty();
 
         mayLoad.countDown();
 
@@ -88,7 +88,7 @@ class LoadingCacheTest {
     @Test
     void loadDoesNotOverwriteConcurrentWrite() {
         Optional<String> loaded = loading.get("k", key -> {
-            cache.blocking().put(key, "newer");
+            cache.put(key, "newer");
             return Optional.of("older");
         });
 
@@ -99,7 +99,7 @@ class LoadingCacheTest {
     @Test
     void reloadsAfterConcurrentDelete() {
         loading.get("k", key -> {
-            cache.blocking().delete(key);
+            cache.delete(key);
             return Optional.of("older");
         });
 
@@ -109,7 +109,7 @@ class LoadingCacheTest {
     @Test
     void reloadsAfterConcurrentClear() {
         loading.get("k", key -> {
-            cache.blocking().clear();
+            cache.clear();
             return Optional.of("older");
         });
 
@@ -123,14 +123,14 @@ class LoadingCacheTest {
             return Optional.empty();
         };
         LoadingCache<String, String> forgetful = cache.loading(nothing);
-        LoadingCache<String, String> keeping = cache.loading(nothing, LONG_TTL.withAbsences(Duration.ofMinutes(1)));
+        LoadingCache<String, String> keeping = cache.loading(nothing, LONG_TTL.cacheMissesFor(Duration.ofMinutes(1)));
 
         assertThat(forgetful.get("k")).isEmpty();
         assertThat(keeping.get("k")).isEmpty();
         assertThat(loads).hasValue(2);
         assertThat(keeping.get("k")).isEmpty();
         assertThat(loads).hasValue(2);
-        assertThat(cache.blocking().get("k")).isEmpty();
+        assertThat(cache.get("k")).isEmpty();
     }
 
     @Test
@@ -176,7 +176,8 @@ class LoadingCacheTest {
     @Test
     void abandonedLeaseExpires() {
         Cache<String, byte[]> bytes = cluster.client().cache("texts", Codec.string(), Codec.bytes());
-        bytes.put("k", Marker.lease(UUID.randomUUID()), CallOptions.DEFAULT.withTimeToLive(Duration.ofMillis(100)))
+        bytes.async()
+                .put("k", Marker.lease(UUID.randomUUID()), Duration.ofMillis(100))
                 .join();
 
         assertThat(loading.get("k")).contains("k1");
@@ -190,7 +191,7 @@ class LoadingCacheTest {
                     return load(key);
                 },
                 // The lease is renewed every 1.2 s, so a renewal may be 2.4 s late.
-                LONG_TTL.withLease(Duration.ofMillis(3600)));
+                LONG_TTL.leaseTime(Duration.ofMillis(3600)));
         CompletableFuture<Optional<String>> first = inBackground(() -> brief.get("k"));
         FakeCluster.await(() -> leases() == 1);
 
@@ -209,13 +210,13 @@ class LoadingCacheTest {
     void servesStaleValueWhileRevalidating() {
         LoadingCache<String, String> stale = cache.loading(
                 this::load,
-                LONG_TTL.withTimeToLive(Duration.ofMillis(1))
-                        .withStaleWhileRevalidate(Duration.ofMinutes(10))
-                        .withBackground(Runnable::run));
+                LONG_TTL.ttl(Duration.ofMillis(1))
+                        .staleWhileRevalidate(Duration.ofMinutes(10))
+                        .executor(Runnable::run));
 
         assertThat(stale.get("k")).contains("k1");
         FakeCluster.await(() -> stale.get("k").equals(Optional.of("k1")) && loads.get() >= 2);
-        assertThat(cache.blocking().get("k")).isPresent().isNotEqualTo(Optional.of("k1"));
+        assertThat(cache.get("k")).isPresent().isNotEqualTo(Optional.of("k1"));
         // The value is fresh for only one millisecond.
         FakeCluster.await(() -> stale.getIfPresent("k").isEmpty());
     }
@@ -224,7 +225,7 @@ class LoadingCacheTest {
     void refreshesOldValueInBackground() {
         // The fake node's versions date from 1970, so every value is due for a refresh.
         LoadingCache<String, String> refreshing = cache.loading(
-                this::load, LONG_TTL.withRefreshAfterWrite(Duration.ofHours(1)).withBackground(Runnable::run));
+                this::load, LONG_TTL.refreshAfterWrite(Duration.ofHours(1)).executor(Runnable::run));
 
         assertThat(refreshing.get("k")).contains("k1");
         assertThat(refreshing.get("k")).contains("k1");
@@ -233,10 +234,10 @@ class LoadingCacheTest {
 
     @Test
     void retriesRejectedRefreshWithoutFailingRead() {
-        cache.blocking().put("k", "former");
+        cache.put("k", "former");
         AtomicInteger offered = new AtomicInteger();
         LoadingCache<String, String> refreshing = cache.loading(
-                this::load, LONG_TTL.withRefreshAfterWrite(Duration.ofHours(1)).withBackground(task -> {
+                this::load, LONG_TTL.refreshAfterWrite(Duration.ofHours(1)).executor(task -> {
                     if (offered.incrementAndGet() == 1) {
                         throw new RejectedExecutionException("the queue is full");
                     }
@@ -250,8 +251,7 @@ class LoadingCacheTest {
 
     @Test
     void rejectsRecursiveLoadOfSameKey() {
-        LoadingCache<String, String> nested =
-                cache.loading(this::load, LONG_TTL.withLoadTimeout(Duration.ofSeconds(1)));
+        LoadingCache<String, String> nested = cache.loading(this::load, LONG_TTL.loadTimeout(Duration.ofSeconds(1)));
 
         assertThatThrownBy(() -> nested.get("k", nested::get))
                 .isInstanceOf(IllegalStateException.class)
@@ -262,8 +262,8 @@ class LoadingCacheTest {
     @Test
     void servesPreviousValueWhenRefreshFails() {
         LoadingOptions refreshing =
-                LONG_TTL.withRefreshAfterWrite(Duration.ofHours(1)).withBackground(Runnable::run);
-        cache.blocking().put("k", "former");
+                LONG_TTL.refreshAfterWrite(Duration.ofHours(1)).executor(Runnable::run);
+        cache.put("k", "former");
         LoadingCache<String, String> failing = cache.loading(
                 key -> {
                     loads.incrementAndGet();
@@ -281,7 +281,7 @@ class LoadingCacheTest {
     @Test
     void loadsWithoutCachingDuringOutage() {
         Cache<String, String> brief =
-                FakeCluster.texts(cluster.client(builder -> builder.callTimeout(Duration.ofMillis(100))));
+                FakeCluster.texts(cluster.client(builder -> builder.requestTimeout(Duration.ofMillis(100))));
         cluster.node(1).close();
 
         assertThat(brief.loading(this::load).get("k")).contains("k1");
@@ -299,18 +299,18 @@ class LoadingCacheTest {
         while (System.nanoTime() < end) {
             assertThat(near.get("k")).contains("k1");
         }
-        assertThat(cache.blocking().get("k")).contains("k1");
+        assertThat(cache.get("k")).contains("k1");
     }
 
     @Test
     void failsFastDuringOutage() {
         Cache<String, String> brief =
-                FakeCluster.texts(cluster.client(builder -> builder.callTimeout(Duration.ofMillis(100))));
+                FakeCluster.texts(cluster.client(builder -> builder.requestTimeout(Duration.ofMillis(100))));
         cluster.node(1).close();
         LoadingCache<String, String> bare = brief.loading(LONG_TTL);
 
         assertThatThrownBy(() -> bare.get("k")).isInstanceOf(MurmurException.class);
-        assertThatThrownBy(() -> bare.get("k")).isInstanceOf(MurmurException.Skipped.class);
+        assertThatThrownBy(() -> bare.get("k")).isInstanceOf(CircuitOpenException.class);
     }
 
     @Test
@@ -322,7 +322,7 @@ class LoadingCacheTest {
         }));
         FakeCluster.await(() -> leases() == 1);
         // Delete through another client, so that this loading cache does not notice.
-        FakeCluster.texts(cluster.client()).blocking().delete("k");
+        FakeCluster.texts(cluster.client()).delete("k");
         CompletableFuture<Optional<String>> after = inBackground(() -> loading.get("k"));
         FakeCluster.await(
                 () -> cluster.node(1).received(ClientRequest.Get.class).size() >= 2);
@@ -335,9 +335,9 @@ class LoadingCacheTest {
 
     @Test
     void refreshDoesNotOverwriteRewrittenIdenticalValue() {
-        cache.blocking().put("k", "open", CallOptions.DEFAULT.withTimeToLive(Duration.ofMinutes(1)));
+        cache.put("k", "open", Duration.ofMinutes(1));
         LoadingCache<String, String> stale = cache.loading(
-                LONG_TTL.withStaleWhileRevalidate(Duration.ofMinutes(5)).withBackground(Runnable::run));
+                LONG_TTL.staleWhileRevalidate(Duration.ofMinutes(5)).executor(Runnable::run));
 
         stale.get("k", key -> {
             stale.put(key, "open");
@@ -346,38 +346,38 @@ class LoadingCacheTest {
         });
 
         assertThat(loads).hasValue(1);
-        assertThat(cache.blocking().get("k")).contains("open");
+        assertThat(cache.get("k")).contains("open");
     }
 
     @Test
     void anotherClientTakesOverAfterLoadTimeout() {
-        LoadingOptions impatient = LONG_TTL.withLease(Duration.ofMillis(300)).withLoadTimeout(Duration.ofMillis(300));
+        LoadingOptions impatient = LONG_TTL.leaseTime(Duration.ofMillis(300)).loadTimeout(Duration.ofMillis(300));
         LoadingCache<String, String> other = FakeCluster.texts(cluster.client()).loading(this::load);
 
         Optional<String> late =
                 cache.loading(impatient).get("k", key -> other.get(key).map(inBackground -> "late"));
 
         assertThat(late).contains("late");
-        assertThat(cache.blocking().get("k")).contains("k1");
+        assertThat(cache.get("k")).contains("k1");
     }
 
     @Test
     void fillsOnlyUnchangedReservedKeys() {
-        BlockingCache<String, String> direct = cache.blocking();
+        Cache<String, String> direct = cache;
         direct.put("there", "before");
         List<String> keys = List.of("there", "free", "written", "deleted");
-        try (Reservation<String, String> reserved = cache.reserve(
+        try (LoadReservation<String, String> reserved = cache.reserve(
                 Stream.concat(keys.stream(), Stream.of("unfilled")).toList())) {
             direct.put("written", "newer");
             direct.delete("deleted");
 
             assertThat(keys.stream()
-                            .filter(key -> reserved.fill(key, "loaded", CallOptions.DEFAULT))
+                            .filter(key -> reserved.complete(key, "loaded", RequestOptions.defaults()))
                             .toList())
                     .containsExactly("free");
         }
 
-        assertThat(direct.getAll(keys).done())
+        assertThat(direct.getAll(keys).succeeded())
                 .isEqualTo(Map.of("there", "before", "free", "loaded", "written", "newer"));
         assertThat(loading.get("unfilled")).contains("unfilled1");
     }
@@ -385,35 +385,33 @@ class LoadingCacheTest {
     @Test
     void putIfAbsentReplacesLease() {
         Optional<String> loaded = loading.get("k", key -> {
-            assertThat(cache.blocking().putIfAbsent(key, "newer").applied()).isTrue();
+            assertThat(cache.putIfAbsent(key, "newer").applied()).isTrue();
             return Optional.of("older");
         });
 
         assertThat(loaded).contains("older");
-        assertThat(cache.blocking().get("k")).contains("newer");
+        assertThat(cache.get("k")).contains("newer");
     }
 
     @Test
     void readFailsWhenCodecReturnsNull() {
-        cache.blocking().put("k", "null");
-        BlockingCache<String, Person> people = cluster.client()
-                .cache("texts", Codec.string(), Codec.json(Person.class))
-                .blocking();
+        cache.put("k", "null");
+        Cache<String, Person> people = cluster.client().cache("texts", Codec.string(), Codec.json(Person.class));
 
-        assertThatThrownBy(() -> people.get("k")).isInstanceOf(MurmurException.BadRequest.class);
+        assertThatThrownBy(() -> people.get("k")).isInstanceOf(InvalidRequestException.class);
     }
 
     record Person(String name) {}
 
     @Test
     void reloadsUndecodableValue() {
-        cache.blocking().put("k", "no JSON");
+        cache.put("k", "no JSON");
         LoadingCache<String, Person> people = cluster.client()
                 .cache("texts", Codec.string(), Codec.json(Person.class))
                 .loading(key -> Optional.of(new Person("Ada")));
 
         assertThat(people.get("k")).contains(new Person("Ada"));
-        assertThat(cache.blocking().get("k")).contains("{\"name\":\"Ada\"}");
+        assertThat(cache.get("k")).contains("{\"name\":\"Ada\"}");
     }
 
     @Test
@@ -425,7 +423,7 @@ class LoadingCacheTest {
                 if (value.isEmpty()) {
                     throw new IOException("the database is down");
                 }
-                written.add(key + "=" + value + " over " + cache.blocking().get(key));
+                written.add(key + "=" + value + " over " + cache.get(key));
             }
 
             @Override
@@ -441,13 +439,13 @@ class LoadingCacheTest {
 
         assertThat(writing.get("k")).as("reloaded value").contains("k1");
         writing.delete("k");
-        assertThat(cache.blocking().get("k")).isEmpty();
+        assertThat(cache.get("k")).isEmpty();
         assertThat(written).containsExactly("k=one over Optional.empty", "k=two over Optional[one]", "no k");
     }
 
     @Test
     void appliesJitterToTtl() {
-        LoadingCache<String, String> jittering = cache.loading(this::load, LONG_TTL.withJitter(0.5));
+        LoadingCache<String, String> jittering = cache.loading(this::load, LONG_TTL.ttlJitter(0.5));
         for (int i = 0; i < 20; i++) {
             jittering.get("key-" + i);
         }
@@ -464,10 +462,10 @@ class LoadingCacheTest {
 
     @Test
     void allKeysAreListed() {
-        cache.blocking().put("one", "1");
-        cache.blocking().put("two", "2");
+        cache.put("one", "1");
+        cache.put("two", "2");
 
-        assertThat(cache.blocking().keys()).containsExactlyInAnyOrder("one", "two");
+        assertThat(cache.keys()).containsExactlyInAnyOrder("one", "two");
         assertThat(cluster.node(1).cells().keySet())
                 .containsExactlyInAnyOrder(Key.of("texts", "one"), Key.of("texts", "two"));
     }

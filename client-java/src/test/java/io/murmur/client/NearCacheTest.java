@@ -3,7 +3,10 @@ package io.murmur.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.client.NearCacheSource.Found;
+import io.murmur.client.internal.cache.InternalCache;
+import io.murmur.client.internal.near.NearCacheSource;
+import io.murmur.client.internal.near.NearCacheSource.Found;
+import io.murmur.client.internal.near.PlainNearCacheSource;
 import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
 import java.util.Collections;
@@ -40,7 +43,7 @@ class NearCacheTest {
 
     @Test
     void localHitSendsNoRequest() {
-        cache.blocking().put("k", "one");
+        cache.put("k", "one");
 
         for (int i = 0; i < 100; i++) {
             assertThat(near.get("k")).contains("one");
@@ -53,9 +56,9 @@ class NearCacheTest {
     @Test
     void enforcesStalenessBound() {
         NearCache<String, String> brief = cache.near(1 << 20, Duration.ofMillis(50));
-        cache.blocking().put("k", "one");
+        cache.put("k", "one");
         assertThat(brief.get("k")).contains("one");
-        cache.blocking().put("k", "two");
+        cache.put("k", "two");
         long written = System.nanoTime();
 
         FakeCluster.await(
@@ -77,14 +80,14 @@ class NearCacheTest {
 
     @Test
     void slowReadDoesNotOverwriteConcurrentWrite() {
-        cache.blocking().put("k", "one");
+        cache.put("k", "one");
         CompletableFuture<Void> isWritten = new CompletableFuture<>();
         LoadingCache<String, String> slow = cache.loading(key -> {
             isWritten.join();
             return Optional.of("older");
         });
         NearCache<String, String> front = slow.near(1 << 20, Duration.ofMinutes(1));
-        cache.blocking().delete("k");
+        cache.delete("k");
         CompletableFuture<Void> reader =
                 CompletableFuture.runAsync(() -> front.get("k"), task -> new Thread(task).start());
         FakeCluster.await(
@@ -100,7 +103,7 @@ class NearCacheTest {
     @Test
     void duringOutageCallersShareOnlyLoadsStartedAfterTheirRequest() {
         Cache<String, String> brief =
-                FakeCluster.texts(cluster.client(builder -> builder.callTimeout(Duration.ofMillis(100))));
+                FakeCluster.texts(cluster.client(builder -> builder.requestTimeout(Duration.ofMillis(100))));
         cluster.node(1).close();
         AtomicInteger loads = new AtomicInteger();
         Semaphore mayEnd = new Semaphore(0);
@@ -146,13 +149,13 @@ class NearCacheTest {
             decoded.incrementAndGet();
             return Codec.string().decode(bytes);
         });
-        NearCacheSource<String, String> source =
-                new PlainNearCacheSource<>(cluster.client().cache("texts", Codec.string(), Codec.bytes()), counting);
-        List.of("same", "changed", "deleted").forEach(key -> cache.blocking().put(key, "one"));
+        NearCacheSource<String, String> source = new PlainNearCacheSource<>(
+                ((InternalCache<String, String>) cache.async()).entries(Codec.string()), counting);
+        List.of("same", "changed", "deleted").forEach(key -> cache.put(key, "one"));
         Map<String, Found<String>> first = source.revalidate(
                 Map.of("same", Found.nothing(), "changed", Found.nothing(), "deleted", Found.nothing()));
-        cache.blocking().put("changed", "two");
-        cache.blocking().delete("deleted");
+        cache.put("changed", "two");
+        cache.delete("deleted");
 
         Map<String, Found<String>> second = source.revalidate(first);
 
@@ -165,7 +168,7 @@ class NearCacheTest {
     @Test
     void refreshesHotKeyRepeatedly() {
         NearCache<String, String> brief = cache.near(1 << 20, Duration.ofMillis(200));
-        cache.blocking().put("k", "one");
+        cache.put("k", "one");
 
         FakeCluster.await(() -> brief.get("k").isPresent()
                 && cluster.node(1).received(ClientRequest.GetAll.class).size() >= 3);
@@ -193,7 +196,7 @@ class NearCacheTest {
         };
         NearCache<Object, String> front = cluster.client()
                 .cache("texts", Codec.<Object>of(any -> new byte[] {1}, bytes -> key), Codec.string())
-                .loading(LoadingOptions.DEFAULT)
+                .loading(LoadingOptions.defaults())
                 .near(1 << 20, Duration.ofMinutes(1));
         for (int turn = 0; turn < 4; turn++) {
             front.put(key, "held");

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.murmur.client.MurmurException.Effect;
+import io.murmur.client.internal.DefaultMurmurClient;
+import io.murmur.client.internal.connection.SimulatedClock;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
@@ -40,7 +42,8 @@ class OutcomesTest {
     private static final Duration TIMEOUT = Duration.ofMillis(500);
 
     /** A short timeout, for operations that never succeed. */
-    private static final CallOptions SHORT_TIMEOUT = CallOptions.DEFAULT.withTimeout(TIMEOUT);
+    private static final RequestOptions SHORT_TIMEOUT =
+            RequestOptions.defaults().timeout(TIMEOUT);
 
     /** The time after which a {@link #hedgingClient} also sends a request to another node. */
     private static final Duration HEDGE_DELAY = Duration.ofMillis(50);
@@ -49,13 +52,13 @@ class OutcomesTest {
     private final SimulatedClock clock = new SimulatedClock(cluster);
     private final FakeNode owner = cluster.node(1);
     private final FakeNode other = cluster.node(2);
-    private final MurmurClient client;
-    private final BlockingCache<String, String> cache;
+    private final DefaultMurmurClient client;
+    private final Cache<String, String> cache;
 
     OutcomesTest() {
         cluster.assignOwners(1, owner);
         client = clock.client();
-        cache = FakeCluster.texts(client).blocking();
+        cache = FakeCluster.texts(client);
     }
 
     @AfterEach
@@ -64,7 +67,7 @@ class OutcomesTest {
     }
 
     /** Returns a client that quickly sends slow requests to another node. */
-    private MurmurClient hedgingClient() {
+    private DefaultMurmurClient hedgingClient() {
         return clock.client(builder -> builder.minAttemptTimeout(HEDGE_DELAY));
     }
 
@@ -118,13 +121,13 @@ class OutcomesTest {
 
     @Test
     void newVersionsExceedObservedVersions() {
-        Receipt first = cache.put("k", "v");
+        WriteResult first = cache.put("k", "v");
         cache.put("k", "w");
 
         assertThat(Objects.requireNonNull(
                                 owner.received(ClientRequest.Put.class).get(1).origin())
                         .version())
-                .isGreaterThan(first.version().wireVersion());
+                .isGreaterThan(FakeCluster.wireVersion(first));
     }
 
     @Test
@@ -133,7 +136,7 @@ class OutcomesTest {
 
         MurmurException failure = failureOf(() -> cache.put("k", "v", SHORT_TIMEOUT));
 
-        assertThat(failure).isInstanceOf(MurmurException.ConnectionLost.class);
+        assertThat(failure).isInstanceOf(ConnectionException.class);
         assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
     }
 
@@ -145,28 +148,28 @@ class OutcomesTest {
             peer.stopReading();
             stalledPeers.add(peer);
         });
-        MurmurClient hedging = hedgingClient();
+        DefaultMurmurClient hedging = hedgingClient();
         Cache<String, String> texts = FakeCluster.texts(hedging);
-        CompletableFuture<Receipt> stallingDelete = texts.delete("k");
+        CompletableFuture<WriteResult> stallingDelete = texts.async().delete("k");
         FakeCluster.await(() -> !stalledPeers.isEmpty());
 
         // Write more than the socket buffers of both sides can hold.
-        List<CompletableFuture<Receipt>> puts = new ArrayList<>();
+        List<CompletableFuture<WriteResult>> puts = new ArrayList<>();
         for (int i = 0; i < 15; i++) {
-            puts.add(texts.put("k" + i, mebibyte));
+            puts.add(texts.async().put("k" + i, mebibyte));
         }
         // The read is queued after the writes. Once the other node has replied to it, all writes have been sent.
-        CompletableFuture<Optional<String>> read = texts.get("k");
+        CompletableFuture<Optional<String>> read = texts.async().get("k");
         clock.advance(hedging, HEDGE_DELAY);
         read.join();
         stalledPeers.remove().resetOnItsLoop();
 
         List<Throwable> failures = new ArrayList<>();
-        for (CompletableFuture<Receipt> put : puts) {
+        for (CompletableFuture<WriteResult> put : puts) {
             put.handle((done, failure) -> failure == null || failures.add(failure))
                     .join();
         }
-        assertThat(stallingDelete.join().acknowledged()).isEqualTo(2);
+        assertThat(stallingDelete.join().receivedAcks()).isEqualTo(2);
         assertThat(failures).isEmpty();
         // Some writes may have reached the same node, over its next connection.
         Set<Key> written = new HashSet<>(other.cells().keySet());
@@ -188,19 +191,17 @@ class OutcomesTest {
 
     @Test
     void readFailsOverFromUnresponsiveNode() {
-        BlockingCache<String, String> hedging =
-                FakeCluster.texts(hedgingClient()).blocking();
+        Cache<String, String> hedging = FakeCluster.texts(hedgingClient());
         owner.when(ClientRequest.Get.class, FakeNode.silence());
 
-        assertThat(hedging.get("k", CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(3))))
+        assertThat(hedging.get("k", RequestOptions.defaults().timeout(Duration.ofSeconds(3))))
                 .isEmpty();
         assertThat(other.received(ClientRequest.Get.class)).hasSize(1);
     }
 
     @Test
     void avoidsUnresponsiveNode() {
-        BlockingCache<String, String> hedging =
-                FakeCluster.texts(hedgingClient()).blocking();
+        Cache<String, String> hedging = FakeCluster.texts(hedgingClient());
         owner.when(ClientRequest.Get.class, FakeNode.silence());
         hedging.get("k");
         owner.clearReceived();
@@ -215,8 +216,7 @@ class OutcomesTest {
         owner.when(ClientRequest.Put.class, FakeNode.silence());
 
         FakeCluster.texts(hedgingClient())
-                .blocking()
-                .put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofMinutes(30)));
+                .put("k", "v", RequestOptions.defaults().timeout(Duration.ofMinutes(30)));
 
         assertThat(other.text(Key.of("texts", "k"))).isEqualTo("v");
         assertThat(clock.elapsed()).isEqualTo(HEDGE_DELAY);
@@ -226,23 +226,23 @@ class OutcomesTest {
     void acceptsLateReplyThatArrivesFirst() {
         owner.when(ClientRequest.Put.class, 1, owner.hold());
         other.when(ClientRequest.Put.class, other.hold());
-        MurmurClient hedging = hedgingClient();
-        CompletableFuture<Receipt> put = FakeCluster.texts(hedging).put("k", "v");
+        DefaultMurmurClient hedging = hedgingClient();
+        CompletableFuture<WriteResult> put = FakeCluster.texts(hedging).async().put("k", "v");
         clock.advance(hedging, HEDGE_DELAY);
         FakeCluster.await(() -> owner.held() == 1 && other.held() == 1);
 
         owner.serveHeld();
 
-        assertThat(put.join().version().wireVersion().node()).isEqualTo(owner.id());
+        assertThat(FakeCluster.wireVersion(put.join()).node()).isEqualTo(owner.id());
     }
 
     @Test
     void callCompletedByLateReplyIsNotRetriedOrReleasedAgain() {
         cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, node.hold()));
-        MurmurClient hedging =
+        DefaultMurmurClient hedging =
                 clock.client(builder -> builder.minAttemptTimeout(HEDGE_DELAY).maxInFlight(1));
         Cache<String, String> texts = FakeCluster.texts(hedging);
-        CompletableFuture<Receipt> put = texts.put("k", "v", SHORT_TIMEOUT);
+        CompletableFuture<WriteResult> put = texts.async().put("k", "v", SHORT_TIMEOUT);
         clock.advance(hedging, HEDGE_DELAY);
         FakeCluster.await(() -> owner.held() == 1 && other.held() == 1);
         owner.serveHeld();
@@ -251,8 +251,8 @@ class OutcomesTest {
         clock.advance(hedging, TIMEOUT);
 
         assertThat(hedging.router().retries()).isEqualTo(1);
-        assertThat(texts.put("k", "within the limit")).isNotDone();
-        assertThat(texts.put("k", "over the limit")).isCompletedExceptionally();
+        assertThat(texts.async().put("k", "within the limit")).isNotDone();
+        assertThat(texts.async().put("k", "over the limit")).isCompletedExceptionally();
     }
 
     @Test
@@ -261,7 +261,7 @@ class OutcomesTest {
 
         MurmurException failure = failureOf(() -> cache.put("k", "v", SHORT_TIMEOUT));
 
-        assertThat(failure).isInstanceOf(MurmurException.Timeout.class);
+        assertThat(failure).isInstanceOf(RequestTimeoutException.class);
         assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
         assertThat(clock.elapsed()).isEqualTo(TIMEOUT);
     }
@@ -272,18 +272,19 @@ class OutcomesTest {
 
         MurmurException failure = failureOf(() -> cache.get("k", SHORT_TIMEOUT));
 
-        assertThat(failure).isInstanceOf(MurmurException.Timeout.class);
+        assertThat(failure).isInstanceOf(RequestTimeoutException.class);
         assertThat(failure.effect()).isEqualTo(Effect.NONE);
     }
 
     @Test
     void ignoresReplyAfterTimeout() {
-        MurmurClient hedgingClient = hedgingClient();
-        BlockingCache<String, String> hedging = FakeCluster.texts(hedgingClient).blocking();
+        DefaultMurmurClient hedgingClient = hedgingClient();
+        Cache<String, String> hedging = FakeCluster.texts(hedgingClient);
         cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, FakeNode.silence()));
         owner.when(ClientRequest.Put.class, 1, owner.hold());
         other.when(ClientRequest.Get.class, FakeNode.silence());
-        CompletableFuture<Receipt> late = FakeCluster.texts(hedgingClient).put("k", "late", SHORT_TIMEOUT);
+        CompletableFuture<WriteResult> late =
+                FakeCluster.texts(hedgingClient).async().put("k", "late", SHORT_TIMEOUT);
         clock.advance(hedgingClient, HEDGE_DELAY);
         Throwable failure = late.handle((done, thrown) -> thrown).join();
         FakeCluster.await(() -> owner.held() == 1);
@@ -293,15 +294,15 @@ class OutcomesTest {
 
         hedging.put("k", "on time");
 
-        assertThat(failure).isInstanceOf(MurmurException.Timeout.class);
+        assertThat(failure).isInstanceOf(RequestTimeoutException.class);
         assertThat(hedging.get("k")).contains("on time");
-        assertThat(hedgingClient.connectedNodes()).isEqualTo(2);
+        assertThat(hedgingClient.connectedNodeCount()).isEqualTo(2);
     }
 
     @Test
     void sendsDeadlineWithMarginForReply() {
-        cache.put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(30)));
-        cache.put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofMillis(200)));
+        cache.put("k", "v", RequestOptions.defaults().timeout(Duration.ofSeconds(30)));
+        cache.put("k", "v", RequestOptions.defaults().timeout(Duration.ofMillis(200)));
 
         assertThat(owner.received(ClientRequest.Put.class))
                 .extracting(put -> TimeUnit.NANOSECONDS.toMillis(put.deadlineNanos()))
@@ -312,19 +313,17 @@ class OutcomesTest {
 
     static Stream<Arguments> failures() {
         return Stream.of(
-                Arguments.of(new Failure.Unavailable(1, 2), MurmurException.Unavailable.class),
-                Arguments.of(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN), MurmurException.Timeout.class),
-                Arguments.of(new Failure.Timeout(0, 2, Failure.Effect.NONE), MurmurException.Timeout.class),
-                Arguments.of(new Failure.Overloaded("the shard"), MurmurException.Overloaded.class),
-                Arguments.of(new Failure.ClockDrift(700, Failure.Effect.UNKNOWN), MurmurException.ClockDrift.class),
-                Arguments.of(new Failure.ClockDrift(700, Failure.Effect.NONE), MurmurException.ClockDrift.class),
-                Arguments.of(new Failure.StaleRing(3, Failure.Effect.UNKNOWN), MurmurException.StaleRing.class),
-                Arguments.of(new Failure.StaleRing(3, Failure.Effect.NONE), MurmurException.StaleRing.class),
-                Arguments.of(
-                        new Failure.StorageFailed("disk", Failure.Effect.UNKNOWN), MurmurException.StorageFailed.class),
-                Arguments.of(
-                        new Failure.StorageFailed("disk", Failure.Effect.NONE), MurmurException.StorageFailed.class),
-                Arguments.of(new Failure.BadRequest("no such cache"), MurmurException.BadRequest.class));
+                Arguments.of(new Failure.Unavailable(1, 2), UnavailableException.class),
+                Arguments.of(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN), RequestTimeoutException.class),
+                Arguments.of(new Failure.Timeout(0, 2, Failure.Effect.NONE), RequestTimeoutException.class),
+                Arguments.of(new Failure.Overloaded("the shard"), OverloadedException.class),
+                Arguments.of(new Failure.ClockDrift(700, Failure.Effect.UNKNOWN), ClockDriftException.class),
+                Arguments.of(new Failure.ClockDrift(700, Failure.Effect.NONE), ClockDriftException.class),
+                Arguments.of(new Failure.StaleRing(3, Failure.Effect.UNKNOWN), StaleRingException.class),
+                Arguments.of(new Failure.StaleRing(3, Failure.Effect.NONE), StaleRingException.class),
+                Arguments.of(new Failure.StorageFailed("disk", Failure.Effect.UNKNOWN), StorageFailureException.class),
+                Arguments.of(new Failure.StorageFailed("disk", Failure.Effect.NONE), StorageFailureException.class),
+                Arguments.of(new Failure.BadRequest("no such cache"), InvalidRequestException.class));
     }
 
     @ParameterizedTest
@@ -345,8 +344,8 @@ class OutcomesTest {
                         ClientRequest.Put.class, node.failure(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN))));
 
         assertThat(failureOf(() -> cache.put("k", "v", SHORT_TIMEOUT)))
-                .isInstanceOfSatisfying(MurmurException.Timeout.class, timeout -> {
-                    assertThat(timeout.acknowledged()).isEqualTo(1);
+                .isInstanceOfSatisfying(RequestTimeoutException.class, timeout -> {
+                    assertThat(timeout.received()).isEqualTo(1);
                     assertThat(timeout.required()).isEqualTo(2);
                 });
     }
@@ -355,7 +354,7 @@ class OutcomesTest {
     @MethodSource("failures")
     void retriesWriteExceptAfterBadRequest(Failure failure, Class<? extends MurmurException> expectedType) {
         owner.when(ClientRequest.Put.class, owner.failure(failure));
-        boolean mayBeSentAgain = !expectedType.equals(MurmurException.BadRequest.class);
+        boolean mayBeSentAgain = !expectedType.equals(InvalidRequestException.class);
 
         MurmurException seen = failureOf(() -> cache.put("k", "v"));
 
@@ -367,7 +366,7 @@ class OutcomesTest {
     @MethodSource("failures")
     void retriesReadExceptAfterBadRequest(Failure failure, Class<? extends MurmurException> expectedType) {
         owner.when(ClientRequest.Get.class, owner.failure(failure));
-        boolean mayBeSentAgain = !expectedType.equals(MurmurException.BadRequest.class);
+        boolean mayBeSentAgain = !expectedType.equals(InvalidRequestException.class);
 
         MurmurException seen = failureOf(() -> cache.get("k"));
 
@@ -382,9 +381,9 @@ class OutcomesTest {
 
         MurmurException failure = failureOf(() -> cache.put("k", "v"));
 
-        assertThat(failure).isInstanceOf(MurmurException.BadRequest.class);
+        assertThat(failure).isInstanceOf(InvalidRequestException.class);
         assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
-        assertThat(failure).hasMessageContaining("an earlier attempt of this call may have taken effect");
+        assertThat(failure).hasMessageContaining("an earlier attempt of this request may have taken effect");
     }
 
     @Test
@@ -394,7 +393,7 @@ class OutcomesTest {
         cluster.nodes().forEach(node -> node.when(ClientRequest.PutAll.class, rejection));
         owner.when(ClientRequest.PutAll.class, 1, FakeNode.reset());
 
-        Batch<String, Receipt> put = cache.putAll(Map.of("k", "v"), SHORT_TIMEOUT);
+        BatchResult<String, WriteResult> put = cache.putAll(Map.of("k", "v"), SHORT_TIMEOUT);
 
         assertThat(put.failed())
                 .hasEntrySatisfying("k", failure -> assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN));
@@ -405,7 +404,7 @@ class OutcomesTest {
         cluster.nodes()
                 .forEach(node -> node.when(ClientRequest.Get.class, node.failure(new Failure.Unavailable(1, 2))));
 
-        failureOf(() -> cache.get("k", CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(1))));
+        failureOf(() -> cache.get("k", RequestOptions.defaults().timeout(Duration.ofSeconds(1))));
 
         assertThat(owner.received(ClientRequest.Get.class).size()
                         + other.received(ClientRequest.Get.class).size())
@@ -422,10 +421,10 @@ class OutcomesTest {
                         1,
                         List.of(new ClientReply.Failed(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN))))));
 
-        Batch<String, Receipt> put = cache.putAll(Map.of("k", "v"));
+        BatchResult<String, WriteResult> put = cache.putAll(Map.of("k", "v"));
 
         assertThat(put.failed()).isEmpty();
-        assertThat(put.done()).containsOnlyKeys("k");
+        assertThat(put.succeeded()).containsOnlyKeys("k");
     }
 
     /** A retry with a higher version could overwrite values that other clients have written in the meantime. */
@@ -471,7 +470,7 @@ class OutcomesTest {
 
         MurmurException failure = failureOf(() -> cache.get("k", SHORT_TIMEOUT));
 
-        assertThat(failure).isInstanceOf(MurmurException.Overloaded.class);
+        assertThat(failure).isInstanceOf(OverloadedException.class);
         assertThat(clock.elapsed()).isLessThan(TIMEOUT);
     }
 
@@ -483,34 +482,34 @@ class OutcomesTest {
         int calls = 1000;
 
         for (int i = 0; i < calls; i++) {
-            failureOf(() -> cache.get("k", CallOptions.DEFAULT.withTimeout(Duration.ofMillis(60))));
+            failureOf(() -> cache.get("k", RequestOptions.defaults().timeout(Duration.ofMillis(60))));
         }
 
-        assertThat(client.retries()).isBetween(200L + calls / 10 - 5, 200L + calls / 10 + 5);
+        assertThat(client.retryCount()).isBetween(200L + calls / 10 - 5, 200L + calls / 10 + 5);
     }
 
     @Test
     void waitsForSlowNodeWhenRetryBudgetIsExhausted() {
-        MurmurClient calm = clock.client(builder -> builder.minAttemptTimeout(Duration.ofSeconds(1)));
+        DefaultMurmurClient calm = clock.client(builder -> builder.minAttemptTimeout(Duration.ofSeconds(1)));
         Cache<String, String> texts = FakeCluster.texts(calm);
         cluster.nodes()
                 .forEach(node -> node.when(
                         ClientRequest.Put.class, node.failure(new Failure.StorageFailed("disk", Failure.Effect.NONE))));
-        List<CompletableFuture<Receipt>> failing = new ArrayList<>();
+        List<CompletableFuture<WriteResult>> failing = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
-            failing.add(texts.put("k", "v"));
+            failing.add(texts.async().put("k", "v"));
         }
         failing.forEach(put -> put.handle((done, failure) -> failure).join());
-        long spent = calm.retries();
-        while (calm.retries() == spent) {
-            failureOf(() -> texts.blocking().put("k", "v"));
+        long spent = calm.retryCount();
+        while (calm.retryCount() == spent) {
+            failureOf(() -> texts.put("k", "v"));
         }
         owner.when(ClientRequest.Get.class, 1, owner.hold());
         CompletableFuture<Optional<String>> slow =
-                texts.get("k", CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(30)));
+                texts.async().get("k", RequestOptions.defaults().timeout(Duration.ofSeconds(30)));
         FakeCluster.await(() -> owner.held() == 1);
         // The node still replies to other requests.
-        texts.get("other").join();
+        texts.async().get("other").join();
         clock.advance(calm, Duration.ofMillis(1500));
         owner.serveHeld();
 
@@ -522,22 +521,22 @@ class OutcomesTest {
 
     @Test
     void rejectsRequestOverInFlightLimit() {
-        MurmurClient small = clock.client(builder -> builder.maxInFlight(1));
+        DefaultMurmurClient small = clock.client(builder -> builder.maxInFlight(1));
         Cache<String, String> texts = FakeCluster.texts(small);
         owner.when(ClientRequest.Put.class, 1, owner.hold());
 
-        CompletableFuture<Receipt> first = texts.put("a", "1");
-        CompletableFuture<Receipt> second = texts.put("b", "2");
+        CompletableFuture<WriteResult> first = texts.async().put("a", "1");
+        CompletableFuture<WriteResult> second = texts.async().put("b", "2");
 
         assertThat(second).isCompletedExceptionally();
         assertThat(second.exceptionNow())
                 .isInstanceOfSatisfying(
-                        MurmurException.Overloaded.class,
+                        OverloadedException.class,
                         overloaded -> assertThat(overloaded.effect()).isEqualTo(Effect.NONE));
         FakeCluster.await(() -> owner.held() == 1);
         owner.serveHeld();
         first.join();
-        texts.put("c", "3").join();
+        texts.async().put("c", "3").join();
         assertThat(owner.cells()).containsOnlyKeys(Key.of("texts", "a"), Key.of("texts", "c"));
     }
 }

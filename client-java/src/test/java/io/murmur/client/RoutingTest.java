@@ -2,6 +2,9 @@ package io.murmur.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.client.internal.DefaultClientBuilder;
+import io.murmur.client.internal.DefaultMurmurClient;
+import io.murmur.client.internal.connection.SimulatedClock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest;
@@ -27,7 +30,7 @@ class RoutingTest {
         cluster.close();
     }
 
-    private static void get(BlockingCache<String, String> cache, int times) {
+    private static void get(Cache<String, String> cache, int times) {
         for (int i = 0; i < times; i++) {
             cache.get("key" + i);
         }
@@ -41,7 +44,7 @@ class RoutingTest {
     void usesReplicasRoundRobin() {
         cluster.assignOwners(1, n1, n2);
 
-        get(FakeCluster.texts(cluster.client()).blocking(), 100);
+        get(FakeCluster.texts(cluster.client()), 100);
 
         assertThat(gets(n1)).isBetween(45, 55);
         assertThat(gets(n2)).isEqualTo(100 - gets(n1));
@@ -59,7 +62,7 @@ class RoutingTest {
                 owners.stream().map(List::of).toList());
         cluster.nodes().forEach(node -> node.setRing(ring));
 
-        get(FakeCluster.texts(cluster.client()).blocking(), 100);
+        get(FakeCluster.texts(cluster.client()), 100);
 
         for (FakeNode node : cluster.nodes()) {
             assertThat(node.received(ClientRequest.Get.class))
@@ -74,8 +77,8 @@ class RoutingTest {
     void avoidsStalledNodeUntilProbeSucceeds() {
         cluster.assignOwners(1, n1, n2);
         SimulatedClock clock = new SimulatedClock(cluster);
-        MurmurClient client = clock.client(builder -> builder.minAttemptTimeout(Duration.ofMillis(500)));
-        BlockingCache<String, String> cache = FakeCluster.texts(client).blocking();
+        DefaultMurmurClient client = clock.client(builder -> builder.minAttemptTimeout(Duration.ofMillis(500)));
+        Cache<String, String> cache = FakeCluster.texts(client);
         n1.when(ClientRequest.class, FakeNode.silence());
         int probesBefore = probes(n1);
 
@@ -98,15 +101,15 @@ class RoutingTest {
                 FakeCluster.texts(cluster.client(builder -> builder.minAttemptTimeout(Duration.ofMinutes(1))));
         cluster.nodes().forEach(node -> node.when(ClientRequest.class, (request, peer) -> peer.stopReading()));
         String large = "v".repeat(8 << 20);
-        CallOptions briefly = CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(1));
+        RequestOptions briefly = RequestOptions.defaults().timeout(Duration.ofSeconds(1));
 
         List<CompletableFuture<Throwable>> failures = IntStream.range(0, 30)
-                .mapToObj(key -> texts.put("key" + key, large, briefly).handle((done, failure) -> failure))
+                .mapToObj(key -> texts.async().put("key" + key, large, briefly).handle((done, failure) -> failure))
                 .toList();
 
         assertThat(failures.stream().map(CompletableFuture::join).toList())
                 .anySatisfy(failure -> assertThat(failure)
-                        .isInstanceOf(MurmurException.Overloaded.class)
+                        .isInstanceOf(OverloadedException.class)
                         .hasMessageContaining("send fewer requests concurrently"));
     }
 
@@ -116,8 +119,7 @@ class RoutingTest {
 
     @Test
     void prefersReplicaInLocalZone() {
-        BlockingCache<String, String> cache =
-                FakeCluster.texts(cluster.client(builder -> builder.zone("z2"))).blocking();
+        Cache<String, String> cache = FakeCluster.texts(cluster.client(builder -> builder.zone("z2")));
 
         get(cache, 20);
 
@@ -127,8 +129,7 @@ class RoutingTest {
     @Test
     void prefersRemoteReplicaOverLocalNonReplica() {
         cluster.assignOwners(1, n1);
-        BlockingCache<String, String> cache =
-                FakeCluster.texts(cluster.client(builder -> builder.zone("z2"))).blocking();
+        Cache<String, String> cache = FakeCluster.texts(cluster.client(builder -> builder.zone("z2")));
 
         get(cache, 20);
 
@@ -138,11 +139,11 @@ class RoutingTest {
     @Test
     void usesAnyNodeWhenNoReplicaIsConnected() {
         cluster.assignOwners(1, n1);
-        MurmurClient client = cluster.client();
+        DefaultMurmurClient client = cluster.client();
         n1.close();
-        FakeCluster.await(() -> client.connectedNodes() == 2);
+        FakeCluster.await(() -> client.connectedNodeCount() == 2);
 
-        get(FakeCluster.texts(client).blocking(), 20);
+        get(FakeCluster.texts(client), 20);
 
         assertThat(gets(n2) + gets(n3)).isEqualTo(20);
         assertThat(gets(n2)).isBetween(5, 15);
@@ -151,8 +152,8 @@ class RoutingTest {
     @Test
     void fetchesRingFromNodeThatReportsNewerEpoch() {
         cluster.assignOwners(1, n1);
-        MurmurClient client = cluster.client();
-        BlockingCache<String, String> cache = FakeCluster.texts(client).blocking();
+        DefaultMurmurClient client = cluster.client();
+        Cache<String, String> cache = FakeCluster.texts(client);
         cluster.nodes().forEach(FakeNode::clearReceived);
 
         n1.setRing(cluster.ring(2, n3));
@@ -169,8 +170,8 @@ class RoutingTest {
     @Test
     void ignoresOlderRing() {
         cluster.assignOwners(7, n1);
-        MurmurClient client = cluster.client();
-        BlockingCache<String, String> cache = FakeCluster.texts(client).blocking();
+        DefaultMurmurClient client = cluster.client();
+        Cache<String, String> cache = FakeCluster.texts(client);
 
         n1.setRing(cluster.ring(6, n2));
         get(cache, 20);
@@ -182,7 +183,7 @@ class RoutingTest {
     @Test
     void requestsCarryRingEpoch() {
         cluster.assignOwners(5, n1);
-        get(FakeCluster.texts(cluster.client()).blocking(), 1);
+        get(FakeCluster.texts(cluster.client()), 1);
 
         assertThat(n1.received(ClientRequest.Get.class))
                 .singleElement()
@@ -193,23 +194,24 @@ class RoutingTest {
     @Test
     void refreshesRingAndRetriesAfterStaleRingError() {
         cluster.assignOwners(1, n1);
-        MurmurClient client = cluster.client();
+        DefaultMurmurClient client = cluster.client();
         n1.setRing(cluster.ring(2, n2));
         n1.when(ClientRequest.Put.class, n1.failure(new Failure.StaleRing(2, Failure.Effect.NONE)));
 
-        Receipt receipt = FakeCluster.texts(client).blocking().put("k", "v");
+        WriteResult receipt = FakeCluster.texts(client).put("k", "v");
 
-        assertThat(receipt.version().wireVersion().node()).isEqualTo(n2.id());
+        assertThat(FakeCluster.wireVersion(receipt).node()).isEqualTo(n2.id());
         assertThat(client.ring().epoch()).isEqualTo(2);
     }
 
     @Test
     void connectsToNonSeedMembers() {
-        MurmurClient client = MurmurClient.builder().seed(n1.address()).build();
+        DefaultMurmurClient client =
+                new DefaultClientBuilder().seed(n1.address()).build();
         try (client) {
-            FakeCluster.await(() -> client.connectedNodes() == 3);
+            FakeCluster.await(() -> client.connectedNodeCount() == 3);
             cluster.assignOwners(1, n1, n2, n3);
-            get(FakeCluster.texts(client).blocking(), 30);
+            get(FakeCluster.texts(client), 30);
 
             assertThat(gets(n1)).isBetween(8, 12);
             assertThat(gets(n2)).isBetween(8, 12);
@@ -219,28 +221,29 @@ class RoutingTest {
 
     @Test
     void drainsAndDisconnectsNodeThatLeftRing() {
-        try (MurmurClient client = MurmurClient.builder().seed(n1.address()).build()) {
-            FakeCluster.await(() -> client.connectedNodes() == 3);
+        try (DefaultMurmurClient client =
+                new DefaultClientBuilder().seed(n1.address()).build()) {
+            FakeCluster.await(() -> client.connectedNodeCount() == 3);
             Cache<String, String> cache = FakeCluster.texts(client);
             cluster.assignOwners(1, n3);
             cluster.assignOwners(2, n3);
-            cache.get("k").join();
+            cache.async().get("k").join();
             FakeCluster.await(() -> client.ring().epoch() == 2);
             n3.when(ClientRequest.Put.class, n3.hold());
-            var put = cache.put("k", "v");
+            var put = cache.async().put("k", "v");
             FakeCluster.await(() -> n3.held() == 1);
 
             Ring without = new Ring(3, 1, 1, List.of(n1.member(), n2.member()), List.of(List.of(n1.id())));
             cluster.nodes().forEach(node -> node.setRing(without));
-            cache.get("k").join();
+            cache.async().get("k").join();
             FakeCluster.await(() -> client.ring().epoch() == 3);
             assertThat(n3.connections()).isEqualTo(1);
             n3.serveHeld();
 
-            assertThat(put.join().version().wireVersion().node()).isEqualTo(n3.id());
+            assertThat(FakeCluster.wireVersion(put.join()).node()).isEqualTo(n3.id());
             FakeCluster.await(() -> n3.connections() == 0);
             assertThat(n3.accepted()).isEqualTo(1);
-            assertThat(client.connectedNodes()).isEqualTo(2);
+            assertThat(client.connectedNodeCount()).isEqualTo(2);
         }
     }
 }

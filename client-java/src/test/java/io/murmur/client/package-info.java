@@ -3,7 +3,7 @@
  *
  * <ul>
  *   <li>{@link io.murmur.client.FakeNode}, {@link io.murmur.client.FakeCluster}: scriptable nodes.
- *   <li>{@link io.murmur.client.CallsTest}, {@link io.murmur.client.BatchTest}: the results of operations.
+ *   <li>{@link io.murmur.client.CacheTest}, {@link io.murmur.client.BatchTest}: the results of operations.
  *   <li>{@link io.murmur.client.RoutingTest}: node selection.
  *   <li>{@link io.murmur.client.OutcomesTest}: retries, and the outcomes of failed operations.
  *   <li>{@link io.murmur.client.LifecycleTest}: connecting, reconnecting and closing.

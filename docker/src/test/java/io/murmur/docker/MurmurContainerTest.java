@@ -2,7 +2,7 @@ package io.murmur.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.testsupport.MurmurContainer;
@@ -26,8 +26,7 @@ class MurmurContainerTest {
             try (MurmurClient client = murmur.client();
                     RedisClusterClient redis =
                             RedisClusterClient.create(new HostAndPort(murmur.getHost(), murmur.redisPort()))) {
-                BlockingCache<String, String> cache =
-                        client.cache("default", Codec.string(), Codec.string()).blocking();
+                Cache<String, String> cache = client.cache("default", Codec.string(), Codec.string());
 
                 cache.put("java", "1");
                 redis.set("redis", "2");

@@ -2,12 +2,12 @@ package io.murmur.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.client.Batch;
+import io.murmur.client.BatchResult;
 import io.murmur.client.Cache;
-import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.RequestOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,8 +31,8 @@ final class VerifyingLoad implements AutoCloseable {
 
     private static final int PAIRS_PER_SECOND = 100;
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
-    private static final CallOptions QUORUM =
-            CallOptions.at(ConsistencyLevel.QUORUM).withTimeout(CALL_TIMEOUT);
+    private static final RequestOptions QUORUM =
+            RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM).timeout(CALL_TIMEOUT);
     private static final int BATCH = 200;
 
     /** A completed operation. */
@@ -70,10 +70,10 @@ final class VerifyingLoad implements AutoCloseable {
 
     private void writeAndRead() {
         String key = name + "-" + started.get();
-        recordOutcome(true, cache.put(key, valueOf(key), QUORUM).thenRun(() -> acknowledged.add(key)));
+        recordOutcome(true, cache.async().put(key, valueOf(key), QUORUM).thenRun(() -> acknowledged.add(key)));
         if (!acknowledged.isEmpty()) {
             String known = acknowledged.get(ThreadLocalRandom.current().nextInt(acknowledged.size()));
-            recordOutcome(false, cache.get(known, QUORUM).thenAccept(found -> check(known, found)));
+            recordOutcome(false, cache.async().get(known, QUORUM).thenAccept(found -> check(known, found)));
         }
     }
 
@@ -167,9 +167,9 @@ final class VerifyingLoad implements AutoCloseable {
         List<String> keys = new ArrayList<>(acknowledged);
         for (int from = 0; from < keys.size(); from += BATCH) {
             List<String> batchKeys = keys.subList(from, Math.min(keys.size(), from + BATCH));
-            Batch<String, String> batch = cache.blocking().getAll(batchKeys, QUORUM);
+            BatchResult<String, String> batch = cache.getAll(batchKeys, QUORUM);
             assertThat(batch.failed()).isEmpty();
-            found.putAll(batch.done());
+            found.putAll(batch.succeeded());
         }
         assertThat(found).hasSize(keys.size());
         keys.forEach(key -> assertThat(found).containsEntry(key, valueOf(key)));

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.murmur.client.BlockingCache;
-import io.murmur.client.CallOptions;
+import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.RequestOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,15 +78,15 @@ class ZonesTest {
     @Order(1)
     void readmeExampleWorks() {
         try (MurmurClient client = MurmurClient.builder().seed("a1:7101").build()) {
-            BlockingCache<String, String> cache =
-                    client.cache("default", Codec.string(), Codec.string()).blocking();
+            Cache<String, String> cache = client.cache("default", Codec.string(), Codec.string());
             cache.put(
                     "greeting",
                     "hello",
-                    CallOptions.at(ConsistencyLevel.QUORUM).withTimeToLive(Duration.ofMinutes(10)));
+                    RequestOptions.defaults()
+                            .consistency(ConsistencyLevel.QUORUM)
+                            .ttl(Duration.ofMinutes(10)));
 
-            assertThat(cache.get("greeting", CallOptions.at(ConsistencyLevel.QUORUM)))
-                    .contains("hello");
+            assertThat(cache.get("greeting", ConsistencyLevel.QUORUM)).contains("hello");
         }
     }
 

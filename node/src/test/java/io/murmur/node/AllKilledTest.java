@@ -2,11 +2,11 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.client.BlockingCache;
-import io.murmur.client.CallOptions;
+import io.murmur.client.Cache;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.client.RequestOptions;
 import io.murmur.node.demo.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,9 +26,9 @@ class AllKilledTest {
     private static final int WRITERS = 8;
     private static final int KEYS = 40;
     private static final int MIN_WRITES = 300;
-    private static final CallOptions OPTIONS =
-            CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(2)).withLevel(ConsistencyLevel.QUORUM);
-    private static final CallOptions ATOMIC = CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(2));
+    private static final RequestOptions OPTIONS =
+            RequestOptions.defaults().timeout(Duration.ofSeconds(2)).consistency(ConsistencyLevel.QUORUM);
+    private static final RequestOptions ATOMIC = RequestOptions.defaults().timeout(Duration.ofSeconds(2));
 
     @TempDir
     Path folder = Path.of("");
@@ -57,7 +57,7 @@ class AllKilledTest {
         try (LocalCluster cluster = cluster(folder)) {
             for (int kill = 1; kill <= kills; kill++) {
                 try (MurmurClient client = NodeProcesses.client(cluster)) {
-                    BlockingCache<String, String> cache = TestCluster.strings(client);
+                    Cache<String, String> cache = TestCluster.strings(client);
                     AtomicBoolean isStopped = new AtomicBoolean();
                     List<Thread> threads = writers.stream()
                             .map(writer -> Thread.ofPlatform().daemon().start(() -> writer.write(cache, isStopped)))
@@ -72,7 +72,7 @@ class AllKilledTest {
                 }
                 NodeProcesses.startAll(cluster);
                 try (MurmurClient client = NodeProcesses.client(cluster)) {
-                    BlockingCache<String, String> cache = TestCluster.strings(client);
+                    Cache<String, String> cache = TestCluster.strings(client);
                     for (Writer writer : writers) {
                         writer.check(cache, "after kill " + kill);
                     }
@@ -116,7 +116,7 @@ class AllKilledTest {
             this.padding = ".".repeat(500 * number);
         }
 
-        void write(BlockingCache<String, String> cache, AtomicBoolean isStopped) {
+        void write(Cache<String, String> cache, AtomicBoolean isStopped) {
             while (!isStopped.get()) {
                 last++;
                 int key = (int) (last % KEYS);
@@ -140,7 +140,7 @@ class AllKilledTest {
             return "key-" + number + "-" + key;
         }
 
-        void check(BlockingCache<String, String> cache, String when) {
+        void check(Cache<String, String> cache, String when) {
             for (int key = 1; key < KEYS; key++) {
                 if (lastAcknowledgedByKey[key] > 0) {
                     String found = cache.get(key(key), OPTIONS).orElse("0").replace(".", "");
@@ -150,7 +150,7 @@ class AllKilledTest {
                 }
             }
             if (acknowledgedIncrements > 0) {
-                String found = cache.get("counter-" + number, OPTIONS.withLevel(ConsistencyLevel.SERIAL))
+                String found = cache.get("counter-" + number, OPTIONS.consistency(ConsistencyLevel.SERIAL))
                         .orElse("0");
                 assertThat(Long.parseLong(found))
                         .as("counter-%s %s", number, when)

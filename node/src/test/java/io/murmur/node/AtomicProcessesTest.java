@@ -2,13 +2,13 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.client.BlockingCache;
-import io.murmur.client.CallOptions;
-import io.murmur.client.Change;
+import io.murmur.client.Cache;
+import io.murmur.client.ConditionalResult;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.MurmurException.Effect;
+import io.murmur.client.RequestOptions;
 import io.murmur.node.demo.LocalCluster;
 import io.murmur.simulation.register.LinearizabilityCheck;
 import io.murmur.simulation.register.RegisterAction;
@@ -57,8 +57,8 @@ class AtomicProcessesTest {
     /** Clients switch to a new key after this many operations, which keeps each history short enough to check. */
     private static final int OPERATIONS_PER_KEY = 400;
 
-    private static final CallOptions OPTIONS = CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(2));
-    private static final CallOptions PLAIN = OPTIONS.withLevel(ConsistencyLevel.QUORUM);
+    private static final RequestOptions OPTIONS = RequestOptions.defaults().timeout(Duration.ofSeconds(2));
+    private static final RequestOptions PLAIN = OPTIONS.consistency(ConsistencyLevel.QUORUM);
 
     @TempDir
     Path folder = Path.of("");
@@ -152,7 +152,7 @@ class AtomicProcessesTest {
     // ---- Client workload
 
     private void work(MurmurClient client, int number) {
-        BlockingCache<String, String> cache = TestCluster.strings(client);
+        Cache<String, String> cache = TestCluster.strings(client);
         Random random = new Random(number);
         String lastSeen = null;
         for (int i = 1; !isStopped.get(); i++) {
@@ -181,7 +181,7 @@ class AtomicProcessesTest {
     }
 
     private RegisterOperation executeAndRecord(
-            BlockingCache<String, String> cache, String key, RegisterAction action, String client) {
+            Cache<String, String> cache, String key, RegisterAction action, String client) {
         long from = System.nanoTime();
         Result result = result(cache, key, action);
         RegisterOperation operation = new RegisterOperation(client, action, from, System.nanoTime(), result);
@@ -195,7 +195,7 @@ class AtomicProcessesTest {
         return operation;
     }
 
-    private static Result result(BlockingCache<String, String> cache, String key, RegisterAction action) {
+    private static Result result(Cache<String, String> cache, String key, RegisterAction action) {
         try {
             return new Done(execute(cache, key, action));
         } catch (MurmurException e) {
@@ -205,10 +205,10 @@ class AtomicProcessesTest {
         }
     }
 
-    private static @Nullable String execute(BlockingCache<String, String> cache, String key, RegisterAction action) {
+    private static @Nullable String execute(Cache<String, String> cache, String key, RegisterAction action) {
         return switch (action) {
             case Read ignored ->
-                cache.get(key, OPTIONS.withLevel(ConsistencyLevel.SERIAL)).orElse(null);
+                cache.get(key, OPTIONS.consistency(ConsistencyLevel.SERIAL)).orElse(null);
             case Write write -> {
                 cache.put(key, write.value(), PLAIN);
                 yield null;
@@ -224,19 +224,19 @@ class AtomicProcessesTest {
                 yield previousValue(cache.compareAndSet(key, expected, set.replacement(), OPTIONS), expected);
             }
             case GetAndSet set -> cache.getAndPut(key, set.value(), OPTIONS).orElse(null);
-            case Remove ignored -> cache.getAndRemove(key, OPTIONS).orElse(null);
+            case Remove ignored -> cache.getAndDelete(key, OPTIONS).orElse(null);
             case RegisterAction.Clear ignored -> throw new IllegalArgumentException("one key at a time here");
             case RegisterAction.Append ignored -> throw new IllegalArgumentException("the client does not append");
         };
     }
 
-    private static @Nullable String previousValue(Change<String> change, @Nullable String expected) {
-        return change.applied() ? expected : change.found().orElse(null);
+    private static @Nullable String previousValue(ConditionalResult<String> change, @Nullable String expected) {
+        return change.applied() ? expected : change.currentValue().orElse(null);
     }
 
     /** Adds a final read of every key to its history, so that the checker detects lost writes. */
     private void readAll(MurmurClient client) {
-        BlockingCache<String, String> cache = TestCluster.strings(client);
+        Cache<String, String> cache = TestCluster.strings(client);
         for (String key : List.copyOf(history.keySet())) {
             RegisterOperation read = executeAndRecord(cache, key, new Read(), "reader");
             assertThat(read.result()).isInstanceOf(Done.class);

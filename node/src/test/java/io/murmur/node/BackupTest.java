@@ -3,10 +3,10 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
+import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
-import io.murmur.client.EntryChange;
 import io.murmur.client.MurmurClient;
 import io.murmur.engine.EngineShard;
 import io.murmur.fixtures.RespClient;
@@ -119,10 +119,10 @@ class BackupTest {
             redis.run("FLUSHDB");
             redis.run("SADDEX set EX 1000 MEMBERS 2 x y");
             try (ChangeFeed<String, String> feed = audit(client)) {
-                feed.next(Duration.ofMinutes(1));
-                feed.acknowledge();
+                feed.poll(Duration.ofMinutes(1));
+                feed.commit();
             }
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             AtomicBoolean isStopped = new AtomicBoolean();
             Thread writer = Thread.ofPlatform().start(() -> {
                 while (!isStopped.get()) {
@@ -152,9 +152,9 @@ class BackupTest {
             assertThat(runCli(cluster.node("d"), "backup", "restore", backups()))
                     .as(err.toString())
                     .isZero();
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             for (int first = 0; first < before; first += BATCH) {
-                assertThat(cache.getAll(batch(first).keySet()).done()).isEqualTo(batch(first));
+                assertThat(cache.getAll(batch(first).keySet()).succeeded()).isEqualTo(batch(first));
             }
             assertThat(redis.run("HGETALL hash")).isEqualTo("[\"a\", \"1\", \"b\", \"2\"]");
             assertThat(redis.run("EXISTS removed")).isEqualTo("0");
@@ -172,7 +172,7 @@ class BackupTest {
             // The consumer group must start over: it may have seen keys that were written after the backup and are now
             // gone.
             try (ChangeFeed<String, String> feed = audit(client)) {
-                assertThat(feed.next(Duration.ofMinutes(1))).first().isInstanceOf(EntryChange.StartedOver.class);
+                assertThat(feed.poll(Duration.ofMinutes(1))).first().isInstanceOf(ChangeEvent.SnapshotStart.class);
             }
         }
     }

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
 import io.murmur.cache.eviction.CacheUsage;
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
+import io.murmur.client.CacheFullException;
 import io.murmur.client.CacheOptions;
-import io.murmur.client.CallOptions;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
-import io.murmur.client.MurmurException;
+import io.murmur.client.RequestOptions;
 import io.murmur.engine.EngineShard;
 import io.murmur.fixtures.RespClient;
 import io.murmur.node.cli.Main;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BoundedCacheTest {
 
     private static final List<String> NODES = List.of("a", "b", "c");
-    private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
+    private static final RequestOptions QUORUM = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
     private static final int MAX_ENTRIES = 400;
     private static final int WRITTEN = 1_000;
     private static final int OLDEST = 100;
@@ -46,10 +46,10 @@ class BoundedCacheTest {
 
     @Test
     void evictsOldestEntriesOnAllNodes() throws Exception {
-        try (TestCluster cluster = started(CacheOptions.DEFAULT.withMaxEntries(MAX_ENTRIES));
+        try (TestCluster cluster = started(CacheOptions.defaults().maxEntries(MAX_ENTRIES));
                 MurmurClient client = cluster.client()) {
             long startMillis = System.currentTimeMillis();
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             for (int key = 0; key < WRITTEN; key++) {
                 cache.put("key-" + key, "value", QUORUM);
             }
@@ -91,9 +91,9 @@ class BoundedCacheTest {
     @Test
     void fullCacheWithoutEvictionRejectsWritesUntilSpaceIsFreed() throws Exception {
         try (TestCluster cluster =
-                        started(CacheOptions.DEFAULT.withMaxEntries(50).withoutEviction());
+                        started(CacheOptions.defaults().maxEntries(50).noEviction());
                 MurmurClient client = cluster.client()) {
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             int[] written = {0};
             Await.until("a write is rejected", () -> {
                 written[0]++;
@@ -117,13 +117,11 @@ class BoundedCacheTest {
             cluster.start("a");
             cluster.awaitConnected();
             try (MurmurClient client = cluster.client()) {
-                BlockingCache<String, String> cache = TestCluster.strings(client);
+                Cache<String, String> cache = TestCluster.strings(client);
                 cache.clear();
                 IntStream.range(0, 90).forEach(key -> cache.put("{tag}" + key, "value"));
-                client.changeCache(
-                                "default",
-                                CacheOptions.DEFAULT.withMaxEntries(100).withoutEviction())
-                        .join();
+                client.alterCache(
+                        "default", CacheOptions.defaults().maxEntries(100).noEviction());
                 Await.until("all entries are counted", () -> usage(cluster, "a").entries() == 90);
 
                 assertThat(IntStream.range(90, 100).mapToObj(key -> putError(cache, "{tag}" + key)))
@@ -137,7 +135,7 @@ class BoundedCacheTest {
 
     @Test
     void volatileTtlEvictsOnlyExpiringKeysThenReportsOom() throws Exception {
-        try (TestCluster cluster = started(CacheOptions.DEFAULT.withMaxEntries(100));
+        try (TestCluster cluster = started(CacheOptions.defaults().maxEntries(100));
                 MurmurClient client = cluster.client();
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
             assertThat(redis.run("CONFIG GET maxmemory-policy")).contains("allkeys-lfu");
@@ -148,7 +146,7 @@ class BoundedCacheTest {
                 assertThat(redis.run("SET key-" + key + " value" + (key < 40 ? "" : " EX " + (600 + 10 * key))))
                         .isEqualTo("OK");
             }
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             IntPredicate isPresent = key -> cache.get("key-" + key, QUORUM).isPresent();
 
             Await.until(
@@ -173,17 +171,16 @@ class BoundedCacheTest {
 
     @Test
     void readEntriesOutliveNewerUnreadEntries() throws Exception {
-        try (TestCluster cluster = started(CacheOptions.DEFAULT.withMaxEntries(WRITTEN));
+        try (TestCluster cluster = started(CacheOptions.defaults().maxEntries(WRITTEN));
                 MurmurClient client = cluster.client()) {
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             for (int key = 0; key < 300; key++) {
-                cache.put("key-" + key, "value", CallOptions.at(ConsistencyLevel.ALL));
+                cache.put("key-" + key, "value", ConsistencyLevel.ALL);
             }
             IntPredicate isPresent = key -> cache.get("key-" + key, QUORUM).isPresent();
             assertThat(IntStream.range(0, OLDEST).filter(isPresent)).hasSize(OLDEST);
 
-            client.changeCache("default", CacheOptions.DEFAULT.withMaxEntries(250))
-                    .join();
+            client.alterCache("default", CacheOptions.defaults().maxEntries(250));
 
             Await.until("the cache is within its size limit", () -> Iterables.size(cache.keys()) <= 250);
             // Eviction by age alone would remove most of these keys. On a slow machine, it does remove some.
@@ -296,11 +293,11 @@ class BoundedCacheTest {
         return out.toString();
     }
 
-    private static String putError(BlockingCache<String, String> cache, String key) {
+    private static String putError(Cache<String, String> cache, String key) {
         try {
             cache.put(key, "value", QUORUM);
             return "";
-        } catch (MurmurException.CacheFull e) {
+        } catch (CacheFullException e) {
             return String.valueOf(e.getMessage());
         }
     }
@@ -319,7 +316,7 @@ class BoundedCacheTest {
         // Remove the probe keys that awaitConnected wrote.
         try (MurmurClient client = cluster.client()) {
             TestCluster.strings(client).clear();
-            client.changeCache("default", limits).join();
+            client.alterCache("default", limits);
         }
         return cluster;
     }

@@ -3,14 +3,15 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.CacheDescription;
 import io.murmur.client.CacheOptions;
-import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
+import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
-import io.murmur.client.MurmurException;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.internal.result.DefaultCacheDescription;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.CacheSettings;
 import io.murmur.node.cli.Main;
@@ -33,8 +34,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CacheLifecycleTest {
 
     private static final List<String> NODES = List.of("a", "b", "c");
-    private static final CallOptions ALL = CallOptions.at(ConsistencyLevel.ALL);
-    private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
+    private static final RequestOptions ALL = RequestOptions.defaults().consistency(ConsistencyLevel.ALL);
+    private static final RequestOptions QUORUM = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
 
     @RegisterExtension
     static final SharedCluster CLUSTER =
@@ -64,8 +65,8 @@ class CacheLifecycleTest {
         return exitCode + ": " + output;
     }
 
-    private static BlockingCache<String, String> cache(MurmurClient client, String name) {
-        return client.cache(name, Codec.string(), Codec.string()).blocking();
+    private static Cache<String, String> cache(MurmurClient client, String name) {
+        return client.cache(name, Codec.string(), Codec.string());
     }
 
     private CacheSettings settingsOn(String node, String cache) {
@@ -107,17 +108,17 @@ class CacheLifecycleTest {
     @Test
     void droppedCacheDataDoesNotReturnWithRestartedNode() throws Exception {
         try (MurmurClient client = cluster.client()) {
-            client.createCache("sessions", CacheOptions.DEFAULT).join();
+            client.createCache("sessions", CacheOptions.defaults());
             cache(client, "sessions").put("key", "old", ALL);
             cluster.stop("c");
 
             assertThat(run("cache", "drop", "sessions")).isEqualTo("0: cache 'sessions' was dropped\n");
             assertThatThrownBy(() -> cache(client, "sessions").get("key", QUORUM))
-                    .isInstanceOf(MurmurException.BadRequest.class)
+                    .isInstanceOf(InvalidRequestException.class)
                     .hasMessageContaining("there is no cache 'sessions'");
-            assertThat(client.dropCache("sessions").join()).isFalse();
+            assertThat(client.dropCache("sessions")).isFalse();
 
-            client.createCache("sessions", CacheOptions.DEFAULT).join();
+            client.createCache("sessions", CacheOptions.defaults());
             cluster.start("c");
             cluster.awaitConnected();
             assertThat(cache(client, "sessions").get("key", ALL)).isEmpty();
@@ -128,31 +129,30 @@ class CacheLifecycleTest {
 
     @Test
     void clientCreatesCacheIdempotentlyAndChangesIt() throws Exception {
-        CacheOptions options = CacheOptions.DEFAULT
-                .withReplicas(2)
-                .withTimeToLive(Duration.ofMinutes(5))
-                .withMaxEntries(1_000)
-                .withReadLevel(ConsistencyLevel.ONE);
+        CacheOptions options = CacheOptions.defaults()
+                .replicas(2)
+                .ttl(Duration.ofMinutes(5))
+                .maxEntries(1_000)
+                .readConsistency(ConsistencyLevel.ONE);
         try (MurmurClient client = cluster.client()) {
-            client.createCache("orders", options).join();
+            client.createCache("orders", options);
             cache(client, "orders").put("key", "value");
-            client.createCache("orders", options).join();
+            client.createCache("orders", options);
 
             assertThat(cache(client, "orders").get("key", QUORUM)).contains("value");
             assertThat(settingsOn("c", "orders").replicas()).isEqualTo(2);
-            assertThatThrownBy(() ->
-                            client.createCache("orders", CacheOptions.DEFAULT).join())
-                    .hasCauseInstanceOf(MurmurException.BadRequest.class)
+            assertThatThrownBy(() -> client.createCache("orders", CacheOptions.defaults()))
+                    .isInstanceOf(InvalidRequestException.class)
                     .hasMessageContaining("already exists with different settings");
-            client.changeCache("orders", CacheOptions.DEFAULT.withMaxEntries(5)).join();
+            client.alterCache("orders", CacheOptions.defaults().maxEntries(5));
             assertThat(settingsOn("b", "orders").sizeLimit().maxEntries()).isEqualTo(5);
 
-            assertThat(client.listCaches().join())
+            assertThat(client.listCaches())
                     .extracting(CacheDescription::name)
                     .containsExactly("few", "default", "orders");
-            assertThat(client.describeCache("none").join()).isEmpty();
-            assertThat(client.describeCache("orders").join())
-                    .contains(new CacheDescription(
+            assertThat(client.describeCache("none")).isEmpty();
+            assertThat(client.describeCache("orders"))
+                    .contains(new DefaultCacheDescription(
                             "orders",
                             2,
                             ConsistencyLevel.ONE,
@@ -163,27 +163,24 @@ class CacheLifecycleTest {
                             Optional.of(CacheOptions.Eviction.LFU)));
 
             Duration longest = Duration.ofDays(36_525);
-            assertThatThrownBy(() -> options.withTimeToLive(longest.plusMillis(1)))
+            assertThatThrownBy(() -> options.ttl(longest.plusMillis(1)))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessage("a cache's time to live must be from 1 ms to 36525 days, not PT876600H0.001S");
-            client.changeCache(
-                            "orders",
-                            CacheOptions.DEFAULT
-                                    .withTimeToLive(longest)
-                                    .withMaxBytes(4096)
-                                    .withoutMaxEntries()
-                                    .withoutEviction())
-                    .join();
-            assertThat(client.describeCache("orders").join().orElseThrow())
-                    .returns(Optional.of(longest), CacheDescription::timeToLive)
+            client.alterCache(
+                    "orders",
+                    CacheOptions.defaults()
+                            .ttl(longest)
+                            .maxBytes(4096)
+                            .noMaxEntries()
+                            .noEviction());
+            assertThat(client.describeCache("orders").orElseThrow())
+                    .returns(Optional.of(longest), CacheDescription::ttl)
                     .returns(OptionalLong.of(4096), CacheDescription::maxBytes)
                     .returns(OptionalLong.empty(), CacheDescription::maxEntries)
                     .returns(Optional.empty(), CacheDescription::eviction);
-            client.changeCache(
-                            "orders", CacheOptions.DEFAULT.withoutTimeToLive().withoutMaxBytes())
-                    .join();
-            assertThat(client.describeCache("orders").join().orElseThrow())
-                    .returns(Optional.empty(), CacheDescription::timeToLive)
+            client.alterCache("orders", CacheOptions.defaults().noExpiry().noMaxBytes());
+            assertThat(client.describeCache("orders").orElseThrow())
+                    .returns(Optional.empty(), CacheDescription::ttl)
                     .returns(OptionalLong.empty(), CacheDescription::maxBytes);
         }
     }
@@ -191,7 +188,7 @@ class CacheLifecycleTest {
     @Test
     void clearByPrefixDeletesAndCountsKeys() throws Exception {
         try (MurmurClient client = cluster.client()) {
-            BlockingCache<String, String> cache = cache(client, "default");
+            Cache<String, String> cache = cache(client, "default");
             for (int key = 0; key < 50; key++) {
                 cache.put("user:42:" + key, "value", QUORUM);
                 cache.put("user:43:" + key, "value", QUORUM);

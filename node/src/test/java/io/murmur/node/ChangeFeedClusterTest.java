@@ -6,14 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Iterators;
-import io.murmur.client.BlockingCache;
 import io.murmur.client.Cache;
-import io.murmur.client.CallOptions;
+import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
-import io.murmur.client.EntryChange;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.RequestOptions;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.Storage;
 import io.murmur.fixtures.RespClient;
@@ -52,7 +51,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(120)
 class ChangeFeedClusterTest {
 
-    private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
+    private static final RequestOptions QUORUM = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
 
     @RegisterExtension
@@ -83,19 +82,19 @@ class ChangeFeedClusterTest {
     }
 
     private void put(String key, String value) {
-        cache().blocking().put(key, value, QUORUM);
+        cache().put(key, value, QUORUM);
     }
 
     /** Applies changes from the feed to {@code copy} until it equals {@code expected}. */
     private static void consumeUntil(
             ChangeFeed<String, String> feed, Map<String, String> copy, Map<String, String> expected) {
         Await.until("the copy has " + expected.keySet(), () -> {
-            for (EntryChange<String, String> change : feed.next(POLL_TIMEOUT)) {
+            for (ChangeEvent<String, String> change : feed.poll(POLL_TIMEOUT)) {
                 switch (change) {
-                    case EntryChange.Put<String, String> put -> copy.put(put.key(), put.value());
-                    case EntryChange.Removed<String, String> removed -> copy.remove(removed.key());
-                    case EntryChange.StartedOver<String, String> ignored -> copy.clear();
-                    case EntryChange.Unreadable<String, String> unreadable -> copy.put(unreadable.key(), "unreadable");
+                    case ChangeEvent.Put<String, String> put -> copy.put(put.key(), put.value());
+                    case ChangeEvent.Delete<String, String> removed -> copy.remove(removed.key());
+                    case ChangeEvent.SnapshotStart<String, String> ignored -> copy.clear();
+                    case ChangeEvent.Unreadable<String, String> unreadable -> copy.put(unreadable.key(), "unreadable");
                 }
             }
             return copy.equals(expected);
@@ -114,11 +113,11 @@ class ChangeFeedClusterTest {
             put("short", "1");
             consumeUntil(feed, copy, Map.of("before", "1", "a", "2", "short", "1"));
 
-            cache().blocking().put("short", "1", QUORUM.withTimeToLive(Duration.ofMillis(700)));
-            cache().blocking().delete("before", QUORUM);
+            cache().put("short", "1", QUORUM.ttl(Duration.ofMillis(700)));
+            cache().delete("before", QUORUM);
             consumeUntil(feed, copy, Map.of("a", "2"));
 
-            cache().blocking().clear();
+            cache().clear();
             put("b", "3");
             consumeUntil(feed, copy, Map.of("b", "3"));
 
@@ -133,23 +132,23 @@ class ChangeFeedClusterTest {
     @Test
     void reportsWhyFeedRestartsFromSnapshot() throws Exception {
         try (ChangeFeed<String, String> feed = cache().changes("group")) {
-            assertThat(nextReason(feed)).isEqualTo(EntryChange.Reason.NEW);
-            cache().blocking().clear();
+            assertThat(nextReason(feed)).isEqualTo(ChangeEvent.Reason.NEW);
+            cache().clear();
             // The consumer finds its group deleted before the journal reports the clear.
-            feed.acknowledge();
-            assertThat(nextReason(feed)).isEqualTo(EntryChange.Reason.CLEARED);
+            feed.commit();
+            assertThat(nextReason(feed)).isEqualTo(ChangeEvent.Reason.CLEARED);
         }
         String longAgo = new ChangePosition(1, 1, 1, ClientReply.Keys.NO_SLOT, null, 0).toString();
         try (ChangeFeed<String, String> feed = cache().changesAfter(longAgo);
                 Stream<String> body = events("a", longAgo).body()) {
-            assertThat(nextReason(feed)).isEqualTo(EntryChange.Reason.FELL_BEHIND);
+            assertThat(nextReason(feed)).isEqualTo(ChangeEvent.Reason.FELL_BEHIND);
             assertThat(next(body.iterator(), "data: ")).contains("\"reason\":\"fell-behind\"");
         }
     }
 
-    private static EntryChange.Reason nextReason(ChangeFeed<String, String> feed) {
-        return ((EntryChange.StartedOver<String, String>)
-                        feed.next(Duration.ofMinutes(1)).getFirst())
+    private static ChangeEvent.Reason nextReason(ChangeFeed<String, String> feed) {
+        return ((ChangeEvent.SnapshotStart<String, String>)
+                        feed.poll(Duration.ofMinutes(1)).getFirst())
                 .reason();
     }
 
@@ -161,7 +160,7 @@ class ChangeFeedClusterTest {
         try (ChangeFeed<String, String> other = cache().changes("group")) {
             try (ChangeFeed<String, String> feed = cache().changes("group")) {
                 consumeUntil(feed, first, Map.of("a", "1"));
-                feed.acknowledge();
+                feed.commit();
             }
             put("b", "2");
 
@@ -173,10 +172,10 @@ class ChangeFeedClusterTest {
     void redeliversUnacknowledgedChanges() {
         try (ChangeFeed<String, String> feed = cache().changes("group")) {
             consumeUntil(feed, new HashMap<>(), Map.of());
-            feed.acknowledge();
+            feed.commit();
             put("a", "1");
             Await.until(
-                    "the change is delivered", () -> !feed.next(POLL_TIMEOUT).isEmpty());
+                    "the change is delivered", () -> !feed.poll(POLL_TIMEOUT).isEmpty());
         }
 
         try (ChangeFeed<String, String> feed = cache().changes("group")) {
@@ -191,7 +190,7 @@ class ChangeFeedClusterTest {
         try (ChangeFeed<String, String> feed = cache().changes()) {
             Await.until("the consumer is running", () -> {
                 put("first", "1");
-                return !feed.next(POLL_TIMEOUT).isEmpty();
+                return !feed.poll(POLL_TIMEOUT).isEmpty();
             });
             for (String node : List.of("a", "b", "c")) {
                 cluster().stop(node);
@@ -219,8 +218,8 @@ class ChangeFeedClusterTest {
             next(lines, "data: {\"change\":\"put\",\"key\":\"first\"");
             consumeUntil(feed, copy, Map.of("first", "1"));
 
-            cache().blocking().delete("first", QUORUM);
-            assertThat(cache().blocking().putAll(all, QUORUM).failed()).isEmpty();
+            cache().delete("first", QUORUM);
+            assertThat(cache().putAll(all, QUORUM).failed()).isEmpty();
 
             Map<String, String> missing = new HashMap<>(all);
             while (!missing.isEmpty()) {
@@ -247,7 +246,7 @@ class ChangeFeedClusterTest {
 
     @Test
     void respectsSubscriberDemand() {
-        List<EntryChange<String, String>> received = new CopyOnWriteArrayList<>();
+        List<ChangeEvent<String, String>> received = new CopyOnWriteArrayList<>();
         AtomicReference<Flow.Subscription> subscription = new AtomicReference<>();
         List<String> terminalSignals = new CopyOnWriteArrayList<>();
         // The keys share a slot, so they are read in one batch.
@@ -262,7 +261,7 @@ class ChangeFeedClusterTest {
             }
 
             @Override
-            public void onNext(EntryChange<String, String> change) {
+            public void onNext(ChangeEvent<String, String> change) {
                 received.add(change);
             }
 
@@ -277,12 +276,10 @@ class ChangeFeedClusterTest {
             }
         });
         Await.until("two changes arrive", () -> received.size() == 2);
-        assertThat(received.get(0)).isInstanceOf(EntryChange.StartedOver.class);
+        assertThat(received.get(0)).isInstanceOf(ChangeEvent.SnapshotStart.class);
 
-        BlockingCache<Key, byte[]> stored = connected
-                .get()
-                .cache(cacheName, Codec.of(Key::bytes, bytes -> new Key(cacheName, bytes)), Codec.stored())
-                .blocking();
+        Cache<Key, byte[]> stored =
+                connected.get().cache(cacheName, Codec.of(Key::bytes, bytes -> new Key(cacheName, bytes)), Codec.raw());
         Key group = ConsumerStateEntry.group(cacheName, "subscriber").key();
         byte[] before = stored.get(group).orElseThrow();
         Await.until(
@@ -299,21 +296,21 @@ class ChangeFeedClusterTest {
 
     @Test
     void redeliversChangesAfterSubscriberCancels() {
-        // The keys share a slot, so they are delivered in one batch after the StartedOver event.
+        // The keys share a slot, so they are delivered in one batch after the SnapshotStart event.
         put("{t}a", "1");
         put("{t}b", "1");
         try (ChangeFeed<String, String> feed = cache().changes("subscriber")) {
             assertThat(receiveAndCancel(feed, 2)).hasSize(2);
 
             assertThat(receiveAndCancel(feed, 2))
-                    .extracting(change -> ((EntryChange.Put<String, String>) change).key())
+                    .extracting(change -> ((ChangeEvent.Put<String, String>) change).key())
                     .containsExactlyInAnyOrder("{t}a", "{t}b");
         }
     }
 
     /** Subscribes, cancels after the given number of changes and returns the changes received. */
-    private static List<EntryChange<String, String>> receiveAndCancel(ChangeFeed<String, String> feed, int count) {
-        List<EntryChange<String, String>> received = new CopyOnWriteArrayList<>();
+    private static List<ChangeEvent<String, String>> receiveAndCancel(ChangeFeed<String, String> feed, int count) {
+        List<ChangeEvent<String, String>> received = new CopyOnWriteArrayList<>();
         AtomicReference<Flow.Subscription> subscription = new AtomicReference<>();
         feed.subscribe(new Flow.Subscriber<>() {
             @Override
@@ -323,7 +320,7 @@ class ChangeFeedClusterTest {
             }
 
             @Override
-            public void onNext(EntryChange<String, String> change) {
+            public void onNext(ChangeEvent<String, String> change) {
                 received.add(change);
                 if (received.size() == count) {
                     subscription.get().cancel();
@@ -373,23 +370,23 @@ class ChangeFeedClusterTest {
         Map<String, String> expected = new HashMap<>();
         try (ChangeFeed<String, String> first = cache().changes("pair")) {
             try (ChangeFeed<String, String> second = cache().changes("pair")) {
-                first.next(POLL_TIMEOUT);
+                first.poll(POLL_TIMEOUT);
                 Await.until("the second consumer receives a change", () -> {
                     put("probe-" + System.nanoTime(), "1");
-                    first.next(POLL_TIMEOUT);
-                    return !keysIn(second.next(POLL_TIMEOUT), "probe").isEmpty();
+                    first.poll(POLL_TIMEOUT);
+                    return !keysIn(second.poll(POLL_TIMEOUT), "probe").isEmpty();
                 });
                 IntStream.range(0, 100).forEach(i -> put("key-" + i, "1"));
                 Set<String> ofFirst = new HashSet<>();
                 Set<String> ofSecond = new HashSet<>();
                 Await.until("all changes arrive", () -> {
-                    ofFirst.addAll(keysIn(first.next(POLL_TIMEOUT), "key"));
-                    ofSecond.addAll(keysIn(second.next(POLL_TIMEOUT), "key"));
+                    ofFirst.addAll(keysIn(first.poll(POLL_TIMEOUT), "key"));
+                    ofSecond.addAll(keysIn(second.poll(POLL_TIMEOUT), "key"));
                     return ofFirst.size() + ofSecond.size() >= 100
                             && showCache().matches("(?s).*group pair +\\d s behind, members: 2.*");
                 });
                 assertThat(ofFirst).hasSizeBetween(30, 70).doesNotContainAnyElementsOf(ofSecond);
-                assertThatThrownBy(() -> cache().changes("pair").forgetGroup()).hasMessageContaining("has members");
+                assertThatThrownBy(() -> cache().changes("pair").deleteGroup()).hasMessageContaining("has members");
 
                 // The first consumer advances past changes that the second never processes.
                 IntStream.range(0, 100).forEach(i -> put("key-" + i, "2"));
@@ -398,22 +395,22 @@ class ChangeFeedClusterTest {
                 ofSecond.forEach(key -> expected.put(key, "2"));
             }
             awaitPuts(first, expected);
-            first.forgetGroup();
+            first.deleteGroup();
         }
         assertThat(showCache()).contains("replicas").doesNotContain("pair");
     }
 
-    private static List<String> keysIn(List<EntryChange<String, String>> changes, String prefix) {
+    private static List<String> keysIn(List<ChangeEvent<String, String>> changes, String prefix) {
         return changes.stream()
-                .map(change -> change instanceof EntryChange.Put<String, String> put ? put.key() : "")
+                .map(change -> change instanceof ChangeEvent.Put<String, String> put ? put.key() : "")
                 .filter(key -> key.startsWith(prefix))
                 .toList();
     }
 
     /** Consumes the feed, removing each delivered entry from {@code missing} until that map is empty. */
     private static void awaitPuts(ChangeFeed<String, String> feed, Map<String, String> missing) {
-        for (EntryChange<String, String> change : feed) {
-            if (change instanceof EntryChange.Put<String, String> put
+        for (ChangeEvent<String, String> change : feed) {
+            if (change instanceof ChangeEvent.Put<String, String> put
                     && missing.remove(put.key(), put.value())
                     && missing.isEmpty()) {
                 return;
@@ -446,16 +443,12 @@ class ChangeFeedClusterTest {
             Iterator<String> lines = body.iterator();
             assertThat(next(lines, "data: ")).isEqualTo("{\"change\":\"started-over\",\"reason\":\"new\"}");
             assertThat(next(lines, "data: ").length()).isGreaterThan(3 << 20);
-            connected
-                    .get()
-                    .cache(cacheName, Codec.string(), Codec.bytes())
-                    .blocking()
-                    .put("bytes", new byte[] {-1});
+            connected.get().cache(cacheName, Codec.string(), Codec.bytes()).put("bytes", new byte[] {-1});
             assertThat(next(lines, "data: ")).contains("\"key\":\"bytes\",\"valueBase64\":\"/w==\"");
             id = next(lines, "id: ");
         }
         cluster().stop("a");
-        cache().blocking().delete("long", QUORUM);
+        cache().delete("long", QUORUM);
 
         try (Stream<String> body = events("b", id).body()) {
             assertThat(next(body.iterator(), "data: {\"change\":\"removed\",")).isEqualTo("\"key\":\"long\"}");
@@ -482,8 +475,7 @@ class ChangeFeedClusterTest {
     @Test
     void feedReadsDoNotCountAsAccesses() {
         Map<String, String> all = IntStream.range(0, 200).boxed().collect(Collectors.toMap(i -> "key-" + i, i -> "1"));
-        assertThat(cache().blocking()
-                        .putAll(all, CallOptions.at(ConsistencyLevel.ALL))
+        assertThat(cache().putAll(all, RequestOptions.defaults().consistency(ConsistencyLevel.ALL))
                         .failed())
                 .isEmpty();
         try (ChangeFeed<String, String> feed = cache().changes("group")) {

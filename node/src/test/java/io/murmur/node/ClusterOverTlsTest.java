@@ -3,11 +3,13 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.murmur.client.BlockingCache;
-import io.murmur.client.CallOptions;
+import io.murmur.client.AuthenticationException;
+import io.murmur.client.Cache;
+import io.murmur.client.ConnectionException;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
-import io.murmur.client.MurmurException;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.UnauthorizedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,11 +55,10 @@ class ClusterOverTlsTest {
     }
 
     private static void assertServes(MurmurClient client) {
-        BlockingCache<String, String> cache = TestCluster.strings(client);
+        Cache<String, String> cache = TestCluster.strings(client);
         for (int key = 0; key < 50; key++) {
-            cache.put("key-" + key, "value-" + key, CallOptions.at(ConsistencyLevel.ALL));
-            assertThat(cache.get("key-" + key, CallOptions.at(ConsistencyLevel.QUORUM)))
-                    .contains("value-" + key);
+            cache.put("key-" + key, "value-" + key, ConsistencyLevel.ALL);
+            assertThat(cache.get("key-" + key, ConsistencyLevel.QUORUM)).contains("value-" + key);
         }
     }
 
@@ -91,7 +92,7 @@ class ClusterOverTlsTest {
     void restartedNodeReconnectsOverTls() throws Exception {
         try (MurmurClient client = cluster.client()) {
             cluster.stop("b");
-            TestCluster.strings(client).put("away", "kept", CallOptions.at(ConsistencyLevel.QUORUM));
+            TestCluster.strings(client).put("away", "kept", ConsistencyLevel.QUORUM);
             cluster.start("b", files.certificate("b"));
             cluster.awaitConnected();
 
@@ -120,7 +121,7 @@ class ClusterOverTlsTest {
                         .credentials("alice", "alicealice")
                         .build()) {
                     return client.nodes().size() == 3;
-                } catch (MurmurException.ConnectionLost e) {
+                } catch (ConnectionException e) {
                     return false;
                 }
             });
@@ -138,7 +139,7 @@ class ClusterOverTlsTest {
     @Test
     void appliesPermissionChangesAndDisconnectsRemovedUser() {
         try (MurmurClient client = cluster.client()) {
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             cache.put("key", "value");
 
             files.writeUsers(SecurityFiles.user("alice", "{ default: [read] }"));
@@ -156,13 +157,13 @@ class ClusterOverTlsTest {
             files.writeUsers(SecurityFiles.tokenUser());
             cluster.reloadSecurityFiles();
             log.await("rejected 127.0.0.1", "user 'alice' has been removed");
-            Await.until("the user is disconnected", () -> client.connectedNodes() == 0);
+            Await.until("the user is disconnected", () -> client.connectedNodeCount() == 0);
             // The client keeps trying to connect until the timeout of the request.
-            CallOptions brief = CallOptions.DEFAULT.withTimeout(Duration.ofMillis(300));
+            RequestOptions brief = RequestOptions.defaults().timeout(Duration.ofMillis(300));
             Await.until(
                     "a read fails as not authenticated and names the node",
                     Duration.ofMinutes(1),
-                    () -> catchThrowable(() -> cache.get("key", brief)) instanceof MurmurException.NotAuthenticated e
+                    () -> catchThrowable(() -> cache.get("key", brief)) instanceof AuthenticationException e
                             && String.valueOf(e.getMessage()).contains("127.0.0.1:" + cluster.port("a")));
         }
     }
@@ -171,9 +172,9 @@ class ClusterOverTlsTest {
         try {
             call.run();
             return false;
-        } catch (MurmurException.Forbidden e) {
+        } catch (UnauthorizedException e) {
             return true;
-        } catch (MurmurException.NotAuthenticated | MurmurException.ConnectionLost e) {
+        } catch (AuthenticationException | ConnectionException e) {
             return false;
         }
     }
@@ -185,7 +186,7 @@ class ClusterOverTlsTest {
         cluster.reloadSecurityFiles();
         Await.until("the new hash is loaded", () -> linesWith("the users were reloaded") == 3);
         try (MurmurClient client = cluster.client()) {
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             cache.put("key", "value");
 
             files.writeUsers(entry.replace("[read, write]", "[read]"));
@@ -193,7 +194,7 @@ class ClusterOverTlsTest {
 
             Await.until("writes are forbidden", () -> isForbidden(() -> cache.put("probe", "other")));
             assertThat(cache.get("key")).contains("value");
-            assertThat(client.connectedNodes()).isEqualTo(3);
+            assertThat(client.connectedNodeCount()).isEqualTo(3);
             assertThat(linesWith("has a new password or token")).isZero();
         }
     }

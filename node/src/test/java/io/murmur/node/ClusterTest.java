@@ -3,15 +3,15 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.murmur.client.BlockingCache;
 import io.murmur.client.Cache;
-import io.murmur.client.CallOptions;
-import io.murmur.client.Change;
 import io.murmur.client.Codec;
+import io.murmur.client.ConditionalResult;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
-import io.murmur.client.MurmurException;
-import io.murmur.client.Read;
+import io.murmur.client.ReadResult;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.RequestTimeoutException;
+import io.murmur.client.UnavailableException;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a cluster of three in-process nodes in three zones, with real sockets and files. */
 class ClusterTest {
 
-    private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
+    private static final RequestOptions QUORUM = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
 
     @RegisterExtension
     static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
@@ -52,7 +52,7 @@ class ClusterTest {
         for (String writer : List.of("a", "b", "c")) {
             try (MurmurClient client = cluster.client();
                     RawConnection reader = RawConnection.connectAsClient(cluster.port("a"))) {
-                BlockingCache<String, String> cache = TestCluster.strings(client);
+                Cache<String, String> cache = TestCluster.strings(client);
                 cache.put("key", writer, QUORUM);
 
                 assertThat(cache.get("key", QUORUM)).contains(writer);
@@ -65,9 +65,9 @@ class ClusterTest {
     void deletedAndExpiredValuesAreAbsent() throws Exception {
         TestCluster cluster = CLUSTER.get();
         try (MurmurClient client = cluster.client()) {
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             cache.put("deleted", "value", QUORUM);
-            cache.put("expiring", "value", QUORUM.withTimeToLive(Duration.ofMillis(1)));
+            cache.put("expiring", "value", QUORUM.ttl(Duration.ofMillis(1)));
 
             cache.delete("deleted", QUORUM);
 
@@ -90,23 +90,22 @@ class ClusterTest {
                         (i % 2 == 0 ? first : second).cache("default", Codec.string(), Codec.string());
                 CompletableFuture<Long> sum = CompletableFuture.completedFuture(0L);
                 for (int j = 0; j < times; j++) {
-                    sum = sum.thenCompose(before -> cache.increment("counter", 1));
+                    sum = sum.thenCompose(before -> cache.async().increment("counter", 1));
                 }
                 String name = "client " + i;
-                counted.add(sum.thenCompose(last -> cache.putIfAbsent("first", name))
-                        .thenApply(Change::applied));
+                counted.add(sum.thenCompose(last -> cache.async().putIfAbsent("first", name))
+                        .thenApply(ConditionalResult::applied));
             }
 
             long winners = counted.stream().filter(CompletableFuture::join).count();
 
-            BlockingCache<String, String> cache = TestCluster.strings(second);
+            Cache<String, String> cache = TestCluster.strings(second);
             assertThat(winners).isEqualTo(1);
-            assertThat(cache.get("counter", CallOptions.at(ConsistencyLevel.SERIAL)))
+            assertThat(cache.get("counter", ConsistencyLevel.SERIAL)).contains(String.valueOf(clients * times));
+            assertThat(cache.compareAndSet("counter", "0", "1").currentValue())
                     .contains(String.valueOf(clients * times));
-            assertThat(cache.compareAndSet("counter", "0", "1").found()).contains(String.valueOf(clients * times));
-            assertThat(cache.getAndRemove("first")).isPresent();
-            assertThat(cache.get("first", CallOptions.at(ConsistencyLevel.SERIAL)))
-                    .isEmpty();
+            assertThat(cache.getAndDelete("first")).isPresent();
+            assertThat(cache.get("first", ConsistencyLevel.SERIAL)).isEmpty();
         }
     }
 
@@ -115,7 +114,7 @@ class ClusterTest {
         TestCluster cluster = CLUSTER.get();
         try (MurmurClient client = cluster.client();
                 RawConnection raw = RawConnection.connectAsClient(cluster.port("b"))) {
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             Map<String, String> entries = new TreeMap<>();
             for (int i = 0; i < 300; i++) {
                 entries.put("key-" + i, "value-" + i);
@@ -138,8 +137,8 @@ class ClusterTest {
     void quorumToleratesStoppedNodeWhichCatchesUpOnRestart() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
                 MurmurClient client = cluster.client()) {
-            BlockingCache<String, String> cache = TestCluster.strings(client);
-            cache.put("key", "old", CallOptions.at(ConsistencyLevel.ALL));
+            Cache<String, String> cache = TestCluster.strings(client);
+            cache.put("key", "old", ConsistencyLevel.ALL);
             NodeId identity = cluster.node("c").self();
 
             cluster.stop("c");
@@ -148,7 +147,8 @@ class ClusterTest {
             cluster.start("c");
             cluster.awaitConnected();
 
-            Read<String> read = cache.read("key", CallOptions.at(ConsistencyLevel.ALL));
+            ReadResult<String> read =
+                    cache.read("key", RequestOptions.defaults().consistency(ConsistencyLevel.ALL));
             assertThat(read.value()).contains("new");
             assertThat(cluster.node("c").self()).isEqualTo(identity);
             try (RawConnection returned = RawConnection.connectAsClient(cluster.port("c"))) {
@@ -248,7 +248,7 @@ class ClusterTest {
     void servesRequestsWhileFourthNodeJoinsAndLeaves() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
                 MurmurClient client = cluster.client()) {
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             for (int i = 0; i < 300; i++) {
                 cache.put("key-" + i, "value-" + i, QUORUM);
             }
@@ -281,12 +281,13 @@ class ClusterTest {
      * Waits until a write at ALL fails as unavailable. The timeout is short because the client retries until it
      * expires. A timeout caused by a machine stall is retried.
      */
-    private static void awaitUnavailableAtAll(BlockingCache<String, String> cache, String value) {
-        CallOptions brief = CallOptions.at(ConsistencyLevel.ALL).withTimeout(Duration.ofMillis(300));
+    private static void awaitUnavailableAtAll(Cache<String, String> cache, String value) {
+        RequestOptions brief =
+                RequestOptions.defaults().consistency(ConsistencyLevel.ALL).timeout(Duration.ofMillis(300));
         Await.until("a write at ALL is unavailable", () -> {
             Throwable failure = catchThrowable(() -> cache.put("key", value, brief));
-            assertThat(failure).isInstanceOfAny(MurmurException.Unavailable.class, MurmurException.Timeout.class);
-            return failure instanceof MurmurException.Unavailable;
+            assertThat(failure).isInstanceOfAny(UnavailableException.class, RequestTimeoutException.class);
+            return failure instanceof UnavailableException;
         });
     }
 

@@ -2,7 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.node.demo.LocalCluster;
@@ -50,7 +50,7 @@ class DashboardScreenshotsTest {
 
     /** Starts a thread that reads and writes a few hundred times per second until it is stopped. */
     private static Thread load(MurmurClient client, AtomicBoolean isStopped) {
-        BlockingCache<String, String> cache = TestCluster.strings(client);
+        Cache<String, String> cache = TestCluster.strings(client);
         Random random = new Random(1);
         return Thread.ofPlatform().daemon().name("load").start(() -> {
             while (!isStopped.get()) {

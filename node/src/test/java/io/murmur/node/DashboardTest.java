@@ -2,7 +2,6 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.client.CallOptions;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.model.Key;
@@ -45,8 +44,8 @@ class DashboardTest {
         }
         cluster.awaitConnected();
         try (MurmurClient client = cluster.client()) {
-            TestCluster.strings(client).put("user:17", "Ada", CallOptions.at(ConsistencyLevel.ALL));
-            TestCluster.strings(client).put("an-eighth", "x".repeat(128 << 10), CallOptions.at(ConsistencyLevel.ALL));
+            TestCluster.strings(client).put("user:17", "Ada", ConsistencyLevel.ALL);
+            TestCluster.strings(client).put("an-eighth", "x".repeat(128 << 10), ConsistencyLevel.ALL);
         }
     }
 

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Iterables;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheOptions;
-import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
-import io.murmur.client.Receipt;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.WriteResult;
 import io.murmur.node.demo.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,8 +31,10 @@ class EvictingProcessesTest {
     private static final int KILLED_NODE = 1;
     private static final int STALE_NODE = 2;
     private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
-    private static final CallOptions QUORUM =
-            CallOptions.at(ConsistencyLevel.QUORUM).withTimeout(WAIT_TIMEOUT).withTimeToLive(Duration.ofHours(1));
+    private static final RequestOptions QUORUM = RequestOptions.defaults()
+            .consistency(ConsistencyLevel.QUORUM)
+            .timeout(WAIT_TIMEOUT)
+            .ttl(Duration.ofHours(1));
     private static final List<String> EVICTING = List.of("lfu", "lru", "ttl");
     private static final String CLEARED = "default";
 
@@ -43,22 +45,21 @@ class EvictingProcessesTest {
     void staleNodeDoesNotResurrectEvictedOrClearedValues() throws Exception {
         try (LocalCluster cluster = AllKilledTest.cluster(folder);
                 MurmurClient client = NodeProcesses.client(cluster)) {
-            fill(client, CLEARED, "old", QUORUM.withLevel(ConsistencyLevel.ALL));
+            fill(client, CLEARED, "old", QUORUM.consistency(ConsistencyLevel.ALL));
             for (String name : EVICTING) {
                 client.createCache(
-                                name,
-                                CacheOptions.DEFAULT.withEviction(
-                                        CacheOptions.Eviction.valueOf(name.toUpperCase(Locale.ROOT))))
-                        .join();
-                fill(client, name, "old", QUORUM.withLevel(ConsistencyLevel.ALL));
+                        name,
+                        CacheOptions.defaults().eviction(CacheOptions.Eviction.valueOf(name.toUpperCase(Locale.ROOT))));
+                fill(client, name, "old", QUORUM.consistency(ConsistencyLevel.ALL));
             }
             cluster.kill(STALE_NODE);
             EVICTING.forEach(name -> fill(client, name, "new", QUORUM));
-            EVICTING.forEach(name -> client.changeCache(name, CacheOptions.DEFAULT.withMaxEntries(MAX_ENTRIES))
-                    .join());
+            EVICTING.forEach(
+                    name -> client.alterCache(name, CacheOptions.defaults().maxEntries(MAX_ENTRIES)));
 
             Await.until("eviction starts", WAIT_TIMEOUT, () -> count(client, "ttl") < KEYS);
-            CompletableFuture<Receipt> interruptedClear = cache(client, CLEARED).clear();
+            CompletableFuture<WriteResult> interruptedClear =
+                    cache(client, CLEARED).async().clear();
             cluster.kill(KILLED_NODE);
             cluster.start(KILLED_NODE);
             cluster.awaitReady(KILLED_NODE);
@@ -67,7 +68,8 @@ class EvictingProcessesTest {
             // Repeat only a failed clear: an acknowledged one must survive the kill.
             if (interruptedClear.isCompletedExceptionally()) {
                 cache(client, CLEARED)
-                        .clear(CallOptions.DEFAULT.withTimeout(WAIT_TIMEOUT))
+                        .async()
+                        .clear(RequestOptions.defaults().timeout(WAIT_TIMEOUT))
                         .join();
             }
             for (String name : EVICTING) {
@@ -91,22 +93,23 @@ class EvictingProcessesTest {
         return client.cache(name, Codec.string(), Codec.string());
     }
 
-    private static void fill(MurmurClient client, String name, String value, CallOptions options) {
+    private static void fill(MurmurClient client, String name, String value, RequestOptions options) {
         IntStream.range(0, KEYS)
-                .mapToObj(key -> cache(client, name).put("key-" + key, value, options))
+                .mapToObj(key -> cache(client, name).async().put("key-" + key, value, options))
                 .toList()
                 .forEach(CompletableFuture::join);
     }
 
     /** Counts entries by listing keys, which does not count as an access for eviction. */
     private static int count(MurmurClient client, String name) {
-        return Iterables.size(cache(client, name).blocking().keys());
+        return Iterables.size(cache(client, name).keys());
     }
 
     private static List<String> values(MurmurClient client, String name) {
-        CallOptions read = CallOptions.at(ConsistencyLevel.QUORUM).withTimeout(WAIT_TIMEOUT);
+        RequestOptions read =
+                RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM).timeout(WAIT_TIMEOUT);
         return IntStream.range(0, KEYS)
-                .mapToObj(key -> cache(client, name).blocking().get("key-" + key, read))
+                .mapToObj(key -> cache(client, name).get("key-" + key, read))
                 .flatMap(Optional::stream)
                 .toList();
     }

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.murmur.client.BlockingCache;
-import io.murmur.client.CallOptions;
+import io.murmur.client.Cache;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.StorageFailureException;
 import io.murmur.fixtures.RespClient;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
@@ -29,9 +30,9 @@ class FullDiskTest {
     private static final int NODES = 3;
     private static final int KEYS = 60;
     private static final int MIB = 1 << 20;
-    private static final CallOptions OPTIONS = CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(2));
-    private static final CallOptions QUORUM = OPTIONS.withLevel(ConsistencyLevel.QUORUM);
-    private static final CallOptions ALL = OPTIONS.withLevel(ConsistencyLevel.ALL);
+    private static final RequestOptions OPTIONS = RequestOptions.defaults().timeout(Duration.ofSeconds(2));
+    private static final RequestOptions QUORUM = OPTIONS.consistency(ConsistencyLevel.QUORUM);
+    private static final RequestOptions ALL = OPTIONS.consistency(ConsistencyLevel.ALL);
 
     @TempDir
     Path folder = Path.of("");
@@ -53,7 +54,7 @@ class FullDiskTest {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root may mount file systems");
         try (LocalCluster cluster = cluster(floor)) {
             try (MurmurClient client = NodeProcesses.client(cluster)) {
-                BlockingCache<String, String> cache = TestCluster.strings(client);
+                Cache<String, String> cache = TestCluster.strings(client);
                 for (int key = 0; key < KEYS; key++) {
                     cache.put("key-" + key, "before-" + key, ALL);
                 }
@@ -97,7 +98,7 @@ class FullDiskTest {
     }
 
     /** Writes enough that every kind of file hits the full disk, and verifies that each write fails with the reason. */
-    private static void assertWritesRejected(BlockingCache<String, String> cache, CallOptions options) {
+    private static void assertWritesRejected(Cache<String, String> cache, RequestOptions options) {
         String value = "x".repeat(50_000);
         Await.until("writes are rejected", () -> {
             try {
@@ -110,12 +111,12 @@ class FullDiskTest {
         for (int i = 0; i < KEYS; i++) {
             String key = "refused-" + i;
             assertThatThrownBy(() -> cache.put(key, value, options))
-                    .isInstanceOf(MurmurException.StorageFailed.class)
+                    .isInstanceOf(StorageFailureException.class)
                     .hasMessageMatching("(?s).*(must stay free|No space left).*");
         }
     }
 
-    private static boolean isWritable(BlockingCache<String, String> cache) {
+    private static boolean isWritable(Cache<String, String> cache) {
         try {
             cache.put("taken", "again", ALL);
             return true;

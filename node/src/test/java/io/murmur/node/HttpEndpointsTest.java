@@ -386,7 +386,7 @@ class HttpEndpointsTest {
     void listsConnectionsWithPeerDetails() throws Exception {
         try (MurmurClient client = MurmurClient.builder()
                         .seed("127.0.0.1:" + cluster.port("a"))
-                        .callTimeout(Duration.ofSeconds(10))
+                        .requestTimeout(Duration.ofSeconds(10))
                         .build();
                 Socket unidentified = new Socket(InetAddress.getLoopbackAddress(), cluster.port("a"))) {
             TestCluster.strings(client).put("key", "value");

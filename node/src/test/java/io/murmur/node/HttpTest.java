@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.murmur.client.CallOptions;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.RespClient;
@@ -129,9 +128,9 @@ class HttpTest {
                 MurmurClient client = cluster.client()) {
             Map<String, Double> before = metrics(cluster.node("a"));
 
-            TestCluster.strings(client).put("key", "value", CallOptions.at(ConsistencyLevel.ONE));
+            TestCluster.strings(client).put("key", "value", ConsistencyLevel.ONE);
             for (int i = 0; i < 20; i++) {
-                TestCluster.strings(client).get("key", CallOptions.at(ConsistencyLevel.ONE));
+                TestCluster.strings(client).get("key", ConsistencyLevel.ONE);
             }
 
             Map<String, Double> after = metrics(cluster.node("a"));

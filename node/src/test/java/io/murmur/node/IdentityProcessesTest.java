@@ -2,7 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.MurmurClient;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
@@ -32,7 +32,7 @@ class IdentityProcessesTest {
     void copiedNodeExitsAndForeignNodeIsRejected() throws Exception {
         try (LocalCluster cluster = AllKilledTest.cluster(folder);
                 MurmurClient client = NodeProcesses.client(cluster)) {
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             cache.put("key", "value");
 
             Path copies = folder.resolve("copies");

@@ -2,10 +2,10 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.client.BlockingCache;
-import io.murmur.client.CallOptions;
+import io.murmur.client.Cache;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.RequestOptions;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Verifies that nodes distinguish two clusters with the same name, and a node from a copy of its data directory. */
 class IdentityTest {
 
-    private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
+    private static final RequestOptions QUORUM = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
 
     @TempDir
     private Path folder = Path.of(".");
@@ -71,10 +71,9 @@ class IdentityTest {
                     "both live members reject the foreign node",
                     () -> ours.node("a").server().clusterMismatches() > 0
                             && ours.node("b").server().clusterMismatches() > 0);
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             for (int i = 0; i < 50; i++) {
-                assertThat(cache.get("key-" + i, CallOptions.at(ConsistencyLevel.ONE)))
-                        .contains("ours");
+                assertThat(cache.get("key-" + i, ConsistencyLevel.ONE)).contains("ours");
                 cache.put("key-" + i, "ours still", QUORUM);
             }
             assertThat(ring(ours, "a")).isEqualTo(before);

@@ -2,8 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.client.BlockingCache;
-import io.murmur.client.CallOptions;
+import io.murmur.client.Cache;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
@@ -298,8 +297,8 @@ class KeyEventsTest {
     private void commitFeedPosition(MurmurClient client) {
         try (ChangeFeed<String, String> feed =
                 client.cache(cacheName, Codec.string(), Codec.string()).changes("group")) {
-            feed.next(Duration.ZERO);
-            feed.acknowledge();
+            feed.poll(Duration.ZERO);
+            feed.commit();
         }
     }
 
@@ -308,16 +307,15 @@ class KeyEventsTest {
         writer.run("CONFIG SET notify-keyspace-events EAno");
         listener.run("PSUBSCRIBE *");
         try (MurmurClient client = cluster.client()) {
-            BlockingCache<String, String> cache =
-                    client.cache(cacheName, Codec.string(), Codec.string()).blocking();
+            Cache<String, String> cache = client.cache(cacheName, Codec.string(), Codec.string());
             commitFeedPosition(client);
             cache.put("k", "1");
-            cache.put("k", "2", CallOptions.DEFAULT.withTimeToLive(Duration.ofMinutes(1)));
+            cache.put("k", "2", Duration.ofMinutes(1));
             cache.putAll(Map.of("m", "1"));
             cache.putIfAbsent("k", "3");
             cache.putIfAbsent("n", "3");
             cache.increment("i", 2);
-            cache.remove("n", "3");
+            cache.compareAndDelete("n", "3");
             cache.delete("k");
         }
         List<String> expected =

@@ -32,7 +32,7 @@ final class LoadingProcess {
     public static void main(String[] arguments) throws Exception {
         int database = Integer.parseInt(arguments[1]);
         LoadingOptions options =
-                LoadingOptions.DEFAULT.withTimeToLive(TIME_TO_LIVE).withStaleWhileRevalidate(Duration.ofMinutes(10));
+                LoadingOptions.defaults().ttl(TIME_TO_LIVE).staleWhileRevalidate(Duration.ofMinutes(10));
         try (MurmurClient client = MurmurClient.builder().seed(arguments[0]).build()) {
             LoadingCache<String, String> cache = client.cache("default", Codec.string(), Codec.string())
                     .loading(key -> Optional.of(queryDatabase(database)), options);

@@ -2,8 +2,9 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.Codec;
+import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.NearCache;
@@ -39,8 +40,7 @@ class NearStalenessTest {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
                 MurmurClient writing = cluster.client();
                 MurmurClient reading = cluster.client()) {
-            BlockingCache<String, Long> cache =
-                    writing.cache("default", Codec.string(), Codec.decimal()).blocking();
+            Cache<String, Long> cache = writing.cache("default", Codec.string(), Codec.decimal());
             NearCache<String, Long> near =
                     reading.cache("default", Codec.string(), Codec.decimal()).near(1 << 20, MAX_STALENESS);
             CompletableFuture<Void> writer =
@@ -59,7 +59,7 @@ class NearStalenessTest {
                     reads++;
                 } catch (MurmurException e) {
                     // A failed read does not violate the staleness bound.
-                    assertThat(e).isNotInstanceOf(MurmurException.BadRequest.class);
+                    assertThat(e).isNotInstanceOf(InvalidRequestException.class);
                 }
             }
             isStopped.set(true);
@@ -70,7 +70,7 @@ class NearStalenessTest {
         }
     }
 
-    private void write(BlockingCache<String, Long> cache) {
+    private void write(Cache<String, Long> cache) {
         for (long number = 1; number < MAX_WRITES && !isStopped.get(); number++) {
             try {
                 cache.put("k", number);

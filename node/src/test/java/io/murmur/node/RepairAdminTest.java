@@ -7,11 +7,11 @@ import static io.murmur.node.Http.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.murmur.client.BlockingCache;
-import io.murmur.client.CallOptions;
+import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.RequestOptions;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.node.cli.Main;
@@ -42,7 +42,7 @@ import picocli.CommandLine;
 class RepairAdminTest {
 
     private static final int KEYS = 30;
-    private static final CallOptions AT_QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
+    private static final RequestOptions AT_QUORUM = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
 
     @RegisterExtension
     static final SharedCluster ONE_NODE = new SharedCluster("a");
@@ -85,7 +85,7 @@ class RepairAdminTest {
 
     private static void putKeys(TestCluster cluster) {
         try (MurmurClient client = cluster.client()) {
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             for (int key = 0; key < KEYS; key++) {
                 cache.put("key-" + key, "value", AT_QUORUM);
             }
@@ -241,11 +241,10 @@ class RepairAdminTest {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
                 MurmurClient client = cluster.client()) {
             Node a = cluster.node("a");
-            BlockingCache<byte[], byte[]> bytes =
-                    client.cache("default", Codec.bytes(), Codec.bytes()).blocking();
-            BlockingCache<String, String> strings = TestCluster.strings(client);
-            CallOptions atAll = CallOptions.at(ConsistencyLevel.ALL);
-            strings.put("grüße/an alle", "hello", atAll.withTimeToLive(Duration.ofHours(1)));
+            Cache<byte[], byte[]> bytes = client.cache("default", Codec.bytes(), Codec.bytes());
+            Cache<String, String> strings = TestCluster.strings(client);
+            RequestOptions atAll = RequestOptions.defaults().consistency(ConsistencyLevel.ALL);
+            strings.put("grüße/an alle", "hello", atAll.ttl(Duration.ofHours(1)));
             bytes.put(new byte[] {(byte) 0xFF, 0}, new byte[] {1}, atAll);
             strings.put("gone", "hello", atAll);
             strings.delete("gone", atAll);
@@ -392,9 +391,7 @@ class RepairAdminTest {
                 RawHttp raw = new RawHttp(cluster.node("a").httpPort())) {
             Node a = cluster.node("a");
             byte[] longest = new byte[Limits.KEY_CEILING_BYTES];
-            client.cache("default", Codec.bytes(), Codec.bytes())
-                    .blocking()
-                    .put(longest, new byte[] {1}, CallOptions.at(ConsistencyLevel.ALL));
+            client.cache("default", Codec.bytes(), Codec.bytes()).put(longest, new byte[] {1}, ConsistencyLevel.ALL);
 
             assertThat(getJson(a, "/keys/default/" + "%00".repeat(longest.length))
                             .path("copies")

@@ -2,10 +2,10 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.client.BlockingCache;
-import io.murmur.client.CallOptions;
+import io.murmur.client.Cache;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.RequestOptions;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Ring;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Verifies that a node converges with the other replicas without client traffic after downtime or data loss. */
 class ReplicaConvergenceTest {
 
-    private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
+    private static final RequestOptions QUORUM = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
     private static final int KEYS = 300;
 
     @TempDir
@@ -55,7 +55,7 @@ class ReplicaConvergenceTest {
         return digests(node).values().stream().mapToLong(SlotDigest::entries).sum();
     }
 
-    private static void put(BlockingCache<String, String> cache, String value) {
+    private static void put(Cache<String, String> cache, String value) {
         for (int key = 0; key < KEYS; key++) {
             if (key % 5 == 0) {
                 cache.delete("key-" + key, QUORUM);

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.murmur.client.BlockingCache;
-import io.murmur.client.CallOptions;
-import io.murmur.client.CallTrace;
+import io.murmur.client.Cache;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.RequestTrace;
 import io.murmur.node.cli.Main;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -35,10 +35,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests request traces in the Java client, the CLI and the HTTP endpoints, against in-process nodes. */
 class RequestTracingTest {
 
-    private static final CallOptions TRACED = CallOptions.at(ConsistencyLevel.ALL)
-            .withTrace(true)
+    private static final RequestOptions TRACED = RequestOptions.defaults()
+            .consistency(ConsistencyLevel.ALL)
+            .traced()
             // Longer than the node's timeout, so that the node reports the timeout before the client does.
-            .withTimeout(Duration.ofSeconds(20));
+            .timeout(Duration.ofSeconds(20));
     private static final String SLOW_THRESHOLD_SETTING = "slow-request-threshold";
 
     @RegisterExtension
@@ -51,21 +52,23 @@ class RequestTracingTest {
     void traceListsEachReplicaAndItsResponse() throws Exception {
         TestCluster cluster = CLUSTER.get();
         try (MurmurClient client = cluster.client()) {
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
 
-            CallTrace put = cache.put("key", "value", TRACED).trace().orElseThrow();
-            CallTrace get = cache.read("key", TRACED).trace().orElseThrow();
-            CallTrace delete = cache.delete("key", TRACED).trace().orElseThrow();
+            RequestTrace put = cache.put("key", "value", TRACED).trace().orElseThrow();
+            RequestTrace get = cache.read("key", TRACED).trace().orElseThrow();
+            RequestTrace delete = cache.delete("key", TRACED).trace().orElseThrow();
 
-            for (CallTrace write : List.of(put, delete)) {
-                assertThat(write.steps()).extracting(CallTrace.Step::answer).containsOnly("held");
-                assertThat(write.steps()).extracting(CallTrace.Step::node).containsExactlyInAnyOrder("a", "b", "c");
+            for (RequestTrace write : List.of(put, delete)) {
                 assertThat(write.steps())
-                        .allSatisfy(step ->
-                                assertThat(step.answeredAfter().orElseThrow()).isBetween(Duration.ZERO, write.took()));
+                        .extracting(RequestTrace.Step::response)
+                        .containsOnly("held");
+                assertThat(write.steps()).extracting(RequestTrace.Step::node).containsExactlyInAnyOrder("a", "b", "c");
+                assertThat(write.steps())
+                        .allSatisfy(step -> assertThat(step.respondedAfter().orElseThrow())
+                                .isBetween(Duration.ZERO, write.duration()));
             }
             assertThat(get.steps())
-                    .extracting(CallTrace.Step::answer)
+                    .extracting(RequestTrace.Step::response)
                     .contains("cell", "digest")
                     .hasSize(3);
             assertThat(cache.read("key").trace()).isEmpty();
@@ -78,8 +81,7 @@ class RequestTracingTest {
                 MurmurClient client = cluster.client()) {
             // Spread the requests over several shards and coordinators.
             for (int i = 0; i < 20; i++) {
-                TestCluster.strings(client)
-                        .put("key/" + i + "?\u00fc", "a value", CallOptions.at(ConsistencyLevel.ALL));
+                TestCluster.strings(client).put("key/" + i + "?\u00fc", "a value", ConsistencyLevel.ALL);
             }
 
             // Use a set, because the client may have hedged a slow request to a second coordinator.
@@ -165,7 +167,7 @@ class RequestTracingTest {
             // A client retries until its own timeout. If the machine stalls for that long, the client has no trace from
             // the node, and the request is repeated.
             try (MurmurClient client = cluster.client()) {
-                CallOptions brief = TRACED.withTimeout(Duration.ofMillis(600));
+                RequestOptions brief = TRACED.timeout(Duration.ofMillis(600));
                 Await.until(
                         "the exception has a trace with the timeout",
                         () -> catchThrowableOfType(
@@ -174,7 +176,7 @@ class RequestTracingTest {
                                 .trace()
                                 .stream()
                                 .flatMap(trace -> trace.steps().stream())
-                                .anyMatch(step -> step.answer().equals("timeout")));
+                                .anyMatch(step -> step.response().equals("timeout")));
             }
             Pattern traced = Pattern.compile("put at ALL .*: timeout after(?s:.*)b +write .* timeout");
             Await.until("the command prints a trace with the timeout", () -> {
@@ -209,7 +211,7 @@ class RequestTracingTest {
     void keyEndpointTracesReadOnRequest() throws Exception {
         TestCluster cluster = CLUSTER.get();
         try (MurmurClient client = cluster.client()) {
-            TestCluster.strings(client).put("key", "a value", CallOptions.at(ConsistencyLevel.ALL));
+            TestCluster.strings(client).put("key", "a value", ConsistencyLevel.ALL);
             Node node = cluster.node("b");
 
             assertThat(getJson(node, "/keys/default/key").has("trace")).isFalse();

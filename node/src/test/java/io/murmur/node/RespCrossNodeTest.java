@@ -3,7 +3,7 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.TaggedValue;
@@ -215,7 +215,7 @@ class RespCrossNodeTest {
         clientA.run("HSET hash field value");
         clientA.run("SET text value");
         try (MurmurClient client = cluster.client()) {
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             assertThat(cache.get("text")).contains("value");
             assertThatThrownBy(() -> cache.get("hash")).hasMessageContaining("this key holds a Redis collection");
         }

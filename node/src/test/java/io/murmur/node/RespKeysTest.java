@@ -2,7 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.client.Batch;
+import io.murmur.client.BatchResult;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
@@ -170,10 +170,10 @@ class RespKeysTest {
             }
             values.forEach(TestCluster.strings(client)::put);
 
-            Batch<String, String> found = TestCluster.strings(client).getAll(values.keySet());
+            BatchResult<String, String> found = TestCluster.strings(client).getAll(values.keySet());
 
             assertThat(found.failed()).isEmpty();
-            assertThat(found.done()).isEqualTo(values);
+            assertThat(found.succeeded()).isEqualTo(values);
         }
     }
 

@@ -2,7 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
@@ -67,7 +67,7 @@ class RespWatchTest {
     void detectsOnlySuccessfulWritesOfJavaClients() throws Exception {
         try (MurmurClient client = CLUSTER.get().client();
                 RespClient watcher = connect("a")) {
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             cache.put("k", "mine");
             watcher.run("WATCH k");
             cache.compareAndSet("k", "other", "new");

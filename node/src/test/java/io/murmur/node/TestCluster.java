@@ -1,12 +1,11 @@
 package io.murmur.node;
 
-import io.murmur.client.BlockingCache;
 import io.murmur.client.Cache;
-import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
+import io.murmur.client.ConnectionException;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
-import io.murmur.client.MurmurException;
+import io.murmur.client.UnavailableException;
 import io.murmur.cluster.ClockStatus;
 import io.murmur.gossip.LivenessState;
 import io.murmur.model.Clock;
@@ -216,11 +215,12 @@ public final class TestCluster implements AutoCloseable {
 
     private CompletableFuture<Boolean> reachesAll(Cache<String, String> cache, String key) {
         int owners = running.size();
-        return cache.put(key, "", CallOptions.at(ConsistencyLevel.owners(owners)))
-                .thenApply(receipt -> receipt.acknowledged() >= owners)
+        return cache.async()
+                .put(key, "", ConsistencyLevel.replicas(owners))
+                .thenApply(receipt -> receipt.receivedAcks() >= owners)
                 .exceptionally(failure -> {
-                    if (failure.getCause() instanceof MurmurException.Unavailable
-                            || failure.getCause() instanceof MurmurException.ConnectionLost) {
+                    if (failure.getCause() instanceof UnavailableException
+                            || failure.getCause() instanceof ConnectionException) {
                         return false;
                     }
                     throw new AssertionError(failure);
@@ -244,13 +244,13 @@ public final class TestCluster implements AutoCloseable {
     /** Creates a client with all running nodes as seeds. */
     public MurmurClient client() {
         MurmurClient.Builder builder =
-                clientCustomizer.apply(MurmurClient.builder().callTimeout(Duration.ofSeconds(20)));
+                clientCustomizer.apply(MurmurClient.builder().requestTimeout(Duration.ofSeconds(20)));
         running.keySet().forEach(name -> builder.seed("127.0.0.1:" + port(name)));
         return builder.build();
     }
 
-    public static BlockingCache<String, String> strings(MurmurClient client) {
-        return client.cache("default", Codec.string(), Codec.string()).blocking();
+    public static Cache<String, String> strings(MurmurClient client) {
+        return client.cache("default", Codec.string(), Codec.string());
     }
 
     @Override

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.murmur.client.BlockingCache;
-import io.murmur.client.CallOptions;
+import io.murmur.client.AuthenticationException;
+import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.UnauthorizedException;
 import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Handshake;
@@ -100,10 +102,10 @@ class WireSecurityTest {
         log.close();
         try (TestCluster stopping = cluster;
                 MurmurClient client = other) {
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             cache.put("meanwhile", "served by " + stopping.port("a"));
             assertThat(cache.get("meanwhile")).isPresent();
-            assertThat(client.connectedNodes()).isEqualTo(1);
+            assertThat(client.connectedNodeCount()).isEqualTo(1);
         }
     }
 
@@ -143,11 +145,10 @@ class WireSecurityTest {
     @Test
     void transfersSmallAndLargeValuesOverTls() {
         try (MurmurClient client = client(b -> b.tls(files.file("ca.pem")).token(SecurityFiles.TOKEN))) {
-            BlockingCache<String, byte[]> cache =
-                    client.cache("default", Codec.string(), Codec.bytes()).blocking();
+            Cache<String, byte[]> cache = client.cache("default", Codec.string(), Codec.bytes());
             byte[] large = new byte[5 << 20];
             large[large.length - 1] = 7;
-            CallOptions longTimeout = CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(20));
+            RequestOptions longTimeout = RequestOptions.defaults().timeout(Duration.ofSeconds(20));
 
             cache.put("large", large, longTimeout);
             cache.put("small", new byte[] {1}, longTimeout);
@@ -164,18 +165,17 @@ class WireSecurityTest {
                 b -> b.tls(files.file("ca.pem")).credentials("rita", "ritarita");
         try (MurmurClient reader = client(rita);
                 MurmurClient robot = client(b -> b.tls(files.file("ca.pem")).token(SecurityFiles.TOKEN))) {
-            BlockingCache<String, String> ofReader = TestCluster.strings(reader);
+            Cache<String, String> ofReader = TestCluster.strings(reader);
             TestCluster.strings(robot).put("rights", "written");
 
             assertThat(ofReader.get("rights")).contains("written");
             assertThatThrownBy(() -> ofReader.put("rights", "overwritten"))
-                    .isInstanceOf(MurmurException.Forbidden.class)
+                    .isInstanceOf(UnauthorizedException.class)
                     .hasMessage("forbidden: user 'rita' may not write cache 'default'");
-            assertThatThrownBy(() -> ofReader.delete("rights")).isInstanceOf(MurmurException.Forbidden.class);
+            assertThatThrownBy(() -> ofReader.delete("rights")).isInstanceOf(UnauthorizedException.class);
             assertThatThrownBy(() -> robot.cache("orders", Codec.string(), Codec.string())
-                            .blocking()
                             .put("order", "1"))
-                    .isInstanceOf(MurmurException.Forbidden.class)
+                    .isInstanceOf(UnauthorizedException.class)
                     .hasMessageContaining("'robot' may not write cache 'orders'");
             assertThat(ofReader.get("rights")).contains("written");
         }
@@ -188,7 +188,7 @@ class WireSecurityTest {
         MurmurException failure = connectFailure(b -> b.tls(files.file("ca.pem")));
 
         assertThat(failure)
-                .isInstanceOf(MurmurException.NotAuthenticated.class)
+                .isInstanceOf(AuthenticationException.class)
                 .hasMessageContaining("requires a user and password or a token");
         log.await("rejected client 'visitor' from 127.0.0.1", "requires a user and password");
     }
@@ -200,10 +200,10 @@ class WireSecurityTest {
                 connectFailure(b -> b.tls(files.file("ca.pem")).credentials("mallory", "guessed"));
 
         assertThat(wrong)
-                .isInstanceOf(MurmurException.NotAuthenticated.class)
+                .isInstanceOf(AuthenticationException.class)
                 .hasMessageContaining("wrong user or password")
                 .hasMessageNotContaining("guessed");
-        assertThat(unknown).isInstanceOf(MurmurException.NotAuthenticated.class).hasMessage(wrong.getMessage());
+        assertThat(unknown).isInstanceOf(AuthenticationException.class).hasMessage(wrong.getMessage());
         log.await("rejected client 'visitor' as user 'alice' from 127.0.0.1", "wrong user or password");
         log.await("as user 'mallory'", "wrong user or password");
         assertThat(log.lines()).noneMatch(line -> line.contains("guessed"));
@@ -214,7 +214,7 @@ class WireSecurityTest {
         MurmurException failure =
                 connectFailure(b -> b.tls(files.file("ca.pem")).token("not-this-one"));
 
-        assertThat(failure).isInstanceOf(MurmurException.NotAuthenticated.class).hasMessageContaining("unknown token");
+        assertThat(failure).isInstanceOf(AuthenticationException.class).hasMessageContaining("unknown token");
         log.await("rejected client 'visitor' from 127.0.0.1", "unknown token");
         assertThat(log.lines()).noneMatch(line -> line.contains("not-this-one"));
     }

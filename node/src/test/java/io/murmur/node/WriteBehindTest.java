@@ -9,13 +9,12 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import io.murmur.client.BlockingCache;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.CacheWriter;
 import io.murmur.client.Codec;
+import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
-import io.murmur.client.MurmurException;
 import io.murmur.client.WriteBehind;
 import io.murmur.client.WriteBehindOptions;
 import io.murmur.protocol.ChangePosition;
@@ -50,7 +49,8 @@ import org.slf4j.LoggerFactory;
 @Timeout(120)
 class WriteBehindTest {
 
-    private static final WriteBehindOptions OPTIONS = WriteBehindOptions.of(Duration.ofMillis(50), 10);
+    private static final WriteBehindOptions OPTIONS =
+            WriteBehindOptions.defaults().maxDelay(Duration.ofMillis(50)).batchSize(10);
 
     private final TestCluster cluster;
     private final MurmurClient client;
@@ -89,7 +89,7 @@ class WriteBehindTest {
     WriteBehindTest(@TempDir Path folder) throws Exception {
         cluster = TestCluster.started(folder, "a");
         client = cluster.client();
-        client.createCache("rows", CacheOptions.DEFAULT).join();
+        client.createCache("rows", CacheOptions.defaults());
         cache = client.cache("rows", Codec.string(), Codec.decimal());
     }
 
@@ -118,7 +118,7 @@ class WriteBehindTest {
         table.isDown = false;
         try (WriteBehind<String, Long> second = cache.writeBehind(table, OPTIONS)) {
             awaitRows(sameSlotEntries);
-            Await.until("none is set aside", () -> second.setAside().isEmpty());
+            Await.until("none is set aside", () -> second.failedWrites().isEmpty());
         }
         assertThat(Collections.max(table.batches)).isEqualTo(10);
     }
@@ -133,28 +133,26 @@ class WriteBehindTest {
             assertThat(cache.loading(key -> Optional.ofNullable(table.rows.get(key)))
                             .get("deleted"))
                     .isEmpty();
-            cache.blocking().delete("forgotten");
+            cache.delete("forgotten");
             assertThatThrownBy(() -> cache.loading(key -> {
                                 throw new IOException("away");
                             })
                             .get("not loaded"))
                     .hasMessageContaining("away");
-            cache.blocking().increment("counted", 5);
+            cache.increment("counted", 5);
             table.isDown = false;
 
             awaitRows(Map.of("forgotten", 1L, "not loaded", 1L, "counted", 5L));
-            Await.until(
-                    "the deletion's marker is gone",
-                    () -> !Iterables.contains(cache.blocking().keys(), "deleted"));
+            Await.until("the deletion's marker is gone", () -> !Iterables.contains(cache.keys(), "deleted"));
         }
     }
 
     @Test
     void mirrorModePropagatesCacheRemovals() {
-        try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS.mirroringRemovals())) {
+        try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS.propagateDeletes())) {
             rows.put("a", 1L);
             awaitRows(Map.of("a", 1L));
-            cache.blocking().delete("a");
+            cache.delete("a");
             awaitRows(Map.of());
         }
     }
@@ -164,13 +162,12 @@ class WriteBehindTest {
         ConsumerStateEntry<ConsumerGroupState> entry = ConsumerStateEntry.group("rows", "write-behind");
         ChangePosition longAgo = new ChangePosition(1, 1, 1, ClientReply.Keys.NO_SLOT, null, 0);
         client.cache("rows", Codec.bytes(), Codec.bytes())
-                .blocking()
                 .put(entry.key().bytes(), entry.encode(ConsumerGroupState.at(longAgo)));
         Logger logger = (Logger) LoggerFactory.getLogger(WriteBehind.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.addAppender(log);
-        try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS.mirroringRemovals())) {
+        try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS.propagateDeletes())) {
             rows.put("a", 1L);
             awaitRows(Map.of("a", 1L));
         } finally {
@@ -188,45 +185,39 @@ class WriteBehindTest {
                 throw new AssertionError("below\nzero");
             }
         };
-        cache.blocking().putAll(numbered(30));
-        client.cache("rows", Codec.string(), Codec.string())
-                .blocking()
-                .putAll(Map.of("negative", "-1", "word", "many"));
+        cache.putAll(numbered(30));
+        client.cache("rows", Codec.string(), Codec.string()).putAll(Map.of("negative", "-1", "word", "many"));
         try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS)) {
             awaitRows(numbered(30));
-            Await.until("both are set aside", () -> rows.setAside().size() == 2);
-            assertThat(rows.setAside())
+            Await.until("both are set aside", () -> rows.failedWrites().size() == 2);
+            assertThat(rows.failedWrites())
                     .anyMatch(entry ->
-                            entry.key().equals("negative") && entry.why().endsWith("below zero"));
+                            entry.key().equals("negative") && entry.lastError().endsWith("below zero"));
             assertThat(Http.getJson(cluster.node("a"), "/caches/rows")
                             .path("setAside")
                             .findValuesAsText("key"))
                     .containsExactlyInAnyOrder("negative", "word");
 
             table.check = value -> {};
-            cache.blocking().delete("word");
-            rows.retrySetAside();
-            Await.until("none is set aside", () -> rows.setAside().isEmpty());
+            cache.delete("word");
+            rows.retryFailedWrites();
+            Await.until("none is set aside", () -> rows.failedWrites().isEmpty());
             assertThat(table.rows).hasSize(31).containsEntry("negative", -1L);
         }
     }
 
     @Test
     void fullCacheEvictsOnlyPersistedValues() {
-        cache.blocking().putAll(numbered(200));
-        client.changeCache("rows", CacheOptions.DEFAULT.withMaxEntries(50).withEviction(CacheOptions.Eviction.TTL))
-                .join();
+        cache.putAll(numbered(200));
+        client.alterCache("rows", CacheOptions.defaults().maxEntries(50).eviction(CacheOptions.Eviction.TTL));
         Await.until(
                 "the cache is full",
-                () -> cache.blocking().putAll(numbered(200)).done().isEmpty());
+                () -> cache.putAll(numbered(200)).succeeded().isEmpty());
 
-        try (WriteBehind<String, Long> rows =
-                cache.writeBehind(table, OPTIONS.withTimeToLiveOnceWritten(Duration.ofHours(1)))) {
+        try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS.ttlAfterWrite(Duration.ofHours(1)))) {
             awaitRows(numbered(200));
-            Await.until(
-                    "the cache is within its size limit",
-                    () -> Iterables.size(cache.blocking().keys()) <= 50);
-            assertThat(rows.setAside()).isEmpty();
+            Await.until("the cache is within its size limit", () -> Iterables.size(cache.keys()) <= 50);
+            assertThat(rows.failedWrites()).isEmpty();
         }
         assertThat(table.batches.stream().mapToInt(size -> size).sum()).isEqualTo(200);
     }
@@ -234,13 +225,13 @@ class WriteBehindTest {
     @Test
     void rejectsCacheThatCanEvictUnwrittenValues() {
         try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS)) {
-            client.changeCache("rows", CacheOptions.DEFAULT.withMaxEntries(50)).join();
+            client.alterCache("rows", CacheOptions.defaults().maxEntries(50));
 
             assertThatThrownBy(() -> cache.writeBehind(table, OPTIONS))
                     .hasMessageContaining("set its eviction to ttl or none");
             Await.until(
                     "writes are rejected",
-                    () -> catchThrowable(() -> rows.put("a", 1L)) instanceof MurmurException.BadRequest);
+                    () -> catchThrowable(() -> rows.put("a", 1L)) instanceof InvalidRequestException);
         }
     }
 
@@ -254,8 +245,7 @@ class WriteBehindTest {
             }
         };
         ConsumerStateEntry<ConsumerGroupState> entry = ConsumerStateEntry.group("rows", "write-behind");
-        BlockingCache<byte[], byte[]> stored =
-                client.cache("rows", Codec.bytes(), Codec.bytes()).blocking();
+        Cache<byte[], byte[]> stored = client.cache("rows", Codec.bytes(), Codec.bytes());
         Supplier<ConsumerGroupState> group =
                 () -> entry.decode(stored.get(entry.key().bytes()).orElse(null));
         try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS)) {

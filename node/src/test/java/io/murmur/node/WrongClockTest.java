@@ -2,9 +2,9 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.client.BlockingCache;
-import io.murmur.client.CallOptions;
+import io.murmur.client.Cache;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.RequestOptions;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Clock;
 import java.io.IOException;
@@ -61,7 +61,7 @@ class WrongClockTest {
             startAll(cluster);
             try (MurmurClient client = cluster.client();
                     MurmurClient other = cluster.client()) {
-                BlockingCache<String, String> cache = TestCluster.strings(client);
+                Cache<String, String> cache = TestCluster.strings(client);
                 cache.put("k", "before");
                 TestCluster.strings(other).put("atomic", "before");
 
@@ -128,9 +128,9 @@ class WrongClockTest {
         assertThat(execute(cluster.node("b"), "EXPIRETIME k")).isEqualTo(Long.toString(expiry));
         assertThat(Long.parseLong(execute(cluster.node("c"), "TTL k"))).isBetween(1L, 300L);
         try (MurmurClient client = cluster.client()) {
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            Cache<String, String> cache = TestCluster.strings(client);
             assertThat(cache.put("other", "v").version().writtenAt()).isBefore(Instant.ofEpochSecond(expiry));
-            assertThat(cache.read("k", CallOptions.DEFAULT).expiresAt()).contains(Instant.ofEpochSecond(expiry));
+            assertThat(cache.read("k", RequestOptions.defaults()).expiresAt()).contains(Instant.ofEpochSecond(expiry));
         }
     }
 

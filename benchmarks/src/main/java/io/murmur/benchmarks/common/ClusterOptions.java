@@ -117,7 +117,7 @@ public final class ClusterOptions {
 
     public static MurmurClient connect(List<String> seeds) {
         MurmurClient.Builder builder =
-                MurmurClient.builder().clientName("bench").callTimeout(Duration.ofSeconds(10));
+                MurmurClient.builder().clientName("bench").requestTimeout(Duration.ofSeconds(10));
         seeds.forEach(builder::seed);
         return builder.build();
     }

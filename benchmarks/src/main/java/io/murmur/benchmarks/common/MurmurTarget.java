@@ -2,10 +2,10 @@ package io.murmur.benchmarks.common;
 
 import io.murmur.benchmarks.driver.Target;
 import io.murmur.client.Cache;
-import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.client.RequestOptions;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
@@ -14,12 +14,12 @@ public final class MurmurTarget implements Target {
 
     private final MurmurClient client;
     private final Cache<byte[], byte[]> cache;
-    private final CallOptions reads;
-    private final CallOptions writes;
+    private final RequestOptions reads;
+    private final RequestOptions writes;
     private volatile int valueBytes;
 
     /** Takes ownership of {@code client}, and closes it in {@link #close}. */
-    public MurmurTarget(MurmurClient client, CallOptions reads, CallOptions writes) {
+    public MurmurTarget(MurmurClient client, RequestOptions reads, RequestOptions writes) {
         this.client = client;
         this.cache = client.cache("default", Codec.bytes(), Codec.bytes());
         this.reads = reads;
@@ -33,22 +33,22 @@ public final class MurmurTarget implements Target {
 
     @Override
     public CompletionStage<Boolean> get(byte[] key) {
-        return cache.get(key, reads).thenApply(value -> value.isPresent() && value.get().length == valueBytes);
+        return cache.async().get(key, reads).thenApply(value -> value.isPresent() && value.get().length == valueBytes);
     }
 
     @Override
     public CompletionStage<?> put(byte[] key, byte[] value) {
-        return cache.put(key, value, writes);
+        return cache.async().put(key, value, writes);
     }
 
     @Override
     public CompletionStage<?> increment(byte[] key) {
-        return cache.increment(key, 1);
+        return cache.async().increment(key, 1);
     }
 
     @Override
     public long retries() {
-        return client.retries();
+        return client.retryCount();
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.murmur.benchmarks.failover;
 
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import java.util.List;
@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 final class MurmurFailoverClient implements FailoverClient {
 
     private final MurmurClient client;
-    private final BlockingCache<String, String> cache;
+    private final Cache<String, String> cache;
 
     MurmurFailoverClient(List<String> nodes) {
         MurmurClient.Builder builder = MurmurClient.builder();
         nodes.forEach(builder::seed);
         client = builder.build();
-        cache = client.cache("default", Codec.string(), Codec.string()).blocking();
+        cache = client.cache("default", Codec.string(), Codec.string());
     }
 
     @Override

@@ -1,18 +1,17 @@
 package io.murmur.benchmarks.hitratio;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.murmur.benchmarks.common.ClusterOptions;
 import io.murmur.benchmarks.common.RedisProcesses;
 import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.CacheOptions;
-import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.RequestOptions;
 import io.murmur.node.demo.AccessTrace;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
@@ -51,7 +50,7 @@ import picocli.CommandLine.Spec;
         footer = {"", "Example: ./murmur bench hit-ratio --trace web07.trace.xz --trace web12.trace.xz"})
 public final class HitRatioCommand implements Callable<Integer> {
 
-    private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
+    private static final RequestOptions QUORUM = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
     private static final int REDIS_PORT_OFFSET = 500;
 
     /** Number of requests between two samples of the cache size. */
@@ -133,11 +132,8 @@ public final class HitRatioCommand implements Callable<Integer> {
                     Run run = new Run(trace.name(), new Requests(trace.ids()), percent);
                     String name = "trace-" + replays.size() + "-" + percent;
                     client.createCache(
-                                    name,
-                                    CacheOptions.DEFAULT
-                                            .withMaxEntries(run.entries())
-                                            .withEviction(eviction))
-                            .get();
+                            name,
+                            CacheOptions.defaults().maxEntries(run.entries()).eviction(eviction));
                     replays.put(run, threads.submit(() -> replay(run, name, client, nodes)));
                 }
                 for (Map.Entry<Run, Future<Replay>> entry : replays.entrySet()) {
@@ -152,8 +148,7 @@ public final class HitRatioCommand implements Callable<Integer> {
     /** Replays a trace against Murmur. The reported size is the first node's mean once the cache has filled up. */
     private Replay replay(Run run, String name, MurmurClient client, LocalCluster nodes)
             throws IOException, InterruptedException {
-        BlockingCache<byte[], byte[]> cache =
-                client.cache(name, Codec.bytes(), Codec.bytes()).blocking();
+        Cache<byte[], byte[]> cache = client.cache(name, Codec.bytes(), Codec.bytes());
         int entries = run.entries();
         long nanosPerPut = (long) (turnoverSeconds * 1e9 / entries);
         LongSummaryStatistics held = new LongSummaryStatistics();
@@ -172,7 +167,7 @@ public final class HitRatioCommand implements Callable<Integer> {
                 sampleSize(nodes.getJson(0, "/caches"), name, held);
             }
         }
-        client.dropCache(name).join();
+        client.dropCache(name);
         return new Replay(hits, entries, Math.round(held.getAverage() * Requests.RECORD_BYTES));
     }
 
@@ -220,11 +215,11 @@ public final class HitRatioCommand implements Callable<Integer> {
     }
 
     private static int caffeineHits(Run run) {
-        Cache<Integer, Integer> cache = Caffeine.newBuilder()
+        var cache = Caffeine.newBuilder()
                 .maximumWeight(run.bytes())
                 .weigher((Integer id, Integer bytes) -> bytes)
                 .executor(Runnable::run)
-                .build();
+                .<Integer, Integer>build();
         int hits = 0;
         for (int id : run.requests.ids()) {
             if (cache.getIfPresent(id) != null) {

@@ -10,11 +10,11 @@ import io.murmur.benchmarks.driver.LoadStatistics;
 import io.murmur.benchmarks.driver.Target;
 import io.murmur.benchmarks.driver.Workload;
 import io.murmur.benchmarks.driver.Workload.Operation;
-import io.murmur.client.BlockingCache;
-import io.murmur.client.CallOptions;
+import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.RequestOptions;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -173,10 +173,9 @@ public final class MemoryCommand implements Callable<Integer> {
     private long countRowCacheMisses(LocalCluster nodes, Workload workload) throws IOException, InterruptedException {
         long before = rowCacheHits(nodes);
         try (MurmurClient client = ClusterOptions.connect(ClusterOptions.addresses(nodes))) {
-            BlockingCache<byte[], byte[]> cache =
-                    client.cache("default", Codec.bytes(), Codec.bytes()).blocking();
+            Cache<byte[], byte[]> cache = client.cache("default", Codec.bytes(), Codec.bytes());
             for (long probe = 0; probe < PROBES; probe++) {
-                cache.get(workload.key((int) (probe * keys / PROBES)), CallOptions.at(ConsistencyLevel.ALL));
+                cache.get(workload.key((int) (probe * keys / PROBES)), ConsistencyLevel.ALL);
             }
         }
         return PROBES - (rowCacheHits(nodes) - before);
@@ -201,7 +200,8 @@ public final class MemoryCommand implements Callable<Integer> {
     }
 
     private static void fill(LocalCluster nodes, Workload workload) throws IOException {
-        CallOptions all = CallOptions.at(ConsistencyLevel.ALL).withTimeout(Duration.ofSeconds(30));
+        RequestOptions all =
+                RequestOptions.defaults().consistency(ConsistencyLevel.ALL).timeout(Duration.ofSeconds(30));
         try (Target cluster = new MurmurTarget(ClusterOptions.connect(ClusterOptions.addresses(nodes)), all, all)) {
             LoadStatistics filled = new ClosedLoop(cluster, workload.preload(), IN_FLIGHT)
                     .start()

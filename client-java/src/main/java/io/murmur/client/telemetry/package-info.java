@@ -1,6 +1,6 @@
 /**
- * Metrics and tracing for the client: {@link io.murmur.client.telemetry.CallTimers} for Micrometer, and
- * {@link io.murmur.client.telemetry.CallSpans} for OpenTelemetry. Both libraries are optional dependencies, which the
+ * Metrics and tracing for the client: {@link io.murmur.client.telemetry.MicrometerObserver} for Micrometer, and
+ * {@link io.murmur.client.telemetry.OpenTelemetryObserver} for OpenTelemetry. Both libraries are optional dependencies, which the
  * application must add.
  */
 @NullMarked

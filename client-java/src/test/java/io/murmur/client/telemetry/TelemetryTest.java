@@ -3,7 +3,7 @@ package io.murmur.client.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.murmur.client.CallObserver;
+import io.murmur.client.RequestObserver;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
@@ -23,13 +23,14 @@ class TelemetryTest {
                     .addSpanProcessor(SimpleSpanProcessor.create(spans))
                     .build())
             .build();
-    private final CallObserver observer = new CallTimers(registry).and(new CallSpans(telemetry));
+    private final RequestObserver observer =
+            MicrometerObserver.create(registry).andThen(OpenTelemetryObserver.create(telemetry));
 
     @Test
     void recordsTimerAndSpanOnSuccess() {
-        observer.begin("get", "users").end(null);
+        observer.onStart("get", "users").onComplete(null);
 
-        assertThat(registry.get("murmur.client.calls")
+        assertThat(registry.get("murmur.client.requests")
                         .tags("operation", "get", "cache", "users", "outcome", "SUCCESS", "exception", "none")
                         .timer()
                         .count())
@@ -43,9 +44,9 @@ class TelemetryTest {
 
     @Test
     void recordsExceptionOnFailure() {
-        observer.begin("put", "users").end(new IllegalStateException("the disk is full"));
+        observer.onStart("put", "users").onComplete(new IllegalStateException("the disk is full"));
 
-        assertThat(registry.get("murmur.client.calls")
+        assertThat(registry.get("murmur.client.requests")
                         .tags("outcome", "ERROR", "exception", "IllegalStateException")
                         .timer()
                         .count())

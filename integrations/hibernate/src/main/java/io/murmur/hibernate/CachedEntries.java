@@ -39,7 +39,7 @@ final class CachedEntries {
 
     CachedEntries(MurmurClient client, String name, ClassLoader classes, Guards guards, InstantSource clock) {
         this.cache = client.cache(name, Codec.string(), Codec.bytes());
-        this.codec = Codec.serialized(classes);
+        this.codec = Codec.javaSerialization(classes);
         this.guards = guards;
         this.clock = clock;
     }
@@ -72,7 +72,7 @@ final class CachedEntries {
         }
         try {
             // A commit may come between the lookup and this write. Its stamp then invalidates the entry.
-            cache.blocking().put(key.name(), codec.encode(new Entry(session.getCachingTimestamp(), value)));
+            cache.put(key.name(), codec.encode(new Entry(session.getCachingTimestamp(), value)));
             return true;
         } catch (RuntimeException e) {
             warn("cannot store an entry of " + key.group(), e);
@@ -91,7 +91,7 @@ final class CachedEntries {
     private Lookup lookup(EntryKey key) {
         return read(
                 () -> {
-                    CompletableFuture<Optional<byte[]>> stored = cache.get(key.name());
+                    CompletableFuture<Optional<byte[]>> stored = cache.async().get(key.name());
                     long changedAt = guards.changedAt(key.group(), key.row());
                     Entry entry = stored.join().map(bytes -> decode(key, bytes)).orElse(null);
                     return new Lookup(changedAt, entry != null && changedAt < entry.timestamp() ? entry.value() : null);

@@ -30,7 +30,7 @@ record EntryKey(
      */
     private static final int ROW_GUARDS = 65_521;
 
-    private static final Codec<Object> SERIALIZED = Codec.serialized(EntryKey.class.getClassLoader());
+    private static final Codec<Object> SERIALIZED = Codec.javaSerialization(EntryKey.class.getClassLoader());
 
     /**
      * Returns the cache key of a database row. JVMs whose mappings have a different {@code layout} use separate

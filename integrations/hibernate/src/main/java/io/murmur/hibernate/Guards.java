@@ -1,12 +1,11 @@
 package io.murmur.hibernate;
 
-import io.murmur.client.BlockingCache;
 import io.murmur.client.Cache;
-import io.murmur.client.CallOptions;
-import io.murmur.client.Change;
 import io.murmur.client.Codec;
+import io.murmur.client.ConditionalResult;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.RequestOptions;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -29,22 +28,22 @@ final class Guards {
 
     private static final Logger LOG = LoggerFactory.getLogger(Guards.class);
 
-    private static final CallOptions READ = CallOptions.at(ConsistencyLevel.QUORUM);
-    private static final CallOptions WRITE = CallOptions.DEFAULT.withoutExpiry();
+    private static final RequestOptions READ = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
+    private static final RequestOptions WRITE = RequestOptions.defaults().noExpiry();
     private static final String COUNTER = "counter";
 
     /** The lowest valid counter value. A lower value means that the counter is new or was cleared. */
     private static final long MIN_STAMP = 1L << 40;
 
     private final Cache<String, Guard> cache;
-    private final BlockingCache<String, Long> counter;
+    private final Cache<String, Long> counter;
     private final InstantSource clock;
     private final long leaseMillis;
     private final AtomicLong highestSeen = new AtomicLong();
 
     Guards(MurmurClient client, String name, InstantSource clock, Duration lease) {
         this.cache = client.cache(name, Codec.string(), Guard.CODEC);
-        this.counter = client.cache(name, Codec.string(), Codec.decimal()).blocking();
+        this.counter = client.cache(name, Codec.string(), Codec.decimal());
         this.clock = clock;
         this.leaseMillis = lease.toMillis();
     }
@@ -76,7 +75,7 @@ final class Guards {
      * @param row the guard of the entry itself, if it has one
      */
     long changedAt(String group, @Nullable String row) {
-        CompletableFuture<Optional<Guard>> ofGroup = cache.get(group, READ);
+        CompletableFuture<Optional<Guard>> ofGroup = cache.async().get(group, READ);
         long rowChangedAt = row == null ? 0 : changedAt(row);
         return Math.max(rowChangedAt, observe(group, ofGroup.join().orElseGet(() -> invalidate(group))));
     }
@@ -86,7 +85,7 @@ final class Guards {
      * {@link Guard#LOCKED}.
      */
     long changedAt(String name) {
-        return observe(name, cache.blocking().get(name, READ).orElse(Guard.UNUSED));
+        return observe(name, cache.get(name, READ).orElse(Guard.UNUSED));
     }
 
     private long observe(String name, Guard guard) {
@@ -149,17 +148,17 @@ final class Guards {
     }
 
     private Guard update(String name, UnaryOperator<Guard> change) {
-        BlockingCache<String, Guard> guards = cache.blocking();
+        Cache<String, Guard> guards = cache;
         Optional<Guard> current = guards.get(name, READ);
         while (true) {
             Guard next = change.apply(current.orElse(Guard.UNUSED));
-            Change<Guard> result = current.isEmpty()
+            ConditionalResult<Guard> result = current.isEmpty()
                     ? guards.putIfAbsent(name, next, WRITE)
                     : guards.compareAndSet(name, current.get(), next, WRITE);
             if (result.applied()) {
                 return next;
             }
-            current = result.found();
+            current = result.currentValue();
         }
     }
 }

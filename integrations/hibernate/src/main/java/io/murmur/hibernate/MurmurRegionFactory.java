@@ -1,6 +1,5 @@
 package io.murmur.hibernate;
 
-import io.murmur.client.CacheNames;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.MurmurClient;
 import java.time.Duration;
@@ -85,13 +84,11 @@ public final class MurmurRegionFactory implements RegionFactory {
             checkNames(settings);
             Duration lockTimeout = lockTimeout(settings);
             MurmurClient client = client(settings);
-            String entryCache = CacheNames.of(qualify("hibernate"));
-            String guardCache = CacheNames.of(qualify("hibernate-guards"));
-            client.createCacheIfAbsent(entryCache, CacheOptions.DEFAULT.withTimeToLive(Duration.ofDays(1)))
-                    .join();
-            client.createCacheIfAbsent(guardCache, CacheOptions.DEFAULT.withoutEviction())
-                    .join();
-            if (client.describeCache(guardCache).join().orElseThrow().eviction().isPresent()) {
+            String entryCache = MurmurClient.sanitizeCacheName(qualify("hibernate"));
+            String guardCache = MurmurClient.sanitizeCacheName(qualify("hibernate-guards"));
+            client.createCacheIfAbsent(entryCache, CacheOptions.defaults().ttl(Duration.ofDays(1)));
+            client.createCacheIfAbsent(guardCache, CacheOptions.defaults().noEviction());
+            if (client.describeCache(guardCache).orElseThrow().eviction().isPresent()) {
                 throw new IllegalStateException(
                         "locks must not be evicted; run: murmur cache set " + guardCache + " --eviction none");
             }

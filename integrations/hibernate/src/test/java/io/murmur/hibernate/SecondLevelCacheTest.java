@@ -185,9 +185,7 @@ class SecondLevelCacheTest {
         reader.assertCaches(CachedData.ENTITY, "old");
         writer.write(CachedData.ENTITY);
         try (MurmurClient client = murmur.client()) {
-            client.cache("hibernate-guards", Codec.string(), Codec.string())
-                    .blocking()
-                    .clear();
+            client.cache("hibernate-guards", Codec.string(), Codec.string()).clear();
         }
         reader.assertCaches(CachedData.ENTITY, "new");
     }
@@ -205,8 +203,7 @@ class SecondLevelCacheTest {
     @Test
     void rejectsUnsafeAndUnknownSettings() {
         try (MurmurClient client = murmur.client()) {
-            client.createCache("shop.hibernate-guards", CacheOptions.DEFAULT.withMaxEntries(10))
-                    .join();
+            client.createCache("shop.hibernate-guards", CacheOptions.defaults().maxEntries(10));
         }
         assertRejected("hibernate.cache.region_prefix", "shop", "shop.hibernate-guards --eviction none");
         assertRejected("hibernate.cache.murmur.seed", "x", "unknown setting");

@@ -77,7 +77,7 @@ final class TownApplication implements AutoCloseable {
     TownApplication(String seed, String database) {
         client = MurmurClient.builder()
                 .seed(seed)
-                .callTimeout(Duration.ofSeconds(60))
+                .requestTimeout(Duration.ofSeconds(60))
                 .observer((operation, cache) -> {
                     beforeRequest.accept(operation);
                     return failure -> {};

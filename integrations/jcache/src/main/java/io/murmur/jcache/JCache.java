@@ -1,6 +1,7 @@
 package io.murmur.jcache;
 
 import io.murmur.client.Codec;
+import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.jcache.StoredEntries.EntrySnapshot;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import javax.cache.Cache;
 import javax.cache.CacheException;
@@ -68,8 +68,8 @@ final class JCache<K, V> implements Cache<K, V> {
                 : new MutableConfiguration<K, V>().setTypes(configuration.getKeyType(), configuration.getValueType());
         Codec<K> keys = codec(
                 configuration.getKeyType(),
-                Codec.<K>serialized(manager.getClassLoader()).canonical());
-        Codec<V> values = codec(configuration.getValueType(), Codec.serialized(manager.getClassLoader()));
+                Codec.<K>javaSerialization(manager.getClassLoader()).canonical());
+        Codec<V> values = codec(configuration.getValueType(), Codec.javaSerialization(manager.getClassLoader()));
         this.entries = new StoredEntries<>(client, clusterCacheName, keys, values);
         this.expiry =
                 new ExpiryRules(this.configuration.getExpiryPolicyFactory().create());
@@ -482,13 +482,12 @@ final class JCache<K, V> implements Cache<K, V> {
     void destroy() {
         close();
         try {
-            client.dropCache(clusterCacheName).join();
-        } catch (CompletionException e) {
-            if (!(e.getCause() instanceof MurmurException.BadRequest)) {
-                throw new CacheException("the cache '" + name + "' was not deleted", e.getCause());
-            }
+            client.dropCache(clusterCacheName);
+        } catch (InvalidRequestException e) {
             // A cache defined in the node configuration cannot be dropped.
             entries.clear();
+        } catch (MurmurException e) {
+            throw new CacheException("the cache '" + name + "' was not deleted", e);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.murmur.jcache;
 
-import io.murmur.client.CacheNames;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.MurmurException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
@@ -97,11 +96,11 @@ final class JCacheManager implements CacheManager {
                 throw new UnsupportedOperationException("Murmur stores by value: a cluster cannot hold references");
             }
             MurmurClient to = client();
-            String stored = CacheNames.of(name);
+            String stored = MurmurClient.sanitizeCacheName(name);
             try {
-                to.createCacheIfAbsent(stored, CacheOptions.DEFAULT).join();
-            } catch (CompletionException e) {
-                throw new CacheException("cannot create the cache '" + name + "'", e.getCause());
+                to.createCacheIfAbsent(stored, CacheOptions.defaults());
+            } catch (MurmurException e) {
+                throw new CacheException("cannot create the cache '" + name + "'", e);
             }
             JCache<K, V> cache = new JCache<>(this, name, configuration, to, stored, background);
             synchronized (this) {

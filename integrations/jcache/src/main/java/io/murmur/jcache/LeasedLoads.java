@@ -3,8 +3,8 @@ package io.murmur.jcache;
 import static io.murmur.jcache.ClusterCalls.call;
 
 import io.murmur.client.Cache;
+import io.murmur.client.LoadReservation;
 import io.murmur.client.LoadingOptions;
-import io.murmur.client.Reservation;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -50,8 +50,8 @@ final class LeasedLoads<K, V> {
             return integration.load(key);
         }
         LoadingOptions options = timeToLive.equals(ExpiryRules.NEVER)
-                ? LoadingOptions.DEFAULT.withoutExpiry()
-                : LoadingOptions.DEFAULT.withTimeToLive(timeToLive);
+                ? LoadingOptions.defaults().noExpiry()
+                : LoadingOptions.defaults().ttl(timeToLive);
         boolean[] isLoaded = {false};
         V value = call(() -> cache.loading(options).get(key, missing -> {
                     listeners.dispatch(key, entries.foundMissing(key));
@@ -74,7 +74,7 @@ final class LeasedLoads<K, V> {
         Map<K, V> all = new HashMap<>();
         for (int from = 0; from < keys.size(); from += MAX_KEYS) {
             List<K> batch = keys.subList(from, Math.min(keys.size(), from + MAX_KEYS));
-            try (Reservation<K, V> reserved = call(() -> cache.reserve(batch))) {
+            try (LoadReservation<K, V> reserved = call(() -> cache.reserve(batch))) {
                 integration.loadAll(batch).forEach((key, value) -> {
                     all.put(key, value);
                     Duration timeToLive = expiry.forCreation();
@@ -83,7 +83,7 @@ final class LeasedLoads<K, V> {
                                     key,
                                     value,
                                     timeToLive,
-                                    () -> reserved.fill(key, value, StoredEntries.ttlOptions(timeToLive)))) {
+                                    () -> reserved.complete(key, value, StoredEntries.ttlOptions(timeToLive)))) {
                         counters.recordPut();
                         listeners.dispatch(EventType.CREATED, key, value, null);
                     }

@@ -1,11 +1,11 @@
 package io.murmur.jcache;
 
 import io.murmur.client.Cache;
-import io.murmur.client.CallOptions;
+import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.ConsistencyLevel;
-import io.murmur.client.EntryChange;
-import io.murmur.client.Read;
+import io.murmur.client.ReadResult;
+import io.murmur.client.RequestOptions;
 import io.murmur.jcache.KnownEntries.Difference;
 import io.murmur.jcache.KnownEntries.Stored;
 import io.murmur.model.Key;
@@ -31,7 +31,7 @@ final class RemoteChangeConsumer {
 
     private static final Logger LOG = LoggerFactory.getLogger(RemoteChangeConsumer.class);
 
-    private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
+    private static final RequestOptions QUORUM = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
     private static final Duration MAX_SILENCE_AT_START = Duration.ofSeconds(30);
@@ -49,7 +49,7 @@ final class RemoteChangeConsumer {
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /** Polled changes that have yet to be compared. They stay queued if the cluster does not respond. */
-    private final Queue<EntryChange<Key, byte[]>> waiting = new ArrayDeque<>();
+    private final Queue<ChangeEvent<Key, byte[]>> waiting = new ArrayDeque<>();
 
     private long maxKeys;
 
@@ -114,15 +114,15 @@ final class RemoteChangeConsumer {
     private void poll(Duration timeout, BiConsumer<Key, Difference> listeners) {
         if (waiting.isEmpty()) {
             known.startPoll();
-            waiting.addAll(feed.next(timeout));
+            waiting.addAll(feed.poll(timeout));
         }
         while (!waiting.isEmpty() && !isClosed()) {
-            EntryChange<Key, byte[]> change = waiting.element();
-            if (change instanceof EntryChange.Put<Key, byte[]> put) {
+            ChangeEvent<Key, byte[]> change = waiting.element();
+            if (change instanceof ChangeEvent.Put<Key, byte[]> put) {
                 compare(put.key(), new Stored(put.value(), put.expiresAt()), listeners);
-            } else if (change instanceof EntryChange.Removed<Key, byte[]> removed) {
+            } else if (change instanceof ChangeEvent.Delete<Key, byte[]> removed) {
                 compare(removed.key(), null, listeners);
-            } else if (change instanceof EntryChange.StartedOver) {
+            } else if (change instanceof ChangeEvent.SnapshotStart) {
                 // JCache does not notify listeners of a clear.
                 removeMissingKeys((key, difference) -> {
                     if (difference.value() != null) {
@@ -138,7 +138,7 @@ final class RemoteChangeConsumer {
     private void removeMissingKeys(BiConsumer<Key, Difference> listeners) {
         Set<Key> missing = new HashSet<>(known.keys());
         if (!missing.isEmpty()) {
-            cache.blocking().keys(QUORUM).forEach(missing::remove);
+            cache.keys(QUORUM).forEach(missing::remove);
             missing.forEach(key -> compare(key, null, listeners));
         }
         updateScanThreshold();
@@ -156,7 +156,7 @@ final class RemoteChangeConsumer {
     }
 
     private @Nullable Stored read(Key key) {
-        Read<byte[]> read = cache.blocking().read(key, QUORUM);
+        ReadResult<byte[]> read = cache.read(key, QUORUM);
         return read.value().map(bytes -> new Stored(bytes, read.expiresAt())).orElse(null);
     }
 

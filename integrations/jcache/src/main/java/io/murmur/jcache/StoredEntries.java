@@ -2,14 +2,13 @@ package io.murmur.jcache;
 
 import static io.murmur.jcache.ClusterCalls.call;
 
-import io.murmur.client.Batch;
-import io.murmur.client.BlockingCache;
+import io.murmur.client.BatchResult;
 import io.murmur.client.Cache;
-import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
-import io.murmur.client.Read;
+import io.murmur.client.ReadResult;
+import io.murmur.client.RequestOptions;
 import io.murmur.jcache.KnownEntries.Difference;
 import io.murmur.jcache.KnownEntries.Stored;
 import io.murmur.model.Key;
@@ -37,10 +36,10 @@ final class StoredEntries<K, V> {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoredEntries.class);
 
-    private final BlockingCache<K, byte[]> cache;
+    private final Cache<K, byte[]> cache;
 
     /** A view in which load leases are visible. */
-    private final BlockingCache<K, byte[]> withLeases;
+    private final Cache<K, byte[]> withLeases;
 
     /** A view with raw keys and values. */
     private final Cache<Key, byte[]> asStored;
@@ -56,9 +55,9 @@ final class StoredEntries<K, V> {
     record EntrySnapshot<V>(byte[] bytes, V value, Optional<Instant> expiresAt) {}
 
     StoredEntries(MurmurClient client, String name, Codec<K> keys, Codec<V> values) {
-        this.cache = client.cache(name, keys, Codec.bytes()).blocking();
-        this.withLeases = client.cache(name, keys, Codec.stored()).blocking();
-        this.asStored = client.cache(name, Codec.of(Key::bytes, bytes -> new Key(name, bytes)), Codec.stored());
+        this.cache = client.cache(name, keys, Codec.bytes());
+        this.withLeases = client.cache(name, keys, Codec.raw());
+        this.asStored = client.cache(name, Codec.of(Key::bytes, bytes -> new Key(name, bytes)), Codec.raw());
         this.name = name;
         this.keys = keys;
         this.values = values;
@@ -102,7 +101,7 @@ final class StoredEntries<K, V> {
     Difference readAgain(K key) {
         try {
             return refresh(key, () -> {
-                Read<byte[]> read = withLeases.read(key);
+                ReadResult<byte[]> read = withLeases.read(key);
                 return read.value()
                         .map(bytes -> new Stored(bytes, read.expiresAt()))
                         .orElse(null);
@@ -142,7 +141,7 @@ final class StoredEntries<K, V> {
 
     @Nullable
     EntrySnapshot<V> get(K key) {
-        Read<byte[]> read = call(() -> cache.read(key));
+        ReadResult<byte[]> read = call(() -> cache.read(key));
         return read.value()
                 .flatMap(bytes -> decoded(key, bytes).map(value -> new EntrySnapshot<>(bytes, value, read.expiresAt())))
                 .orElse(null);
@@ -154,7 +153,7 @@ final class StoredEntries<K, V> {
             return Optional.of(values.decode(bytes));
         } catch (RuntimeException e) {
             LOG.warn("cannot decode a cached value; removing it: {}", e.toString());
-            call(() -> cache.remove(key, bytes));
+            call(() -> cache.compareAndDelete(key, bytes));
             return Optional.empty();
         }
     }
@@ -162,8 +161,8 @@ final class StoredEntries<K, V> {
     /** Returns the entries of the keys that have a value, without their expiry times. */
     Map<K, EntrySnapshot<V>> getAll(Collection<? extends K> requestedKeys) {
         Map<K, EntrySnapshot<V>> found = new HashMap<>();
-        Batch<K, byte[]> batch = call(() -> cache.getAll(requestedKeys));
-        batch.done()
+        BatchResult<K, byte[]> batch = call(() -> cache.getAll(requestedKeys));
+        batch.succeeded()
                 .forEach((key, bytes) -> decoded(key, bytes)
                         .ifPresent(value -> found.put(key, new EntrySnapshot<>(bytes, value, Optional.empty()))));
         // Retries each failed key, and throws if it fails again.
@@ -210,7 +209,10 @@ final class StoredEntries<K, V> {
 
     boolean remove(K key, byte[] expected) {
         return recorded(
-                key, null, ExpiryRules.NEVER, () -> cache.remove(key, expected).applied());
+                key,
+                null,
+                ExpiryRules.NEVER,
+                () -> cache.compareAndDelete(key, expected).applied());
     }
 
     /** Prevents an in-flight load of the key from being stored. Returns false if the key has a value. */
@@ -219,7 +221,7 @@ final class StoredEntries<K, V> {
         if (entry == null || !Marker.isLease(entry)) {
             return entry == null || Marker.isMarker(entry);
         }
-        return call(() -> withLeases.remove(key, entry)).applied() || cancelLoad(key);
+        return call(() -> withLeases.compareAndDelete(key, entry)).applied() || cancelLoad(key);
     }
 
     void clear() {
@@ -237,7 +239,7 @@ final class StoredEntries<K, V> {
     }
 
     Iterator<K> keys() {
-        Iterator<K> stored = StreamSupport.stream(asStored.blocking().keys().spliterator(), false)
+        Iterator<K> stored = StreamSupport.stream(asStored.keys().spliterator(), false)
                 .flatMap(this::readableKey)
                 .iterator();
         return new Iterator<>() {
@@ -261,9 +263,9 @@ final class StoredEntries<K, V> {
                 .orElse(ExpiryRules.NEVER);
     }
 
-    static CallOptions ttlOptions(Duration timeToLive) {
+    static RequestOptions ttlOptions(Duration timeToLive) {
         return timeToLive.equals(ExpiryRules.NEVER)
-                ? CallOptions.DEFAULT.withoutExpiry()
-                : CallOptions.DEFAULT.withTimeToLive(timeToLive);
+                ? RequestOptions.defaults().noExpiry()
+                : RequestOptions.defaults().ttl(timeToLive);
     }
 }

@@ -112,7 +112,6 @@ class ConcurrencyTest {
     void treatsUndecodableValueAsAbsent() {
         manager.unwrap(MurmurClient.class)
                 .cache(NAME, Codec.string(), Codec.string())
-                .blocking()
                 .putAll(Map.of("one", "no object", "many", "no object", "put", "no object"));
 
         assertThat(cache.get("one")).isEqualTo(LOADED);

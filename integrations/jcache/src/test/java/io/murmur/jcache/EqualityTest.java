@@ -55,7 +55,6 @@ class EqualityTest {
         cache.put(Set.of(1), 1);
         manager.unwrap(MurmurClient.class)
                 .cache("equality", Codec.string(), Codec.string())
-                .blocking()
                 .put("foreign", "");
 
         assertThat(cache).extracting(Cache.Entry::getKey).containsExactly(Set.of(1));

@@ -47,7 +47,7 @@ class FailuresTest {
         @Override
         public void write(Cache.Entry<? extends String, ? extends String> entry) {
             if (entry.getKey().equals("removed")) {
-                client.cache(NAME, Codec.string(), Codec.string()).blocking().delete("removed");
+                client.cache(NAME, Codec.string(), Codec.string()).delete("removed");
             }
             throw new IllegalStateException("the database is down");
         }
@@ -72,9 +72,7 @@ class FailuresTest {
     void writerFailureRollsBackOnlyItsOwnChange() {
         Cache<String, String> cache =
                 manager.createCache(NAME, texts.setWriteThrough(true).setCacheWriterFactory(FailingWriter::new));
-        client.cache(NAME, Codec.string(), Codec.string())
-                .blocking()
-                .putAll(Map.of("kept", "former", "removed", "former"));
+        client.cache(NAME, Codec.string(), Codec.string()).putAll(Map.of("kept", "former", "removed", "former"));
 
         assertThat(List.<ThrowingCallable>of(
                         () -> cache.replace("kept", "new"),
@@ -95,7 +93,7 @@ class FailuresTest {
 
         @Override
         public Map<String, String> loadAll(Iterable<? extends String> keys) {
-            client.dropCache(NAME).join();
+            client.dropCache(NAME);
             return Map.of("k", "loaded");
         }
     }

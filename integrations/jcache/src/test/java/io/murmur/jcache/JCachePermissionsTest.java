@@ -3,7 +3,7 @@ package io.murmur.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.client.MurmurException;
+import io.murmur.client.UnauthorizedException;
 import io.murmur.security.SecretHash;
 import io.murmur.testsupport.EmbeddedMurmur;
 import io.netty.pkitesting.CertificateBuilder;
@@ -49,7 +49,7 @@ class JCachePermissionsTest {
             assertThat(cache.get("k")).isEqualTo("v");
             assertThatThrownBy(() -> manager.createCache("missing", new MutableConfiguration<>()))
                     .isInstanceOf(CacheException.class)
-                    .hasCauseInstanceOf(MurmurException.Forbidden.class);
+                    .hasCauseInstanceOf(UnauthorizedException.class);
         }
     }
 

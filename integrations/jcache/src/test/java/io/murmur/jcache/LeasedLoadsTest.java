@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
-import io.murmur.client.Read;
+import io.murmur.client.ReadResult;
 import java.time.Duration;
 import java.util.Map;
 import javax.cache.Cache;
@@ -43,14 +43,12 @@ class LeasedLoadsTest {
                         .setReadThrough(true)
                         .setCacheLoaderFactory(Loader::new));
         try {
-            client.changeCache(NAME, CacheOptions.DEFAULT.withTimeToLive(Duration.ofHours(1)))
-                    .join();
+            client.alterCache(NAME, CacheOptions.defaults().ttl(Duration.ofHours(1)));
 
             assertThat(cache.get("k")).isEqualTo("loaded");
 
-            Read<String> stored = client.cache(NAME, Codec.string(), Codec.string())
-                    .blocking()
-                    .read("k");
+            ReadResult<String> stored =
+                    client.cache(NAME, Codec.string(), Codec.string()).read("k");
             assertThat(stored.value()).contains("loaded");
             assertThat(stored.expiresAt()).isEmpty();
         } finally {

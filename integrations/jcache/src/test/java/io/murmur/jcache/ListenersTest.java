@@ -3,10 +3,9 @@ package io.murmur.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.client.CacheOptions;
-import io.murmur.client.CallOptions;
+import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
-import io.murmur.client.EntryChange;
 import io.murmur.client.MurmurClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -152,9 +151,7 @@ class ListenersTest {
         remote.put("short", "1");
         listen();
 
-        client.cache(name, Codec.string(), Codec.string())
-                .blocking()
-                .put("short", "1", CallOptions.DEFAULT.withTimeToLive(Duration.ofSeconds(3)));
+        client.cache(name, Codec.string(), Codec.string()).put("short", "1", Duration.ofSeconds(3));
 
         assertThat(next()).isEqualTo("expired short, was 1");
     }
@@ -193,7 +190,7 @@ class ListenersTest {
     void doesNotReportDiscardedLoad() {
         listen();
         whileLoading = key -> {
-            client.cache(name, Codec.string(), Codec.string()).blocking().put(key, "newer");
+            client.cache(name, Codec.string(), Codec.string()).put(key, "newer");
             assertThat(next()).isEqualTo("created one=newer");
         };
 
@@ -221,12 +218,12 @@ class ListenersTest {
 
         try (ChangeFeed<String, String> feed =
                 client.cache(name, Codec.string(), Codec.string()).changesAfter(ChangeFeed.START)) {
-            Iterator<EntryChange<String, String>> changes = feed.iterator();
-            assertThat(changes.next()).isInstanceOf(EntryChange.StartedOver.class);
-            assertThat(changes.next()).isInstanceOf(EntryChange.Put.class);
+            Iterator<ChangeEvent<String, String>> changes = feed.iterator();
+            assertThat(changes.next()).isInstanceOf(ChangeEvent.SnapshotStart.class);
+            assertThat(changes.next()).isInstanceOf(ChangeEvent.Put.class);
             remote.clear();
             // A clear reaches the change feed more slowly than a put.
-            assertThat(changes.next()).isInstanceOf(EntryChange.StartedOver.class);
+            assertThat(changes.next()).isInstanceOf(ChangeEvent.SnapshotStart.class);
         }
         assertThat(receivedEvents()).isEmpty();
         remote.put("cleared", "1");
@@ -236,7 +233,7 @@ class ListenersTest {
 
     @Test
     void eventuallyReportsEvictedEntriesAsRemoved() {
-        client.changeCache(name, CacheOptions.DEFAULT.withMaxEntries(100)).join();
+        client.alterCache(name, CacheOptions.defaults().maxEntries(100));
         listen();
 
         int removed = 0;

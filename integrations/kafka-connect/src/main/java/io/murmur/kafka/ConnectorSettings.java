@@ -115,7 +115,7 @@ final class ConnectorSettings extends AbstractConfig {
     /** Creates a client without waiting for a node, because Connect does not restart a task that fails at startup. */
     MurmurClient connect() {
         MurmurClient.Builder builder =
-                MurmurClient.builder().clientName("kafka-connect").startWithoutNodes();
+                MurmurClient.builder().clientName("kafka-connect").connectInBackground();
         getList(SEEDS).forEach(builder::seed);
         if (getString(TRUST) != null) {
             builder.tls(Path.of(getString(TRUST)));

@@ -1,12 +1,13 @@
 package io.murmur.kafka;
 
 import io.murmur.client.Cache;
-import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
+import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
-import io.murmur.client.Receipt;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.WriteResult;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class MurmurSinkTask extends SinkTask {
 
     private static final Logger LOG = LoggerFactory.getLogger(MurmurSinkTask.class);
-    private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
+    private static final RequestOptions QUORUM = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
     private static final int MAX_BATCH_SIZE = 256;
     private static final long RETRY_MILLIS = 1000;
 
@@ -59,7 +60,7 @@ public final class MurmurSinkTask extends SinkTask {
         MurmurClient client = settings.connect();
         target = new Target(
                 client,
-                client.cache(settings.getString(ConnectorSettings.CACHE), Codec.bytes(), Codec.stored()),
+                client.cache(settings.getString(ConnectorSettings.CACHE), Codec.bytes(), Codec.raw()),
                 RecordMapping.of(settings),
                 settings.getString(ConnectorSettings.UNCERTAIN_KEYS).equals("clear"));
     }
@@ -143,38 +144,40 @@ public final class MurmurSinkTask extends SinkTask {
     private void write(Cache<byte[], byte[]> cache) {
         if (clearReason != null) {
             LOG.warn("Clearing the whole cache because of {}", clearReason);
-            cache.blocking().clear();
+            cache.clear();
             clearReason = null;
         }
         List<Write> writes = List.copyOf(unwritten.values());
         unwritten.clear();
-        List<CompletableFuture<Receipt>> calls =
+        List<CompletableFuture<WriteResult>> calls =
                 writes.stream().map(write -> send(cache, write.state)).toList();
         for (int i = 0; i < writes.size(); i++) {
             try {
                 calls.get(i).join();
             } catch (CompletionException e) {
-                if (!(e.getCause() instanceof MurmurException.BadRequest bad)) {
+                if (!(e.getCause() instanceof InvalidRequestException bad)) {
                     throw e.getCause() instanceof MurmurException failure ? failure : e;
                 }
                 // If the cache does not exist, this read fails the task instead of rejecting every record.
-                cache.blocking().get(new byte[0]);
+                cache.get(new byte[0]);
                 invalidate(cache, writes.get(i).state.key());
                 reject(writes.get(i).record, bad);
             }
         }
     }
 
-    private static CompletableFuture<Receipt> send(Cache<byte[], byte[]> cache, RecordMapping.KeyState state) {
+    private static CompletableFuture<WriteResult> send(Cache<byte[], byte[]> cache, RecordMapping.KeyState state) {
         byte[] value = state.value();
-        return value == null ? cache.delete(state.key(), QUORUM) : cache.put(state.key(), value, QUORUM);
+        return value == null
+                ? cache.async().delete(state.key(), QUORUM)
+                : cache.async().put(state.key(), value, QUORUM);
     }
 
     /** Deletes a key whose new value was rejected, for example as too large, so that no stale value remains. */
     private static void invalidate(Cache<byte[], byte[]> cache, byte[] key) {
         try {
-            cache.blocking().delete(key, QUORUM);
-        } catch (MurmurException.BadRequest ignored) {
+            cache.delete(key, QUORUM);
+        } catch (InvalidRequestException ignored) {
             // The key itself is invalid, so it has no value.
         }
     }

@@ -1,8 +1,8 @@
 package io.murmur.kafka;
 
+import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
-import io.murmur.client.EntryChange;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import java.time.Duration;
@@ -58,7 +58,7 @@ public final class MurmurSourceTask extends SourceTask {
         List<SourceRecord> records = new ArrayList<>();
         try {
             if (unsent.await(WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
-                changes.next(WAIT).forEach(change -> add(change, records));
+                changes.poll(WAIT).forEach(change -> add(change, records));
                 unsent = new CountDownLatch(records.size());
             } else {
                 changes.heartbeat();
@@ -69,21 +69,21 @@ public final class MurmurSourceTask extends SourceTask {
         return records;
     }
 
-    private void add(EntryChange<byte[], byte[]> change, List<SourceRecord> records) {
-        if (change instanceof EntryChange.Put<byte[], byte[]> put) {
+    private void add(ChangeEvent<byte[], byte[]> change, List<SourceRecord> records) {
+        if (change instanceof ChangeEvent.Put<byte[], byte[]> put) {
             SourceRecord record = record(put.key(), put.value());
             record.headers().addString("murmur.version", put.version().toString());
             put.expiresAt().ifPresent(expiry -> record.headers().addString("murmur.expires", expiry.toString()));
             records.add(record);
-        } else if (change instanceof EntryChange.Removed<byte[], byte[]> removed) {
+        } else if (change instanceof ChangeEvent.Delete<byte[], byte[]> removed) {
             records.add(record(removed.key(), null));
-        } else if (change instanceof EntryChange.Unreadable<byte[], byte[]> unreadable) {
+        } else if (change instanceof ChangeEvent.Unreadable<byte[], byte[]> unreadable) {
             LOG.warn(
                     "'{}' is not sent to topic {}: {}",
                     unreadable.key(),
                     topic,
-                    unreadable.why().getMessage());
-        } else if (change instanceof EntryChange.StartedOver<byte[], byte[]> start) {
+                    unreadable.cause().getMessage());
+        } else if (change instanceof ChangeEvent.SnapshotStart<byte[], byte[]> start) {
             onFeedRestart(start.reason());
         }
     }
@@ -93,8 +93,8 @@ public final class MurmurSourceTask extends SourceTask {
      * instead, unless it is configured to warn. A failure leaves the group's position unchanged, so a restarted task
      * fails again.
      */
-    private void onFeedRestart(EntryChange.Reason reason) {
-        if (reason == EntryChange.Reason.FELL_BEHIND && failsOnMissedDeletions) {
+    private void onFeedRestart(ChangeEvent.Reason reason) {
+        if (reason == ChangeEvent.Reason.FELL_BEHIND && failsOnMissedDeletions) {
             throw new ConnectException("topic " + topic
                     + " may lack tombstones: the connector lagged by more than the cluster retains"
                     + " deletions (hint-window). To send all entries again without them, set "

@@ -3,7 +3,7 @@ package io.murmur.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.testsupport.EmbeddedMurmur;
@@ -23,8 +23,7 @@ class MurmurSinkTaskTest {
 
     private final EmbeddedMurmur murmur = EmbeddedMurmur.start(Map.of());
     private final MurmurClient client = murmur.client();
-    private final BlockingCache<String, String> cache =
-            client.cache("default", Codec.string(), Codec.string()).blocking();
+    private final Cache<String, String> cache = client.cache("default", Codec.string(), Codec.string());
     private final MurmurSinkTask task = new MurmurSinkTask();
 
     @AfterEach

@@ -3,7 +3,7 @@ package io.murmur.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.protocol.ChangePosition;
@@ -29,8 +29,7 @@ class MurmurSourceTaskTest {
     void failsOnMissedDeletionsUnlessSetToWarn() throws Exception {
         try (EmbeddedMurmur murmur = EmbeddedMurmur.start(Map.of());
                 MurmurClient client = murmur.client()) {
-            BlockingCache<byte[], byte[]> cache =
-                    client.cache("default", Codec.bytes(), Codec.bytes()).blocking();
+            Cache<byte[], byte[]> cache = client.cache("default", Codec.bytes(), Codec.bytes());
             ConsumerStateEntry<ConsumerGroupState> group = ConsumerStateEntry.group("default", "kafka-copy");
             cache.put(group.key().bytes(), group.encode(ConsumerGroupState.at(LONG_AGO)));
             cache.put(new byte[] {1}, new byte[] {2});

@@ -26,10 +26,10 @@ final class CacheMeters implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        Gauge.builder("murmur.client.connected.nodes", client, MurmurClient::connectedNodes)
+        Gauge.builder("murmur.client.connected.nodes", client, MurmurClient::connectedNodeCount)
                 .description("Nodes that the client is connected to")
                 .register(registry);
-        FunctionCounter.builder("murmur.client.retries", client, MurmurClient::retries)
+        FunctionCounter.builder("murmur.client.retries", client, MurmurClient::retryCount)
                 .description("Number of request retries")
                 .register(registry);
         if (caches != null) {

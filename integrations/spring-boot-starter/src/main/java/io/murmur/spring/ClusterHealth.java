@@ -1,10 +1,11 @@
 package io.murmur.spring;
 
-import io.murmur.client.CacheNames;
-import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
+import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.UnauthorizedException;
 import io.murmur.spring.MurmurProperties.OnFailure;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,23 +24,22 @@ record ClusterHealth(String status, Map<String, Object> details) {
         String cache = caches == null
                 ? "default"
                 : caches.getCacheNames().stream().sorted().findFirst().orElse("default");
-        int nodes = client.connectedNodes();
-        CallOptions options = CallOptions.DEFAULT.withTimeout(properties.getHealthTimeout());
+        int nodes = client.connectedNodeCount();
+        RequestOptions options = RequestOptions.defaults().timeout(properties.getHealthTimeout());
         String cluster = nodes > 0 ? probe(client, cache, options) : UNREACHABLE;
         return new ClusterHealth(
                 !cluster.equals(UNREACHABLE) || properties.getOnFailure() == OnFailure.MISS ? "UP" : "DOWN",
                 Map.of("cluster", cluster, "connectedNodes", nodes));
     }
 
-    private static String probe(MurmurClient client, String cache, CallOptions options) {
+    private static String probe(MurmurClient client, String cache, RequestOptions options) {
         try {
-            client.cache(CacheNames.of(cache), Codec.string(), Codec.stored())
-                    .blocking()
+            client.cache(MurmurClient.sanitizeCacheName(cache), Codec.string(), Codec.raw())
                     .get("murmur-health", options);
             return "answers";
         } catch (MurmurException e) {
             // A missing cache or permission does not show whether the cluster is healthy.
-            return e instanceof MurmurException.BadRequest || e instanceof MurmurException.Forbidden
+            return e instanceof InvalidRequestException || e instanceof UnauthorizedException
                     ? "is connected"
                     : UNREACHABLE;
         }

@@ -1,5 +1,6 @@
 package io.murmur.spring;
 
+import io.murmur.client.AuthenticationException;
 import io.murmur.client.MurmurException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -125,7 +126,7 @@ final class FailedEvictions implements AutoCloseable {
             }
         } catch (MurmurException e) {
             // Restarted nodes may not know the user yet.
-            if (e.isTransient() || e instanceof MurmurException.NotAuthenticated) {
+            if (e.isTransient() || e instanceof AuthenticationException) {
                 return false;
             }
             onRejected.accept(e);

@@ -1,10 +1,10 @@
 package io.murmur.spring;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.murmur.client.CallObserver;
 import io.murmur.client.MurmurClient;
-import io.murmur.client.telemetry.CallSpans;
-import io.murmur.client.telemetry.CallTimers;
+import io.murmur.client.RequestObserver;
+import io.murmur.client.telemetry.MicrometerObserver;
+import io.murmur.client.telemetry.OpenTelemetryObserver;
 import io.opentelemetry.api.OpenTelemetry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -40,11 +40,11 @@ public class MurmurAutoConfiguration {
     /** Creates the client without waiting for a node, so that the application can start while the cluster is down. */
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
-    MurmurClient murmurClient(MurmurProperties properties, ObjectProvider<CallObserver> observers) {
+    MurmurClient murmurClient(MurmurProperties properties, ObjectProvider<RequestObserver> observers) {
         MurmurClient.Builder builder = MurmurClient.builder()
                 .clientName("spring")
-                .callTimeout(properties.getTimeout())
-                .startWithoutNodes();
+                .requestTimeout(properties.getTimeout())
+                .connectInBackground();
         properties.getSeeds().forEach(builder::seed);
         observers.orderedStream().forEach(builder::observer);
         String user = properties.getUser();
@@ -76,8 +76,8 @@ public class MurmurAutoConfiguration {
 
         @Bean
         @ConditionalOnBean(MeterRegistry.class)
-        CallTimers murmurCallTimers(MeterRegistry registry) {
-            return new CallTimers(registry);
+        MicrometerObserver murmurMicrometerObserver(MeterRegistry registry) {
+            return MicrometerObserver.create(registry);
         }
     }
 
@@ -86,8 +86,8 @@ public class MurmurAutoConfiguration {
     static class Spans {
         @Bean
         @ConditionalOnBean(OpenTelemetry.class)
-        CallSpans murmurCallSpans(OpenTelemetry telemetry) {
-            return new CallSpans(telemetry);
+        OpenTelemetryObserver murmurOpenTelemetryObserver(OpenTelemetry telemetry) {
+            return OpenTelemetryObserver.create(telemetry);
         }
     }
 

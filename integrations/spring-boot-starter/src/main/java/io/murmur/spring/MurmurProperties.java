@@ -1,6 +1,6 @@
 package io.murmur.spring;
 
-import io.murmur.client.CallOptions;
+import io.murmur.client.RequestOptions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -93,7 +93,7 @@ public class MurmurProperties {
 
     public void setHealthTimeout(Duration healthTimeout) {
         // Reject an invalid timeout at startup, instead of in every health check.
-        CallOptions.DEFAULT.withTimeout(healthTimeout);
+        RequestOptions.defaults().timeout(healthTimeout);
         this.healthTimeout = healthTimeout;
     }
 

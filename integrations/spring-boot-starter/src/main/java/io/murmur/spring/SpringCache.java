@@ -1,14 +1,13 @@
 package io.murmur.spring;
 
-import io.murmur.client.BlockingCache;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheLoader;
-import io.murmur.client.CacheNames;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
+import io.murmur.client.InvalidRequestException;
 import io.murmur.client.LoadingCache;
 import io.murmur.client.LoadingOptions;
-import io.murmur.client.LoadingStatistics;
+import io.murmur.client.LoadingStats;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.NearCache;
@@ -42,7 +41,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
     private final String name;
     private final MurmurClient client;
     private final LoadingOptions options;
-    private final BlockingCache<Object, Object> atomic;
+    private final Cache<Object, Object> atomic;
     private final SpringThreads threads;
     private final AtomicBoolean isCreating = new AtomicBoolean();
     private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARNING_PAUSE_NANOS);
@@ -62,8 +61,9 @@ final class SpringCache extends AbstractValueAdaptingCache {
         this.threads = threads;
         this.treatsFailureAsMiss = properties.getOnFailure() == OnFailure.MISS;
         this.options = options(settings);
-        Cache<Object, Object> stored = client.cache(CacheNames.of(name), SpringKeys.CODEC, Codec.serialized(classes()));
-        this.atomic = stored.blocking();
+        Cache<Object, Object> stored = client.cache(
+                MurmurClient.sanitizeCacheName(name), SpringKeys.CODEC, Codec.javaSerialization(classes()));
+        this.atomic = stored;
         this.cache = stored.loading(options);
         this.near = settings.nearBytes() > 0 ? cache.near(settings.nearBytes(), settings.nearStaleness()) : null;
         this.failedEvictions =
@@ -76,17 +76,17 @@ final class SpringCache extends AbstractValueAdaptingCache {
     }
 
     private LoadingOptions options(CacheSettings settings) {
-        LoadingOptions chosen = LoadingOptions.DEFAULT;
+        LoadingOptions chosen = LoadingOptions.defaults();
         Duration timeToLive = settings.timeToLive();
         if (timeToLive != null) {
-            chosen = chosen.withTimeToLive(timeToLive)
-                    .withStaleWhileRevalidate(settings.staleWhileRevalidate())
-                    .withJitter(settings.jitter());
+            chosen = chosen.ttl(timeToLive)
+                    .staleWhileRevalidate(settings.staleWhileRevalidate())
+                    .ttlJitter(settings.jitter());
         } else if (settings.jitter() != 0 || !settings.staleWhileRevalidate().isZero()) {
             throw new IllegalArgumentException("jitter and stale-while-revalidate of the cache '" + name
                     + "' need spring.murmur.caches." + name + ".time-to-live");
         }
-        return treatsFailureAsMiss ? chosen : chosen.withoutLoadsWhenAway();
+        return treatsFailureAsMiss ? chosen : chosen.failWhenUnavailable();
     }
 
     /**
@@ -94,7 +94,8 @@ final class SpringCache extends AbstractValueAdaptingCache {
      * transient failures are retried in the background.
      */
     CompletableFuture<Void> create() {
-        return client.createCacheIfAbsent(CacheNames.of(name), CacheOptions.DEFAULT)
+        return CompletableFuture.runAsync(
+                        () -> client.createCacheIfAbsent(atomic.name(), CacheOptions.defaults()), threads.calls())
                 .exceptionally(failure -> {
                     warn("cannot create the cache '{}': {}", failure.getCause() == null ? failure : failure.getCause());
                     if (failure.getCause() instanceof MurmurException cause && cause.isTransient()) {
@@ -107,8 +108,8 @@ final class SpringCache extends AbstractValueAdaptingCache {
     /** Logs a rejected request, and recreates the cache if it no longer exists in the cluster. */
     private void onRejected(MurmurException e) {
         warn("the cluster rejected a request for cache '{}': {}", e);
-        if (e instanceof MurmurException.BadRequest && isCreating.compareAndSet(false, true)) {
-            client.describeCache(CacheNames.of(name))
+        if (e instanceof InvalidRequestException && isCreating.compareAndSet(false, true)) {
+            CompletableFuture.supplyAsync(() -> client.describeCache(atomic.name()), threads.calls())
                     .thenCompose(found -> found.isPresent() ? CompletableFuture.<Void>completedFuture(null) : create())
                     .whenComplete((ignored, failure) -> isCreating.set(false));
         }
@@ -145,8 +146,8 @@ final class SpringCache extends AbstractValueAdaptingCache {
     }
 
     long puts() {
-        LoadingStatistics statistics = cache.statistics();
-        return statistics.puts() + statistics.loads() + atomicPuts.sum();
+        LoadingStats statistics = cache.stats();
+        return statistics.putCount() + statistics.loadSuccessCount() + atomicPuts.sum();
     }
 
     @Override
@@ -244,7 +245,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
     private @Nullable Object nearHit(Object key) {
         Object localValue = near == null || failedEvictions.has(key)
                 ? null
-                : near.getIfHeld(key).orElse(null);
+                : near.getIfPresent(key).orElse(null);
         if (localValue != null) {
             hits.increment();
         }
@@ -264,8 +265,8 @@ final class SpringCache extends AbstractValueAdaptingCache {
             // The read fails fast during an outage, and removes an undecodable value.
             Optional<Object> found = cache.getIfPresent(key);
             if (found.isEmpty()) {
-                found = atomic.putIfAbsent(key, toStoreValue(value), options.ofValues())
-                        .found();
+                found = atomic.putIfAbsent(key, toStoreValue(value), options.writeOptions())
+                        .currentValue();
             }
             if (found.isEmpty()) {
                 atomicPuts.increment();
@@ -276,7 +277,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
             return null;
         } finally {
             if (near != null) {
-                near.invalidate(key);
+                near.evictLocal(key);
             }
         }
     }

@@ -20,7 +20,7 @@ final class SpringKeys {
             Set.of(String.class, Long.class, Integer.class, Short.class, Boolean.class, UUID.class);
 
     private static final Codec<Object> OBJECTS =
-            Codec.serialized(SpringKeys.class.getClassLoader()).canonical();
+            Codec.javaSerialization(SpringKeys.class.getClassLoader()).canonical();
 
     /** The arguments in a {@link SimpleKey}, which has no getter for them. */
     private static final @Nullable Field ARGUMENTS = arguments();

@@ -2,9 +2,12 @@ package io.murmur.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.client.AuthenticationException;
 import io.murmur.client.Codec;
+import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.client.UnauthorizedException;
 import java.lang.reflect.Constructor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -50,7 +53,7 @@ class FailedEvictionsTest {
 
     @Test
     void retriesAfterAuthenticationFailure() throws ReflectiveOperationException {
-        FailedEvictions evictions = failingOnceWith(failure(MurmurException.NotAuthenticated.class));
+        FailedEvictions evictions = failingOnceWith(failure(AuthenticationException.class));
         evictions.add("key");
 
         retries.remove().run();
@@ -64,12 +67,12 @@ class FailedEvictionsTest {
 
     @Test
     void abandonsForbiddenEviction() throws ReflectiveOperationException {
-        assertGivenUp(failure(MurmurException.Forbidden.class));
+        assertGivenUp(failure(UnauthorizedException.class));
     }
 
     @Test
     void abandonsInvalidEviction() throws ReflectiveOperationException {
-        assertGivenUp(failure(MurmurException.BadRequest.class));
+        assertGivenUp(failure(InvalidRequestException.class));
     }
 
     private void assertGivenUp(MurmurException rejection) {
@@ -107,12 +110,10 @@ class FailedEvictionsTest {
 
     private static MurmurException failureOfAClosedClient() {
         MurmurClient client =
-                MurmurClient.builder().seed("127.0.0.1:1").startWithoutNodes().build();
+                MurmurClient.builder().seed("127.0.0.1:1").connectInBackground().build();
         client.close();
         return Assertions.catchThrowableOfType(
                 MurmurException.class,
-                () -> client.cache("cache", Codec.string(), Codec.string())
-                        .blocking()
-                        .get("key"));
+                () -> client.cache("cache", Codec.string(), Codec.string()).get("key"));
     }
 }

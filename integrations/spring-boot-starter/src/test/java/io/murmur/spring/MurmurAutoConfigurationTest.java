@@ -54,7 +54,7 @@ class MurmurAutoConfigurationTest {
         murmur = EmbeddedMurmur.start();
         // Configured caches are created asynchronously, so create this one now to avoid early misses.
         try (MurmurClient client = MurmurClient.builder().seed(murmur.address()).build()) {
-            client.createCache("people", CacheOptions.DEFAULT).join();
+            client.createCache("people", CacheOptions.defaults());
         }
     }
 
@@ -161,7 +161,6 @@ class MurmurAutoConfigurationTest {
             context.getBean(People.class).find(7);
             assertThat(context.getBean(MurmurClient.class)
                             .cache("people", Codec.string(), Codec.bytes())
-                            .blocking()
                             .get("7"))
                     .isPresent();
         });
@@ -210,7 +209,6 @@ class MurmurAutoConfigurationTest {
                     // This delete bypasses the near cache.
                     context.getBean(MurmurClient.class)
                             .cache("people", Codec.string(), Codec.bytes())
-                            .blocking()
                             .delete("1");
                     assertThat(people.find(1)).isEqualTo(first);
                     people.change(1);
@@ -298,7 +296,7 @@ class MurmurAutoConfigurationTest {
                             .functionCounter()
                             .count())
                     .isEqualTo(1);
-            assertThat(registry.get("murmur.client.calls")
+            assertThat(registry.get("murmur.client.requests")
                             .tags("operation", "get")
                             .timer()
                             .count())
@@ -316,7 +314,6 @@ class MurmurAutoConfigurationTest {
 
                     assertThat(context.getBean(MurmurClient.class)
                                     .cache("people", Codec.string(), Codec.bytes())
-                                    .blocking()
                                     .read("14")
                                     .expiresAt())
                             .isPresent();
@@ -338,7 +335,7 @@ class MurmurAutoConfigurationTest {
 
             runner.withPropertyValues("spring.murmur.seeds=" + seeds, "spring.murmur.on-failure=fail")
                     .run(context -> {
-                        Nodes.await(() -> context.getBean(MurmurClient.class).connectedNodes() == 1);
+                        Nodes.await(() -> context.getBean(MurmurClient.class).connectedNodeCount() == 1);
 
                         assertThat(context.getBean(HealthIndicator.class).health())
                                 .extracting(Health::getStatus)
@@ -365,7 +362,7 @@ class MurmurAutoConfigurationTest {
             context.getBean(SpringCaches.class).getCache("dropped");
             assertThat(requireNonNull(indicator.health()).getDetails()).containsEntry("cluster", "answers");
 
-            context.getBean(MurmurClient.class).dropCache("dropped").join();
+            context.getBean(MurmurClient.class).dropCache("dropped");
 
             Health health = requireNonNull(indicator.health());
             assertThat(health.getDetails()).containsEntry("cluster", "is connected");

@@ -9,7 +9,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.murmur.client.BlockingCache;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
@@ -85,7 +84,10 @@ class SpringCachesTest {
         CompletableFuture<String> loaded = near().retrieve("future", () -> {
             threads.add(Thread.currentThread());
             // This future completes on the client's event loop, which must not block.
-            return client.listCaches().thenApply(all -> "loaded");
+            return client.cache("default", Codec.string(), Codec.string())
+                    .async()
+                    .get("any")
+                    .thenApply(value -> "loaded");
         });
 
         assertThat(loaded.join()).isEqualTo("loaded");
@@ -135,9 +137,8 @@ class SpringCachesTest {
 
     @Test
     void putIfAbsentPreservesConcurrentWrite() {
-        BlockingCache<String, Object> other = client.cache(
-                        "default", Codec.string(), Codec.serialized(getClass().getClassLoader()))
-                .blocking();
+        io.murmur.client.Cache<String, Object> other = client.cache(
+                "default", Codec.string(), Codec.javaSerialization(getClass().getClassLoader()));
         beforeWrite = () -> {
             beforeWrite = () -> {};
             other.put("contested", "theirs");
@@ -161,10 +162,9 @@ class SpringCachesTest {
     @Test
     void recreatesDroppedCache() {
         Cache cache = caches.getCache("dropped");
-        client.dropCache("dropped").join();
+        client.dropCache("dropped");
 
-        await(() ->
-                cache.get("k") == null && client.describeCache("dropped").join().isPresent());
+        await(() -> cache.get("k") == null && client.describeCache("dropped").isPresent());
     }
 
     @Test
@@ -177,7 +177,7 @@ class SpringCachesTest {
         // retried.
         try (MurmurClient early = MurmurClient.builder()
                 .seed(address)
-                .startWithoutNodes()
+                .connectInBackground()
                 .maxInFlight(1)
                 .build()) {
             SpringCaches manager = new SpringCaches(early, properties);
@@ -185,8 +185,8 @@ class SpringCachesTest {
 
             EmbeddedMurmur node = EmbeddedMurmur.start(Map.of("port", port, "seeds", address));
             try (MurmurClient other = MurmurClient.builder().seed(address).build()) {
-                await(() -> other.describeCache("configured").join().isPresent());
-                await(() -> other.describeCache("named").join().isPresent());
+                await(() -> other.describeCache("configured").isPresent());
+                await(() -> other.describeCache("named").isPresent());
             } finally {
                 manager.destroy();
                 node.close();
@@ -221,9 +221,10 @@ class SpringCachesTest {
         try (MurmurClient patient = MurmurClient.builder().seed(address).build();
                 MurmurClient brief = MurmurClient.builder()
                         .seed(address)
-                        .callTimeout(Duration.ofMillis(300))
+                        .requestTimeout(Duration.ofMillis(300))
                         .build()) {
-            List<BlockingCache<String, Object>> stored = List.of(filled(patient, "busy"), filled(patient, "quiet"));
+            List<io.murmur.client.Cache<String, Object>> stored =
+                    List.of(filled(patient, "busy"), filled(patient, "quiet"));
             SpringCaches manager = new SpringCaches(brief, properties());
             Cache busy = manager.getCache("busy");
             Cache quiet = manager.getCache("quiet");
@@ -242,11 +243,10 @@ class SpringCachesTest {
         }
     }
 
-    private BlockingCache<String, Object> filled(MurmurClient by, String name) {
-        by.createCache(name, CacheOptions.DEFAULT).join();
-        BlockingCache<String, Object> cache = by.cache(
-                        name, Codec.string(), Codec.serialized(getClass().getClassLoader()))
-                .blocking();
+    private io.murmur.client.Cache<String, Object> filled(MurmurClient by, String name) {
+        by.createCache(name, CacheOptions.defaults());
+        io.murmur.client.Cache<String, Object> cache = by.cache(
+                name, Codec.string(), Codec.javaSerialization(getClass().getClassLoader()));
         cache.putAll(Map.of("changed", "former", "other", "former"));
         return cache;
     }

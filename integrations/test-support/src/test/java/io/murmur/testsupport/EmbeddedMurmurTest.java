@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import java.io.IOException;
@@ -44,8 +44,8 @@ class EmbeddedMurmurTest {
         }
     }
 
-    private static BlockingCache<String, String> strings(MurmurClient client) {
-        return client.cache("default", Codec.string(), Codec.string()).blocking();
+    private static Cache<String, String> strings(MurmurClient client) {
+        return client.cache("default", Codec.string(), Codec.string());
     }
 
     @Test

@@ -1,11 +1,11 @@
 package io.murmur.node.backup;
 
 import io.murmur.client.Cache;
-import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
+import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
-import io.murmur.client.MurmurException;
-import io.murmur.client.Receipt;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.WriteResult;
 import io.murmur.model.Cell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +34,7 @@ public final class BulkEntryWriter {
     private static final int BYTES_PER_PERMIT = MAX_IN_FLIGHT_BYTES / MAX_IN_FLIGHT;
 
     /** Uses a long timeout to survive short node outages. The latency of a single write does not matter here. */
-    private static final CallOptions LONG_TIMEOUT = CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(30));
+    private static final RequestOptions LONG_TIMEOUT = RequestOptions.defaults().timeout(Duration.ofSeconds(30));
 
     private final MurmurClient client;
     private final Map<String, Cache<byte[], byte[]>> caches = new HashMap<>();
@@ -60,10 +60,10 @@ public final class BulkEntryWriter {
             throws IOException, InterruptedException {
         long ttlMillis = expiresAtMillis - System.currentTimeMillis();
         if (ttlMillis > 0) {
-            CallOptions options = expiresAtMillis == Cell.NEVER
-                    ? LONG_TIMEOUT.withoutExpiry()
-                    : LONG_TIMEOUT.withTimeToLive(Duration.ofMillis(ttlMillis));
-            send(cache, key, value.length, to -> to.put(key, value, options));
+            RequestOptions options = expiresAtMillis == Cell.NEVER
+                    ? LONG_TIMEOUT.noExpiry()
+                    : LONG_TIMEOUT.ttl(Duration.ofMillis(ttlMillis));
+            send(cache, key, value.length, to -> to.async().put(key, value, options));
         }
     }
 
@@ -75,19 +75,19 @@ public final class BulkEntryWriter {
             write(cache, key, value, expiresAtMillis);
         }
         if (sent == before) {
-            send(cache, key, 0, from -> from.delete(key, LONG_TIMEOUT));
+            send(cache, key, 0, from -> from.async().delete(key, LONG_TIMEOUT));
         }
     }
 
     private void send(
-            String cache, byte[] key, int bytes, Function<Cache<byte[], byte[]>, CompletableFuture<Receipt>> call)
+            String cache, byte[] key, int bytes, Function<Cache<byte[], byte[]>, CompletableFuture<WriteResult>> call)
             throws IOException, InterruptedException {
         int permits = Math.min(MAX_IN_FLIGHT, 1 + bytes / BYTES_PER_PERMIT);
         throwIfFailed();
         availablePermits.acquire(permits);
         call.apply(caches.computeIfAbsent(cache, name -> client.cache(name, Codec.bytes(), Codec.bytes())))
                 .whenComplete((receipt, thrown) -> {
-                    if (cause(thrown) instanceof MurmurException.BadRequest reason) {
+                    if (cause(thrown) instanceof InvalidRequestException reason) {
                         recordRejected(key, String.valueOf(reason.getMessage()));
                     } else if (thrown == null) {
                         written.incrementAndGet();

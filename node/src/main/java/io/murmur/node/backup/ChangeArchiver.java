@@ -1,8 +1,8 @@
 package io.murmur.node.backup;
 
+import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
-import io.murmur.client.EntryChange;
 import io.murmur.client.MurmurClient;
 import io.murmur.model.Cell;
 import io.murmur.protocol.ChangePosition;
@@ -45,7 +45,7 @@ public final class ChangeArchiver implements AutoCloseable {
         this.lock = archive.lock();
         try {
             this.last = archive.last().orElse(new ChangeSegment(archive, 0, Instant.EPOCH, Instant.EPOCH, false));
-            this.feed = client.cache(archive.cache(), Codec.bytes(), Codec.stored())
+            this.feed = client.cache(archive.cache(), Codec.bytes(), Codec.raw())
                     .changesAfter(
                             last.number() == 0 ? ChangeFeed.START : last.read().position());
         } catch (IOException e) {
@@ -62,8 +62,8 @@ public final class ChangeArchiver implements AutoCloseable {
      *     resume
      */
     public boolean step() throws IOException {
-        List<EntryChange<byte[], byte[]>> changes = feed.next(Duration.ZERO);
-        for (EntryChange<byte[], byte[]> change : changes) {
+        List<ChangeEvent<byte[], byte[]>> changes = feed.poll(Duration.ZERO);
+        for (ChangeEvent<byte[], byte[]> change : changes) {
             apply(change);
         }
         ChangePosition position = ChangePosition.parse(feed.position());
@@ -86,16 +86,16 @@ public final class ChangeArchiver implements AutoCloseable {
         return !changes.isEmpty() || position.isScanning();
     }
 
-    private void apply(EntryChange<byte[], byte[]> change) {
+    private void apply(ChangeEvent<byte[], byte[]> change) {
         switch (change) {
-            case EntryChange.Put<byte[], byte[]> put ->
+            case ChangeEvent.Put<byte[], byte[]> put ->
                 buffer(
                         put.key(),
                         put.value(),
                         put.expiresAt().map(Instant::toEpochMilli).orElse(Cell.NEVER));
-            case EntryChange.Removed<byte[], byte[]> removed -> buffer(removed.key(), null, Cell.NEVER);
-            case EntryChange.StartedOver<byte[], byte[]> ignored -> resetBuffer(true);
-            case EntryChange.Unreadable<byte[], byte[]> unreadable -> throw unreadable.why();
+            case ChangeEvent.Delete<byte[], byte[]> removed -> buffer(removed.key(), null, Cell.NEVER);
+            case ChangeEvent.SnapshotStart<byte[], byte[]> ignored -> resetBuffer(true);
+            case ChangeEvent.Unreadable<byte[], byte[]> unreadable -> throw unreadable.cause();
         }
     }
 

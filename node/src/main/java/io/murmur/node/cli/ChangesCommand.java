@@ -1,9 +1,9 @@
 package io.murmur.node.cli;
 
 import io.murmur.client.Cache;
+import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
-import io.murmur.client.EntryChange;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.node.http.endpoints.ChangeEventJson;
@@ -78,7 +78,7 @@ final class ChangesCommand implements Callable<Integer> {
         CountDownLatch hasEnded = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(hasEnded)));
         try (MurmurClient client = connection.client(POLL_TIMEOUT)) {
-            Cache<byte[], byte[]> source = client.cache(cache, Codec.bytes(), Codec.stored());
+            Cache<byte[], byte[]> source = client.cache(cache, Codec.bytes(), Codec.raw());
             return deletesGroup ? deleteGroup(source) : follow(source);
         } finally {
             hasEnded.countDown();
@@ -108,7 +108,7 @@ final class ChangesCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--forget needs --group NAME");
         }
         try {
-            source.changes(group).forgetGroup();
+            source.changes(group).deleteGroup();
             return 0;
         } catch (IllegalStateException e) {
             throw new IOException(e.getMessage(), e);
@@ -119,7 +119,7 @@ final class ChangesCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         try (ChangeFeed<byte[], byte[]> changes = group == null ? source.changes() : source.changes(group)) {
             for (long printed = 0; printed < limit && !isStopping; ) {
-                List<EntryChange<byte[], byte[]>> batch = next(changes);
+                List<ChangeEvent<byte[], byte[]>> batch = next(changes);
                 batch.forEach(change -> out.println(line(change)));
                 printed += batch.size();
                 // The process that reads standard output may have exited.
@@ -127,15 +127,15 @@ final class ChangesCommand implements Callable<Integer> {
                     return 1;
                 }
             }
-            changes.acknowledge();
+            changes.commit();
             return 0;
         }
     }
 
     /** Polls the feed. Returns an empty list after a transient failure, so that the caller retries. */
-    private List<EntryChange<byte[], byte[]>> next(ChangeFeed<byte[], byte[]> changes) {
+    private List<ChangeEvent<byte[], byte[]>> next(ChangeFeed<byte[], byte[]> changes) {
         try {
-            return changes.next(POLL_TIMEOUT);
+            return changes.poll(POLL_TIMEOUT);
         } catch (MurmurException e) {
             if (!e.isTransient()) {
                 throw e;
@@ -145,16 +145,16 @@ final class ChangesCommand implements Callable<Integer> {
         }
     }
 
-    private static String line(EntryChange<byte[], byte[]> change) {
+    private static String line(ChangeEvent<byte[], byte[]> change) {
         return switch (change) {
-            case EntryChange.Put<byte[], byte[]> put ->
+            case ChangeEvent.Put<byte[], byte[]> put ->
                 ChangeEventJson.put(put.key(), put.value(), put.version().writtenAt(), put.expiresAt());
-            case EntryChange.Removed<byte[], byte[]> removed -> ChangeEventJson.removed(removed.key());
-            case EntryChange.Unreadable<byte[], byte[]> unreadable ->
+            case ChangeEvent.Delete<byte[], byte[]> removed -> ChangeEventJson.removed(removed.key());
+            case ChangeEvent.Unreadable<byte[], byte[]> unreadable ->
                 ChangeEventJson.unreadable(
                         unreadable.key().getBytes(StandardCharsets.UTF_8),
-                        String.valueOf(unreadable.why().getMessage()));
-            case EntryChange.StartedOver<byte[], byte[]> start -> ChangeEventJson.startedOver(start.reason());
+                        String.valueOf(unreadable.cause().getMessage()));
+            case ChangeEvent.SnapshotStart<byte[], byte[]> start -> ChangeEventJson.startedOver(start.reason());
         };
     }
 }

@@ -1,12 +1,12 @@
 package io.murmur.node.cli;
 
-import io.murmur.client.BlockingCache;
-import io.murmur.client.CallOptions;
-import io.murmur.client.CallTrace;
+import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.RequestTrace;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -48,7 +48,7 @@ final class ClientOptions {
 
     /** The cache operation that a command performs. */
     interface Action {
-        int run(BlockingCache<String, String> cache, CallOptions options, Consumer<Optional<CallTrace>> trace);
+        int run(Cache<String, String> cache, RequestOptions options, Consumer<Optional<RequestTrace>> trace);
     }
 
     /**
@@ -56,18 +56,18 @@ final class ClientOptions {
      * if the request fails.
      */
     int run(PrintWriter err, Action action) throws IOException {
-        CallOptions options = CallOptions.DEFAULT
-                .withTimeout(Duration.ofMillis(timeoutMillis))
-                .withTrace(traced);
+        RequestOptions options = RequestOptions.defaults().timeout(Duration.ofMillis(timeoutMillis));
+        if (traced) {
+            options = options.traced();
+        }
         if (level != null) {
-            options = options.withLevel(ConsistencyLevel.parse(level));
+            options = options.consistency(ConsistencyLevel.parse(level));
         }
         try (MurmurClient client = connection.client(Duration.ofMillis(timeoutMillis))) {
-            Consumer<Optional<CallTrace>> trace =
+            Consumer<Optional<RequestTrace>> trace =
                     recorded -> recorded.ifPresent(callTrace -> TracePrinter.print(err, callTrace));
             try {
-                return action.run(
-                        client.cache(cache, Codec.string(), Codec.string()).blocking(), options, trace);
+                return action.run(client.cache(cache, Codec.string(), Codec.string()), options, trace);
             } catch (MurmurException e) {
                 trace.accept(e.trace());
                 throw e;

@@ -1,6 +1,6 @@
 package io.murmur.node.cli;
 
-import io.murmur.client.Receipt;
+import io.murmur.client.WriteResult;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -35,7 +35,7 @@ final class DeleteCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         return options.run(spec.commandLine().getErr(), (cache, call, trace) -> {
-            Receipt receipt = cache.delete(key, sloppy ? call.withSloppyQuorum() : call);
+            WriteResult receipt = cache.delete(key, sloppy ? call.sloppyQuorum() : call);
             trace.accept(receipt.trace());
             spec.commandLine().getOut().println(PutCommand.describe(receipt));
             return 0;

@@ -1,6 +1,6 @@
 package io.murmur.node.cli;
 
-import io.murmur.client.Read;
+import io.murmur.client.ReadResult;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Optional;
@@ -33,7 +33,7 @@ final class GetCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
         return options.run(err, (cache, call, trace) -> {
-            Read<String> read = cache.read(key, call);
+            ReadResult<String> read = cache.read(key, call);
             trace.accept(read.trace());
             Optional<String> value = read.value();
             value.ifPresentOrElse(out::println, () -> err.println("murmur get: no value for '" + key + "'"));

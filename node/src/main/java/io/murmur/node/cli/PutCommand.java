@@ -1,7 +1,7 @@
 package io.murmur.node.cli;
 
-import io.murmur.client.CallOptions;
-import io.murmur.client.Receipt;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.WriteResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -44,21 +44,21 @@ final class PutCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         return options.run(spec.commandLine().getErr(), (cache, call, trace) -> {
-            CallOptions writeOptions = sloppy ? call.withSloppyQuorum() : call;
+            RequestOptions writeOptions = sloppy ? call.sloppyQuorum() : call;
             if (timeToLiveMillis != null) {
-                writeOptions = writeOptions.withTimeToLive(Duration.ofMillis(timeToLiveMillis));
+                writeOptions = writeOptions.ttl(Duration.ofMillis(timeToLiveMillis));
             }
-            Receipt receipt = cache.put(key, value, writeOptions);
+            WriteResult receipt = cache.put(key, value, writeOptions);
             trace.accept(receipt.trace());
             spec.commandLine().getOut().println(describe(receipt));
             return 0;
         });
     }
 
-    static String describe(Receipt receipt) {
-        return "done: version " + receipt.version() + ", acknowledged by " + receipt.acknowledged() + " replicas ("
-                + receipt.required() + " required"
-                + (receipt.standIns() == 0 ? "" : ", " + receipt.standIns() + " by fallback nodes")
+    static String describe(WriteResult receipt) {
+        return "done: version " + receipt.version() + ", acknowledged by " + receipt.receivedAcks() + " replicas ("
+                + receipt.requiredAcks() + " required"
+                + (receipt.hintedAcks() == 0 ? "" : ", " + receipt.hintedAcks() + " by fallback nodes")
                 + ")";
     }
 }

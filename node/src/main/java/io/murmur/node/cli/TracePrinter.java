@@ -1,6 +1,6 @@
 package io.murmur.node.cli;
 
-import io.murmur.client.CallTrace;
+import io.murmur.client.RequestTrace;
 import io.murmur.node.cli.admin.TextTable;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -11,25 +11,25 @@ final class TracePrinter {
 
     private TracePrinter() {}
 
-    static void print(PrintWriter out, CallTrace trace) {
-        out.println(trace.kind() + " at " + trace.level() + " via " + trace.coordinator() + ", partition "
-                + trace.partition() + ": " + trace.outcome() + " after " + millis(trace.took()) + " ms");
+    static void print(PrintWriter out, RequestTrace trace) {
+        out.println(trace.operation() + " at " + trace.consistency() + " via " + trace.coordinator() + ", partition "
+                + trace.partition() + ": " + trace.outcome() + " after " + millis(trace.duration()) + " ms");
         TextTable table = new TextTable("NODE", "REQUEST", "REASON", "ATTEMPT", "AT ms", "TOOK ms", "RESPONSE");
-        for (CallTrace.Step step : trace.steps()) {
+        for (RequestTrace.Step step : trace.steps()) {
             table.row(
                     step.node(),
-                    step.asked(),
+                    step.request(),
                     step.reason(),
                     Integer.toString(step.attempt()),
-                    millis(step.askedAfter()),
-                    step.answeredAfter()
-                            .map(answered -> millis(answered.minus(step.askedAfter())))
+                    millis(step.sentAfter()),
+                    step.respondedAfter()
+                            .map(answered -> millis(answered.minus(step.sentAfter())))
                             .orElse("-"),
-                    step.answer());
+                    step.response());
         }
         table.print(out);
-        if (trace.omitted() > 0) {
-            out.println("and " + trace.omitted() + " more");
+        if (trace.omittedSteps() > 0) {
+            out.println("and " + trace.omittedSteps() + " more");
         }
         out.flush();
     }

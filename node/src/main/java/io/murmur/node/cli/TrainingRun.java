@@ -1,10 +1,10 @@
 package io.murmur.node.cli;
 
 import io.murmur.client.Cache;
-import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.RequestOptions;
 import io.murmur.node.HttpToken;
 import io.murmur.node.Node;
 import io.murmur.node.config.ConfigurationReader;
@@ -116,7 +116,7 @@ public final class TrainingRun implements AutoCloseable {
             start(founder);
         }
         awaitReady();
-        MurmurClient.Builder builder = MurmurClient.builder().callTimeout(Duration.ofSeconds(TIMEOUT_SECONDS));
+        MurmurClient.Builder builder = MurmurClient.builder().requestTimeout(Duration.ofSeconds(TIMEOUT_SECONDS));
         founders().forEach(name -> builder.seed(address(name)));
         try (MurmurClient client = builder.build()) {
             Cache<byte[], byte[]> cache = client.cache("default", Codec.bytes(), Codec.bytes());
@@ -126,7 +126,7 @@ public final class TrainingRun implements AutoCloseable {
             }
             runRedisLoad(node("a").respPort());
             sendHandshakeCommands(node("a").respPort());
-            cache.blocking().clear();
+            cache.clear();
             stop("c");
             call(cache, ConsistencyLevel.QUORUM);
             start("c");
@@ -245,14 +245,17 @@ public final class TrainingRun implements AutoCloseable {
 
     /** Sends about half writes and half reads, with a few deletes and atomic operations. */
     private void call(Cache<byte[], byte[]> cache, ConsistencyLevel level) {
-        CallOptions options = CallOptions.at(level);
+        RequestOptions options = RequestOptions.defaults().consistency(level);
         for (int call = 0; call < requestsPerPhase; call++) {
             permits.acquireUninterruptibly();
             byte[] key = key(call);
             CompletableFuture<?> response = switch (call % 32) {
-                case 0 -> cache.delete(key, options);
-                case 16 -> cache.putIfAbsent(key, VALUE);
-                default -> call % 2 == 0 ? cache.put(key, VALUE, options) : cache.get(key, options);
+                case 0 -> cache.async().delete(key, options);
+                case 16 -> cache.async().putIfAbsent(key, VALUE);
+                default ->
+                    call % 2 == 0
+                            ? cache.async().put(key, VALUE, options)
+                            : cache.async().get(key, options);
             };
             response.whenComplete((result, failure) -> {
                 if (failure == null) {

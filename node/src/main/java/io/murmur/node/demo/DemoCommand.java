@@ -1,10 +1,10 @@
 package io.murmur.node.demo;
 
 import io.murmur.client.Cache;
-import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.RequestOptions;
 import io.murmur.node.demo.NodeCrashStep.Stage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -130,7 +130,7 @@ public final class DemoCommand implements Callable<Integer> {
             throw new IOException("--in-flight, --objects and --requests must be at least 1");
         }
         // Retrying a put is safe, because the value depends only on the object's id.
-        CallOptions options = CallOptions.at(ConsistencyLevel.parse(level));
+        RequestOptions options = RequestOptions.defaults().consistency(ConsistencyLevel.parse(level));
         AccessTrace trace = traceFile == null
                 ? AccessTrace.zipf(requests == null ? ZIPF_REQUESTS : requests, objects, ZIPF_SEED)
                 : AccessTrace.read(traceFile, requests == null ? Integer.MAX_VALUE : requests);
@@ -158,12 +158,12 @@ public final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    private int run(AccessTrace trace, CallOptions options, LocalCluster cluster, DemoOutput report)
+    private int run(AccessTrace trace, RequestOptions options, LocalCluster cluster, DemoOutput report)
             throws IOException, InterruptedException {
         // A generous timeout turns slow failure detection into a delay instead of an error.
         MurmurClient.Builder builder = MurmurClient.builder()
                 .clientName("demo")
-                .callTimeout(CALL_TIMEOUT)
+                .requestTimeout(CALL_TIMEOUT)
                 .maxInFlight(inFlight + 1);
         for (int node = 0; node < FOUNDERS; node++) {
             builder.seed(cluster.address(node));
@@ -197,7 +197,7 @@ public final class DemoCommand implements Callable<Integer> {
             ReadBackCheck.Result result = new ReadBackCheck(outcome.acknowledgedIds(), cache, options, inFlight)
                     .start()
                     .join();
-            summarize(trace, seconds, outcome, growth, outage, progress, client.retries(), report);
+            summarize(trace, seconds, outcome, growth, outage, progress, client.retryCount(), report);
             report.line("  %s", repairs.summary());
             return reportResult(outcome, result, report);
         }

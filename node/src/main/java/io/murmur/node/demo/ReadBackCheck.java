@@ -1,7 +1,7 @@
 package io.murmur.node.demo;
 
 import io.murmur.client.Cache;
-import io.murmur.client.CallOptions;
+import io.murmur.client.RequestOptions;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
@@ -14,7 +14,7 @@ final class ReadBackCheck {
 
     private final int[] acknowledgedIds;
     private final Cache<byte[], byte[]> cache;
-    private final CallOptions options;
+    private final RequestOptions options;
     private final int maxInFlight;
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
     private boolean isSending;
@@ -22,7 +22,7 @@ final class ReadBackCheck {
     private int pending;
     private final Map<Verdict, Integer> counts = new EnumMap<>(Verdict.class);
 
-    ReadBackCheck(int[] acknowledgedIds, Cache<byte[], byte[]> cache, CallOptions options, int maxInFlight) {
+    ReadBackCheck(int[] acknowledgedIds, Cache<byte[], byte[]> cache, RequestOptions options, int maxInFlight) {
         this.acknowledgedIds = acknowledgedIds;
         this.cache = cache;
         this.options = options;
@@ -71,7 +71,8 @@ final class ReadBackCheck {
         while (pending < maxInFlight && next < acknowledgedIds.length) {
             int id = acknowledgedIds[next++];
             pending++;
-            cache.get(DemoObjects.key(id), options)
+            cache.async()
+                    .get(DemoObjects.key(id), options)
                     .whenComplete(
                             (value, failure) -> onResult(failure == null ? compare(id, value) : Verdict.UNREADABLE));
         }

@@ -102,7 +102,14 @@ class ArchitectureTest {
 
     @Test
     void packagesHaveNoCycles() {
-        slices().matching("io.murmur.(**)").should().beFreeOfCycles().check(MURMUR);
+        // The static factories of the client's interfaces create the implementations; PublicApiTest allows no more.
+        slices().matching("io.murmur.(**)")
+                .should()
+                .beFreeOfCycles()
+                .ignoreDependency(
+                        resideInAnyPackage("io.murmur.client", "io.murmur.client.telemetry"),
+                        resideInAnyPackage("io.murmur.client.internal.."))
+                .check(MURMUR);
     }
 
     @Test
@@ -246,7 +253,8 @@ class ArchitectureTest {
                 .that(not(resideInAnyPackage("io.murmur.node..", "io.murmur.security..", "io.murmur.benchmarks.."))
                         .and(DescribedPredicate.describe(
                                 "are not the client's codecs",
-                                type -> !type.getName().matches("io\\.murmur\\.client\\.(Json)?Codec.*"))))
+                                type -> !type.getName()
+                                        .matches("io\\.murmur\\.client\\.(internal\\.codec\\.|Codec).*"))))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("com.fasterxml.jackson..")

@@ -1,5 +1,6 @@
 package io.murmur.node.cli.admin;
 
+import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.node.backup.BackupRepository;
@@ -94,7 +95,7 @@ final class BackupFollowCommand implements Callable<Integer> {
         for (Map.Entry<String, ChangeArchiver> entry : Map.copyOf(archivers).entrySet()) {
             try {
                 hasMore |= entry.getValue().step();
-            } catch (MurmurException.BadRequest dropped) {
+            } catch (InvalidRequestException dropped) {
                 warn("cache '" + entry.getKey() + "' is no longer archived: " + dropped.getMessage());
                 archivers.remove(entry.getKey());
                 entry.getValue().close();

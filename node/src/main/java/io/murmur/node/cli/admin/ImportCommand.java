@@ -2,6 +2,7 @@ package io.murmur.node.cli.admin;
 
 import io.murmur.client.CacheOptions;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.MurmurException;
 import io.murmur.model.Database;
 import io.murmur.node.backup.BulkEntryWriter;
 import io.murmur.redis.rdb.DumpException;
@@ -16,12 +17,10 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -134,14 +133,11 @@ public final class ImportCommand implements Callable<Integer> {
         return index >= 0 && index < Database.COUNT ? new Database(cache, (int) index).cache() : null;
     }
 
-    private static void create(MurmurClient client, String name) throws IOException, InterruptedException {
+    private static void create(MurmurClient client, String name) throws IOException {
         try {
-            client.createCacheIfAbsent(name, CacheOptions.DEFAULT).get();
-        } catch (ExecutionException e) {
-            throw new IOException(
-                    "cache '" + name + "' could not be created: "
-                            + Objects.requireNonNull(e.getCause()).getMessage(),
-                    e);
+            client.createCacheIfAbsent(name, CacheOptions.defaults());
+        } catch (MurmurException e) {
+            throw new IOException("cache '" + name + "' could not be created: " + e.getMessage(), e);
         }
     }
 

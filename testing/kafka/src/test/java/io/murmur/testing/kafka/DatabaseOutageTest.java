@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.murmur.client.Batch;
-import io.murmur.client.BlockingCache;
+import io.murmur.client.BatchResult;
+import io.murmur.client.Cache;
 import io.murmur.client.CacheOptions;
-import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.RequestOptions;
 import io.murmur.examples.scores.Game;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
@@ -54,9 +54,8 @@ class DatabaseOutageTest {
                 ChildProcesses programs = new ChildProcesses();
                 MurmurClient client = start(cluster)) {
             database.execute("CREATE TABLE scores (player text PRIMARY KEY, score bigint NOT NULL CHECK (score >= 0))");
-            client.createCache("scores", CacheOptions.DEFAULT.withoutEviction()).join();
-            BlockingCache<String, String> cache =
-                    client.cache("scores", Codec.string(), Codec.string()).blocking();
+            client.createCache("scores", CacheOptions.defaults().noEviction());
+            Cache<String, String> cache = client.cache("scores", Codec.string(), Codec.string());
             Process game = startGame(programs, cluster, RATE);
             await().atMost(WAIT_TIMEOUT).until(() -> database.rows(ROWS).size() > RATE);
             Map<String, String> before = database.rows(ROWS);
@@ -113,7 +112,7 @@ class DatabaseOutageTest {
         }
         return MurmurClient.builder()
                 .seed(cluster.address(0))
-                .callTimeout(Duration.ofSeconds(30))
+                .requestTimeout(Duration.ofSeconds(30))
                 .build();
     }
 
@@ -141,13 +140,14 @@ class DatabaseOutageTest {
     }
 
     /** Reads at ALL, to include partial writes that the game's shutdown interrupted. */
-    private static Map<String, String> scores(BlockingCache<String, String> cache) {
+    private static Map<String, String> scores(Cache<String, String> cache) {
         Map<String, String> scores = new HashMap<>();
         for (List<String> batch : Lists.partition(
                 IntStream.range(0, Game.PLAYERS).mapToObj(i -> "player-" + i).toList(), 1000)) {
-            Batch<String, String> read = cache.getAll(batch, CallOptions.at(ConsistencyLevel.ALL));
+            BatchResult<String, String> read =
+                    cache.getAll(batch, RequestOptions.defaults().consistency(ConsistencyLevel.ALL));
             assertThat(read.failed()).isEmpty();
-            scores.putAll(read.done());
+            scores.putAll(read.succeeded());
         }
         return scores;
     }

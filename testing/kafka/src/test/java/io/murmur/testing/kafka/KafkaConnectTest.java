@@ -3,9 +3,8 @@ package io.murmur.testing.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.CacheOptions;
-import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.testsupport.EmbeddedMurmur;
@@ -71,7 +70,7 @@ class KafkaConnectTest {
         murmur = EmbeddedMurmur.start(Map.of("limits.max-value-bytes", "64KiB"));
 
         client = murmur.client();
-        client.createCache("sessions", CacheOptions.DEFAULT).join();
+        client.createCache("sessions", CacheOptions.defaults());
         database = new Postgres();
         database.execute("CREATE TABLE products (id int PRIMARY KEY, name text, colour text DEFAULT 'red');"
                 + " INSERT INTO products VALUES (1, 'pen'), (2, 'ink')");
@@ -140,7 +139,7 @@ class KafkaConnectTest {
 
     /** Adds a sink with a dead letter queue, and a cache of the same name. */
     private void addSink(String name, String table, String overrides) throws IOException {
-        client.createCache(name, CacheOptions.DEFAULT).join();
+        client.createCache(name, CacheOptions.defaults());
         workerCommand.add(file(
                 examples("properties").getFirst() + """
     name=%s
@@ -197,8 +196,8 @@ class KafkaConnectTest {
         }
     }
 
-    private BlockingCache<String, String> cache(String name) {
-        return client.cache(name, Codec.string(), Codec.string()).blocking();
+    private Cache<String, String> cache(String name) {
+        return client.cache(name, Codec.string(), Codec.string());
     }
 
     private ConditionFactory eventually() {
@@ -338,7 +337,7 @@ class KafkaConnectTest {
             }
         }
         cache("sessions").delete("early");
-        cache("sessions").put("short", "1", CallOptions.DEFAULT.withTimeToLive(Duration.ofSeconds(1)));
+        cache("sessions").put("short", "1", Duration.ofSeconds(1));
 
         startWorker();
 

@@ -3,7 +3,7 @@ package io.murmur.testing.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
@@ -74,8 +74,7 @@ class ConsistencyTest {
     void nearCacheFailsRatherThanExceedItsStalenessBoundWhenNodesAreSilent() throws Exception {
         try (MurmurClient writer = nodes.client();
                 MurmurClient reader = nodes.client()) {
-            BlockingCache<String, Long> cache =
-                    writer.cache("default", Codec.string(), Codec.decimal()).blocking();
+            Cache<String, Long> cache = writer.cache("default", Codec.string(), Codec.decimal());
             NearCache<String, Long> near =
                     reader.cache("default", Codec.string(), Codec.decimal()).near(1 << 20, MAX_STALENESS);
             Map<Long, Long> acknowledgedAt = new ConcurrentHashMap<>();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.sync.RedisCommands;
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
@@ -62,8 +62,7 @@ class HeavyLoadTest {
         int keys = 200_000;
         int batchSize = 1_000;
         try (MurmurClient client = nodes.client()) {
-            BlockingCache<String, String> cache =
-                    client.cache("default", Codec.string(), Codec.string()).blocking();
+            Cache<String, String> cache = client.cache("default", Codec.string(), Codec.string());
             for (int first = 0; first < keys; first += batchSize) {
                 Map<String, String> batch = IntStream.range(first, first + batchSize)
                         .boxed()
@@ -85,10 +84,8 @@ class HeavyLoadTest {
         byte[] value = new byte[16 << 10];
         Random random = new Random(1);
         try (MurmurClient client = nodes.client()) {
-            client.createCache("bounded", CacheOptions.DEFAULT.withMaxBytes(maxBytes))
-                    .join();
-            BlockingCache<Long, byte[]> cache =
-                    client.cache("bounded", Codec.decimal(), Codec.bytes()).blocking();
+            client.createCache("bounded", CacheOptions.defaults().maxBytes(maxBytes));
+            Cache<Long, byte[]> cache = client.cache("bounded", Codec.decimal(), Codec.bytes());
             for (long key = 0; key < 40 * maxBytes / value.length; key++) {
                 random.nextBytes(value);
                 cache.put(key, value.clone());

@@ -2,7 +2,7 @@ package io.murmur.testing.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
@@ -105,8 +105,7 @@ class MutualExclusionTest {
 
     private void contend(String prefix, List<Locks> clients, Fault fault, int... victims) throws Exception {
         try (MurmurClient client = nodes.client()) {
-            BlockingCache<String, String> resource =
-                    client.cache("default", Codec.string(), Codec.string()).blocking();
+            Cache<String, String> resource = client.cache("default", Codec.string(), Codec.string());
             try (Load load = new Load(THREADS, thread -> {
                 String lock = prefix + attempts.getAndIncrement() / ATTEMPTS_PER_LOCK;
                 attempt(thread, clients.get(thread % CLIENTS), lock, resource);
@@ -123,7 +122,7 @@ class MutualExclusionTest {
         assertThat(rejections).as("attempts that found the lock held").hasPositiveValue();
     }
 
-    private void attempt(int thread, Locks client, String lock, BlockingCache<String, String> resource) {
+    private void attempt(int thread, Locks client, String lock, Cache<String, String> resource) {
         Holder holder = new Holder(thread, System.nanoTime());
         Grant grant;
         try {

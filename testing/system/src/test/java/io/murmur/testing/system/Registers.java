@@ -2,12 +2,12 @@ package io.murmur.testing.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.client.BlockingCache;
-import io.murmur.client.CallOptions;
+import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.client.RequestOptions;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,9 +19,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
  */
 final class Registers {
 
-    private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
+    private static final RequestOptions QUORUM = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
 
-    private final BlockingCache<String, String> cache;
+    private final Cache<String, String> cache;
     private final String prefix;
     private final String padding;
     private final AtomicLongArray acknowledged;
@@ -33,7 +33,7 @@ final class Registers {
     private final Set<Long> inDoubt = ConcurrentHashMap.newKeySet();
 
     Registers(MurmurClient client, String prefix, int keys, int valueBytes) {
-        this.cache = client.cache("default", Codec.string(), Codec.string()).blocking();
+        this.cache = client.cache("default", Codec.string(), Codec.string());
         this.prefix = prefix;
         this.padding = " ".repeat(valueBytes);
         this.acknowledged = new AtomicLongArray(keys);

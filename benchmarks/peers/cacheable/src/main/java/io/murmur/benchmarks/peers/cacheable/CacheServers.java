@@ -73,8 +73,7 @@ final class CacheServers implements Closeable {
             MurmurClient client =
                     MurmurClient.builder().seed(cluster.address(0)).build();
             parts.add(client::close);
-            client.createCache(CachedMethod.CACHE, CacheOptions.DEFAULT.withReadLevel(reads))
-                    .join();
+            client.createCache(CachedMethod.CACHE, CacheOptions.defaults().readConsistency(reads));
             MurmurProperties properties = new MurmurProperties();
             MurmurProperties.CacheProperties own = new MurmurProperties.CacheProperties();
             own.setNearBytes(isNear ? NEAR_BYTES : 0);

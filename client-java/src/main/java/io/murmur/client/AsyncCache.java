@@ -1,0 +1,251 @@
+package io.murmur.client;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The asynchronous view of a {@link Cache}, with the same guarantees. Its methods never block. Thread-safe.
+ *
+ * <p>Futures complete on the client's event loop, so their callbacks must not block. Cancelling a future does not
+ * cancel its request.
+ *
+ * <p>A failed request completes its future with a {@link MurmurException}. Programming errors are thrown immediately:
+ * {@link NullPointerException} for a null argument, and {@link IllegalArgumentException} for an argument that is out of
+ * range or an option that does not apply.
+ *
+ * @param <K> the type of keys
+ * @param <V> the type of values
+ */
+public interface AsyncCache<K, V> {
+
+    /** Returns the cache's name. */
+    String name();
+
+    /** Returns the blocking view of this cache. */
+    Cache<K, V> synchronous();
+
+    /**
+     * Returns the key's value, or empty if it was never written, was deleted, has expired or was evicted. Uses the
+     * default options.
+     */
+    default CompletableFuture<Optional<V>> get(K key) {
+        return get(key, RequestOptions.defaults());
+    }
+
+    /**
+     * Returns the key's value, or empty if it was never written, was deleted, has expired or was evicted.
+     *
+     * @param level the consistency level, instead of the cache's default
+     */
+    default CompletableFuture<Optional<V>> get(K key, ConsistencyLevel level) {
+        return get(key, RequestOptions.defaults().consistency(level));
+    }
+
+    /**
+     * Returns the key's value, or empty if it was never written, was deleted, has expired or was evicted.
+     *
+     * @see Cache#get(Object, RequestOptions)
+     */
+    CompletableFuture<Optional<V>> get(K key, RequestOptions options);
+
+    /** Returns the key's value together with its version and expiry time. Uses the default options. */
+    default CompletableFuture<ReadResult<V>> read(K key) {
+        return read(key, RequestOptions.defaults());
+    }
+
+    /**
+     * Returns the key's value together with its version and expiry time.
+     *
+     * @see Cache#read(Object, RequestOptions)
+     */
+    CompletableFuture<ReadResult<V>> read(K key, RequestOptions options);
+
+    /** Stores a value, replacing any previous value and its TTL. Uses the default options. */
+    default CompletableFuture<WriteResult> put(K key, V value) {
+        return put(key, value, RequestOptions.defaults());
+    }
+
+    /**
+     * Stores a value, replacing any previous value and its TTL.
+     *
+     * @param ttl the time to live, at least 1 ms
+     * @throws IllegalArgumentException if the TTL is out of range
+     */
+    default CompletableFuture<WriteResult> put(K key, V value, Duration ttl) {
+        return put(key, value, RequestOptions.defaults().ttl(ttl));
+    }
+
+    /**
+     * Stores a value, replacing any previous value and its TTL.
+     *
+     * @param level the consistency level, instead of the cache's default
+     */
+    default CompletableFuture<WriteResult> put(K key, V value, ConsistencyLevel level) {
+        return put(key, value, RequestOptions.defaults().consistency(level));
+    }
+
+    /**
+     * Stores a value, replacing any previous value and its TTL.
+     *
+     * @see Cache#put(Object, Object, RequestOptions)
+     */
+    CompletableFuture<WriteResult> put(K key, V value, RequestOptions options);
+
+    /** Deletes a key. Uses the default options. */
+    default CompletableFuture<WriteResult> delete(K key) {
+        return delete(key, RequestOptions.defaults());
+    }
+
+    /**
+     * Deletes a key.
+     *
+     * @param level the consistency level, instead of the cache's default
+     */
+    default CompletableFuture<WriteResult> delete(K key, ConsistencyLevel level) {
+        return delete(key, RequestOptions.defaults().consistency(level));
+    }
+
+    /**
+     * Deletes a key.
+     *
+     * @see Cache#delete(Object, RequestOptions)
+     */
+    CompletableFuture<WriteResult> delete(K key, RequestOptions options);
+
+    /** Deletes all entries, in a time that does not depend on their number. Uses the default options. */
+    default CompletableFuture<WriteResult> clear() {
+        return clear(RequestOptions.defaults());
+    }
+
+    /**
+     * Deletes all entries, in a time that does not depend on their number.
+     *
+     * @see Cache#clear(RequestOptions)
+     */
+    CompletableFuture<WriteResult> clear(RequestOptions options);
+
+    /** Atomically stores a value if the key has none. Uses the default options. */
+    default CompletableFuture<ConditionalResult<V>> putIfAbsent(K key, V value) {
+        return putIfAbsent(key, value, RequestOptions.defaults());
+    }
+
+    /**
+     * Atomically stores a value if the key has none.
+     *
+     * @param ttl the time to live, at least 1 ms
+     * @throws IllegalArgumentException if the TTL is out of range
+     */
+    default CompletableFuture<ConditionalResult<V>> putIfAbsent(K key, V value, Duration ttl) {
+        return putIfAbsent(key, value, RequestOptions.defaults().ttl(ttl));
+    }
+
+    /**
+     * Atomically stores a value if the key has none.
+     *
+     * @see Cache#putIfAbsent(Object, Object, RequestOptions)
+     */
+    CompletableFuture<ConditionalResult<V>> putIfAbsent(K key, V value, RequestOptions options);
+
+    /** Atomically stores a value if the key already has one. Uses the default options. */
+    default CompletableFuture<ConditionalResult<V>> replace(K key, V value) {
+        return replace(key, value, RequestOptions.defaults());
+    }
+
+    /**
+     * Atomically stores a value if the key already has one.
+     *
+     * @see Cache#replace(Object, Object, RequestOptions)
+     */
+    CompletableFuture<ConditionalResult<V>> replace(K key, V value, RequestOptions options);
+
+    /** Atomically stores a value if the key has the expected value. Uses the default options. */
+    default CompletableFuture<ConditionalResult<V>> compareAndSet(K key, V expected, V value) {
+        return compareAndSet(key, expected, value, RequestOptions.defaults());
+    }
+
+    /**
+     * Atomically stores a value if the key has the expected value.
+     *
+     * @see Cache#compareAndSet(Object, Object, Object, RequestOptions)
+     */
+    CompletableFuture<ConditionalResult<V>> compareAndSet(K key, V expected, V value, RequestOptions options);
+
+    /** Atomically deletes a key if it has the expected value. Uses the default options. */
+    default CompletableFuture<ConditionalResult<V>> compareAndDelete(K key, V expected) {
+        return compareAndDelete(key, expected, RequestOptions.defaults());
+    }
+
+    /**
+     * Atomically deletes a key if it has the expected value.
+     *
+     * @see Cache#compareAndDelete(Object, Object, RequestOptions)
+     */
+    CompletableFuture<ConditionalResult<V>> compareAndDelete(K key, V expected, RequestOptions options);
+
+    /** Atomically stores a value and returns the previous one, if any. Uses the default options. */
+    default CompletableFuture<Optional<V>> getAndPut(K key, V value) {
+        return getAndPut(key, value, RequestOptions.defaults());
+    }
+
+    /**
+     * Atomically stores a value and returns the previous one, if any.
+     *
+     * @see Cache#getAndPut(Object, Object, RequestOptions)
+     */
+    CompletableFuture<Optional<V>> getAndPut(K key, V value, RequestOptions options);
+
+    /** Atomically deletes a key and returns its previous value, if any. Uses the default options. */
+    default CompletableFuture<Optional<V>> getAndDelete(K key) {
+        return getAndDelete(key, RequestOptions.defaults());
+    }
+
+    /**
+     * Atomically deletes a key and returns its previous value, if any.
+     *
+     * @see Cache#getAndDelete(Object, RequestOptions)
+     */
+    CompletableFuture<Optional<V>> getAndDelete(K key, RequestOptions options);
+
+    /**
+     * Atomically adds {@code delta}, which may be negative, to a counter and returns the new value. Uses the default
+     * options.
+     */
+    default CompletableFuture<Long> increment(K key, long delta) {
+        return increment(key, delta, RequestOptions.defaults());
+    }
+
+    /**
+     * Atomically adds {@code delta}, which may be negative, to a counter and returns the new value.
+     *
+     * @see Cache#increment(Object, long, RequestOptions)
+     */
+    CompletableFuture<Long> increment(K key, long delta, RequestOptions options);
+
+    /** Reads several keys, and reports failures per key in {@link BatchResult#failed}. Uses the default options. */
+    default CompletableFuture<BatchResult<K, V>> getAll(Collection<? extends K> keys) {
+        return getAll(keys, RequestOptions.defaults());
+    }
+
+    /**
+     * Reads several keys, and reports failures per key in {@link BatchResult#failed}.
+     *
+     * @see Cache#getAll(Collection, RequestOptions)
+     */
+    CompletableFuture<BatchResult<K, V>> getAll(Collection<? extends K> keys, RequestOptions options);
+
+    /** Stores several entries, and reports failures per key in {@link BatchResult#failed}. Uses the default options. */
+    default CompletableFuture<BatchResult<K, WriteResult>> putAll(Map<? extends K, ? extends V> entries) {
+        return putAll(entries, RequestOptions.defaults());
+    }
+
+    /**
+     * Stores several entries, and reports failures per key in {@link BatchResult#failed}.
+     *
+     * @see Cache#putAll(Map, RequestOptions)
+     */
+    CompletableFuture<BatchResult<K, WriteResult>> putAll(
+            Map<? extends K, ? extends V> entries, RequestOptions options);
+}

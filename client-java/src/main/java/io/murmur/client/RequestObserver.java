@@ -1,0 +1,38 @@
+package io.murmur.client;
+
+import org.jspecify.annotations.Nullable;
+
+/** Observes a client's operations, for metrics and tracing. Implementations must not block or throw. */
+@FunctionalInterface
+public interface RequestObserver {
+
+    /** The observation of one in-flight operation. */
+    interface Observation {
+
+        /**
+         * Called when the operation completes, on the client's event loop or on the calling thread.
+         *
+         * @param failure the exception, or null if the operation succeeded
+         */
+        void onComplete(@Nullable Throwable failure);
+    }
+
+    /**
+     * Called when an operation starts. Runs on the calling thread, so thread-local context is available.
+     *
+     * @param operation the method's name, such as {@code putIfAbsent}
+     */
+    Observation onStart(String operation, String cache);
+
+    /** Returns an observer that notifies this observer and then {@code other}. */
+    default RequestObserver andThen(RequestObserver other) {
+        return (operation, cache) -> {
+            Observation first = onStart(operation, cache);
+            Observation second = other.onStart(operation, cache);
+            return failure -> {
+                first.onComplete(failure);
+                second.onComplete(failure);
+            };
+        };
+    }
+}

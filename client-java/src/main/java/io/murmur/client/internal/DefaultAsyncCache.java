@@ -1,0 +1,199 @@
+package io.murmur.client.internal;
+
+import io.murmur.client.AsyncCache;
+import io.murmur.client.BatchResult;
+import io.murmur.client.Cache;
+import io.murmur.client.Codec;
+import io.murmur.client.ConditionalResult;
+import io.murmur.client.ReadResult;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.WriteResult;
+import io.murmur.client.internal.cache.AtomicOperations;
+import io.murmur.client.internal.cache.BatchOperations;
+import io.murmur.client.internal.cache.CacheCodec;
+import io.murmur.client.internal.cache.CacheRequests;
+import io.murmur.client.internal.cache.InternalCache;
+import io.murmur.client.internal.cache.KeyOperations;
+import io.murmur.client.internal.options.DefaultRequestOptions;
+import io.murmur.client.internal.options.Operation;
+import io.murmur.model.Key;
+import io.murmur.protocol.ClientReply;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link AsyncCache}: validates the arguments of each operation, and delegates it. */
+final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
+    private final CacheRequests requests;
+    private final Codec<K> keyCodec;
+    private final Codec<V> valueCodec;
+    private final CacheCodec<K, V> codec;
+    private final KeyOperations<K, V> plain;
+    private final AtomicOperations<K, V> atomics;
+    private final BatchOperations<K, V> batches;
+
+    DefaultAsyncCache(CacheRequests requests, Codec<K> keyCodec, Codec<V> valueCodec, boolean seesMarkers) {
+        this.requests = requests;
+        this.keyCodec = keyCodec;
+        this.valueCodec = valueCodec;
+        this.codec = new CacheCodec<>(
+                requests.cacheName(), keyCodec, valueCodec, seesMarkers, requests.router()::leadMillis);
+        this.plain = new KeyOperations<>(requests, codec);
+        this.atomics = new AtomicOperations<>(requests, codec);
+        this.batches = new BatchOperations<>(requests, codec);
+    }
+
+    @Override
+    public String name() {
+        return requests.cacheName();
+    }
+
+    @Override
+    public Cache<K, V> synchronous() {
+        return new DefaultCache<>(this);
+    }
+
+    @Override
+    public CompletableFuture<Optional<V>> get(K key, RequestOptions options) {
+        Objects.requireNonNull(key, "key");
+        return plain.get(key, Operation.GET.check(options));
+    }
+
+    @Override
+    public CompletableFuture<ReadResult<V>> read(K key, RequestOptions options) {
+        Objects.requireNonNull(key, "key");
+        return plain.read(key, Operation.READ.check(options));
+    }
+
+    @Override
+    public CompletableFuture<WriteResult> put(K key, V value, RequestOptions options) {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(value, "value");
+        return plain.put(key, value, Operation.PUT.check(options));
+    }
+
+    @Override
+    public CompletableFuture<WriteResult> delete(K key, RequestOptions options) {
+        Objects.requireNonNull(key, "key");
+        return plain.delete(key, Operation.DELETE.check(options));
+    }
+
+    @Override
+    public CompletableFuture<WriteResult> clear(RequestOptions options) {
+        return plain.clear(Operation.CLEAR.check(options));
+    }
+
+    @Override
+    public CompletableFuture<ConditionalResult<V>> putIfAbsent(K key, V value, RequestOptions options) {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(value, "value");
+        return atomics.putIfAbsent(key, value, Operation.PUT_IF_ABSENT.check(options));
+    }
+
+    @Override
+    public CompletableFuture<ConditionalResult<V>> replace(K key, V value, RequestOptions options) {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(value, "value");
+        return atomics.replace(key, value, Operation.REPLACE.check(options));
+    }
+
+    @Override
+    public CompletableFuture<ConditionalResult<V>> compareAndSet(K key, V expected, V value, RequestOptions options) {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(expected, "expected");
+        Objects.requireNonNull(value, "value");
+        return atomics.compareAndSet(key, expected, value, Operation.COMPARE_AND_SET.check(options));
+    }
+
+    @Override
+    public CompletableFuture<ConditionalResult<V>> compareAndDelete(K key, V expected, RequestOptions options) {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(expected, "expected");
+        return atomics.compareAndDelete(key, expected, Operation.COMPARE_AND_DELETE.check(options));
+    }
+
+    @Override
+    public CompletableFuture<Optional<V>> getAndPut(K key, V value, RequestOptions options) {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(value, "value");
+        return atomics.getAndPut(key, value, Operation.GET_AND_PUT.check(options));
+    }
+
+    @Override
+    public CompletableFuture<Optional<V>> getAndDelete(K key, RequestOptions options) {
+        Objects.requireNonNull(key, "key");
+        return atomics.getAndDelete(key, Operation.GET_AND_DELETE.check(options));
+    }
+
+    @Override
+    public CompletableFuture<Long> increment(K key, long delta, RequestOptions options) {
+        Objects.requireNonNull(key, "key");
+        return atomics.increment(key, delta, Operation.INCREMENT.check(options));
+    }
+
+    @Override
+    public CompletableFuture<BatchResult<K, V>> getAll(Collection<? extends K> keys, RequestOptions options) {
+        Objects.requireNonNull(keys, "keys").forEach(key -> Objects.requireNonNull(key, "key"));
+        return batches.getAll(keys, Operation.GET_ALL.check(options));
+    }
+
+    @Override
+    public CompletableFuture<BatchResult<K, WriteResult>> putAll(
+            Map<? extends K, ? extends V> entries, RequestOptions options) {
+        Objects.requireNonNull(entries, "entries").forEach((key, value) -> {
+            Objects.requireNonNull(key, "key");
+            Objects.requireNonNull(value, "value");
+        });
+        return batches.putAll(entries, Operation.PUT_ALL.check(options));
+    }
+
+    CompletableFuture<ClientReply.Keys> keys(int slot, @Nullable Key after, DefaultRequestOptions options) {
+        return plain.keys(slot, after, options);
+    }
+
+    @Override
+    public CacheRequests requests() {
+        return requests;
+    }
+
+    @Override
+    public CacheCodec<K, V> codec() {
+        return codec;
+    }
+
+    @Override
+    public Codec<K> keyCodec() {
+        return keyCodec;
+    }
+
+    @Override
+    public Codec<V> valueCodec() {
+        return valueCodec;
+    }
+
+    @Override
+    public InternalCache<Key, byte[]> stored() {
+        return new DefaultAsyncCache<>(
+                requests, Codec.of(Key::bytes, bytes -> new Key(name(), bytes)), Codec.raw(), false);
+    }
+
+    @Override
+    public <Q> InternalCache<Q, byte[]> entries(Codec<Q> keys) {
+        return new DefaultAsyncCache<>(requests, keys, Codec.bytes(), true);
+    }
+
+    @Override
+    public CompletableFuture<BatchResult<K, ReadResult<V>>> readAll(
+            Collection<? extends K> keys, RequestOptions options) {
+        return batches.readAll(keys, Operation.GET_ALL.check(options), true);
+    }
+
+    @Override
+    public CompletableFuture<BatchResult<K, ReadResult<V>>> peekAll(
+            Collection<? extends K> keys, RequestOptions options) {
+        return batches.readAll(keys, Operation.GET_ALL.check(options), false);
+    }
+}

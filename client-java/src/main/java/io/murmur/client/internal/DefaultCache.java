@@ -1,0 +1,190 @@
+package io.murmur.client.internal;
+
+import io.murmur.client.AsyncCache;
+import io.murmur.client.BatchResult;
+import io.murmur.client.Cache;
+import io.murmur.client.CacheLoader;
+import io.murmur.client.CacheWriter;
+import io.murmur.client.ChangeFeed;
+import io.murmur.client.Codec;
+import io.murmur.client.ConditionalResult;
+import io.murmur.client.LoadReservation;
+import io.murmur.client.LoadingCache;
+import io.murmur.client.LoadingOptions;
+import io.murmur.client.NearCache;
+import io.murmur.client.ReadResult;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.WriteBehind;
+import io.murmur.client.WriteBehindOptions;
+import io.murmur.client.WriteResult;
+import io.murmur.client.internal.cache.KeyIterator;
+import io.murmur.client.internal.connection.Futures;
+import io.murmur.client.internal.feed.DefaultChangeFeed;
+import io.murmur.client.internal.loading.DefaultLoadReservation;
+import io.murmur.client.internal.loading.DefaultLoadingCache;
+import io.murmur.client.internal.near.DefaultNearCache;
+import io.murmur.client.internal.near.PlainNearCacheSource;
+import io.murmur.client.internal.options.DefaultLoadingOptions;
+import io.murmur.client.internal.options.DefaultRequestOptions;
+import io.murmur.client.internal.options.DefaultWriteBehindOptions;
+import io.murmur.client.internal.options.Operation;
+import io.murmur.client.internal.writebehind.DefaultWriteBehind;
+import io.murmur.protocol.ChangePosition;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Implements {@link Cache} by waiting for the asynchronous operations, and creates the views of a cache. */
+final class DefaultCache<K, V> implements Cache<K, V> {
+    private final DefaultAsyncCache<K, V> async;
+
+    DefaultCache(DefaultAsyncCache<K, V> async) {
+        this.async = async;
+    }
+
+    @Override
+    public String name() {
+        return async.name();
+    }
+
+    @Override
+    public AsyncCache<K, V> async() {
+        return async;
+    }
+
+    @Override
+    public Optional<V> get(K key, RequestOptions options) {
+        return await(() -> async.get(key, options));
+    }
+
+    @Override
+    public ReadResult<V> read(K key, RequestOptions options) {
+        return await(() -> async.read(key, options));
+    }
+
+    @Override
+    public WriteResult put(K key, V value, RequestOptions options) {
+        return await(() -> async.put(key, value, options));
+    }
+
+    @Override
+    public WriteResult delete(K key, RequestOptions options) {
+        return await(() -> async.delete(key, options));
+    }
+
+    @Override
+    public WriteResult clear(RequestOptions options) {
+        return await(() -> async.clear(options));
+    }
+
+    @Override
+    public ConditionalResult<V> putIfAbsent(K key, V value, RequestOptions options) {
+        return await(() -> async.putIfAbsent(key, value, options));
+    }
+
+    @Override
+    public ConditionalResult<V> replace(K key, V value, RequestOptions options) {
+        return await(() -> async.replace(key, value, options));
+    }
+
+    @Override
+    public ConditionalResult<V> compareAndSet(K key, V expected, V value, RequestOptions options) {
+        return await(() -> async.compareAndSet(key, expected, value, options));
+    }
+
+    @Override
+    public ConditionalResult<V> compareAndDelete(K key, V expected, RequestOptions options) {
+        return await(() -> async.compareAndDelete(key, expected, options));
+    }
+
+    @Override
+    public Optional<V> getAndPut(K key, V value, RequestOptions options) {
+        return await(() -> async.getAndPut(key, value, options));
+    }
+
+    @Override
+    public Optional<V> getAndDelete(K key, RequestOptions options) {
+        return await(() -> async.getAndDelete(key, options));
+    }
+
+    @Override
+    public long increment(K key, long delta, RequestOptions options) {
+        return await(() -> async.increment(key, delta, options));
+    }
+
+    @Override
+    public BatchResult<K, V> getAll(Collection<? extends K> keys, RequestOptions options) {
+        return await(() -> async.getAll(keys, options));
+    }
+
+    @Override
+    public BatchResult<K, WriteResult> putAll(Map<? extends K, ? extends V> entries, RequestOptions options) {
+        return await(() -> async.putAll(entries, options));
+    }
+
+    @Override
+    public LoadingCache<K, V> loading(LoadingOptions options) {
+        return new DefaultLoadingCache<>(async, null, DefaultLoadingOptions.of(options));
+    }
+
+    @Override
+    public LoadingCache<K, V> loading(CacheLoader<? super K, V> loader, LoadingOptions options) {
+        Objects.requireNonNull(loader, "loader");
+        return new DefaultLoadingCache<>(async, loader, DefaultLoadingOptions.of(options));
+    }
+
+    @Override
+    public NearCache<K, V> near(long maxBytes, Duration maxStaleness) {
+        Objects.requireNonNull(maxStaleness, "maxStaleness");
+        return new DefaultNearCache<>(
+                new PlainNearCacheSource<>(async.entries(async.keyCodec()), async.valueCodec()),
+                maxBytes,
+                maxStaleness);
+    }
+
+    @Override
+    public LoadReservation<K, V> reserve(Collection<? extends K> keys) {
+        Objects.requireNonNull(keys, "keys");
+        keys.forEach(key -> Objects.requireNonNull(key, "key"));
+        return new DefaultLoadReservation<>(async.entries(Codec.bytes()), async.codec(), keys);
+    }
+
+    @Override
+    public ChangeFeed<K, V> changes() {
+        return new DefaultChangeFeed<>(async, ChangePosition.NOW);
+    }
+
+    @Override
+    public ChangeFeed<K, V> changes(String group) {
+        Objects.requireNonNull(group, "group");
+        return new DefaultChangeFeed<>(async, group);
+    }
+
+    @Override
+    public ChangeFeed<K, V> changesAfter(String position) {
+        Objects.requireNonNull(position, "position");
+        return new DefaultChangeFeed<>(async, ChangePosition.parse(position));
+    }
+
+    @Override
+    public WriteBehind<K, V> writeBehind(CacheWriter<K, V> writer, WriteBehindOptions options) {
+        Objects.requireNonNull(writer, "writer");
+        return new DefaultWriteBehind<>(async, writer, DefaultWriteBehindOptions.of(options));
+    }
+
+    @Override
+    public Iterable<K> keys(RequestOptions options) {
+        DefaultRequestOptions checked = Operation.KEYS.check(options);
+        return () -> new KeyIterator<>(
+                async.codec()::decodedKey, (slot, after) -> await(() -> async.keys(slot, after, checked)));
+    }
+
+    private <T> T await(Supplier<CompletableFuture<T>> operation) {
+        async.checkBlockingAllowed();
+        return Futures.await(operation.get());
+    }
+}

@@ -1,0 +1,130 @@
+package io.murmur.client.internal;
+
+import io.murmur.client.Cache;
+import io.murmur.client.CacheDescription;
+import io.murmur.client.CacheOptions;
+import io.murmur.client.Codec;
+import io.murmur.client.MurmurClient;
+import io.murmur.client.MurmurException;
+import io.murmur.client.internal.cache.CacheAdmin;
+import io.murmur.client.internal.cache.CacheNames;
+import io.murmur.client.internal.cache.CacheRequests;
+import io.murmur.client.internal.connection.Router;
+import io.murmur.model.Clock;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientRequest.ManageCache.Action;
+import io.netty.channel.EventLoopGroup;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+
+/** Implements {@link MurmurClient}. */
+public final class DefaultMurmurClient implements MurmurClient {
+
+    private final EventLoopGroup group;
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private final Router router;
+    private final CacheAdmin admin;
+    private final Clock clock;
+    private final Duration requestTimeout;
+
+    DefaultMurmurClient(EventLoopGroup group, Router router, Clock clock, Duration requestTimeout) {
+        this.group = group;
+        this.router = router;
+        this.admin = new CacheAdmin(router, clock, requestTimeout);
+        this.clock = clock;
+        this.requestTimeout = requestTimeout;
+    }
+
+    @Override
+    public <K, V> Cache<K, V> cache(String name, Codec<K> keyCodec, Codec<V> valueCodec) {
+        Objects.requireNonNull(keyCodec, "keyCodec");
+        Objects.requireNonNull(valueCodec, "valueCodec");
+        CacheRequests requests = new CacheRequests(CacheNames.check(name), router, clock, requestTimeout);
+        return new DefaultAsyncCache<>(requests, keyCodec.canonical(), valueCodec, false).synchronous();
+    }
+
+    @Override
+    public void createCache(String name, CacheOptions options) {
+        admin.change(Action.CREATE, name, options);
+    }
+
+    @Override
+    public void createCacheIfAbsent(String name, CacheOptions options) {
+        try {
+            createCache(name, options);
+        } catch (MurmurException e) {
+            if (e.isTransient() || describeCache(name).isEmpty()) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public void alterCache(String name, CacheOptions options) {
+        admin.change(Action.SET, name, options);
+    }
+
+    @Override
+    public boolean dropCache(String name) {
+        return admin.change(Action.DROP, name, CacheOptions.defaults());
+    }
+
+    @Override
+    public List<CacheDescription> listCaches() {
+        return admin.list();
+    }
+
+    @Override
+    public Optional<CacheDescription> describeCache(String name) {
+        CacheNames.check(name);
+        return listCaches().stream().filter(cache -> cache.name().equals(name)).findFirst();
+    }
+
+    /** Returns the request router, for tests that control time. */
+    public Router router() {
+        return router;
+    }
+
+    /** Returns the ring that requests are currently routed by. */
+    public Ring ring() {
+        Ring ring = router.ring();
+        if (ring == null) {
+            throw new IllegalStateException("not connected yet");
+        }
+        return ring;
+    }
+
+    @Override
+    public Map<String, String> nodes() {
+        return ring().members().stream().collect(Collectors.toUnmodifiableMap(Member::name, Member::address));
+    }
+
+    @Override
+    public int connectedNodeCount() {
+        return router.connectedNodes();
+    }
+
+    @Override
+    public long retryCount() {
+        return router.retries();
+    }
+
+    @Override
+    public void close() {
+        if (closing.compareAndSet(false, true)) {
+            group.next().execute(router::close);
+            group.shutdownGracefully(0, 2, TimeUnit.SECONDS);
+        }
+        if (!router.inEventLoop()) {
+            group.terminationFuture().syncUninterruptibly();
+            router.drain();
+        }
+    }
+}

@@ -1,0 +1,220 @@
+package io.murmur.client.internal.cache;
+
+import io.murmur.client.Cache;
+import io.murmur.client.ConditionalResult;
+import io.murmur.client.RequestTrace;
+import io.murmur.client.internal.cache.CacheRequests.ResultMapper;
+import io.murmur.client.internal.connection.PendingCall;
+import io.murmur.client.internal.options.DefaultRequestOptions;
+import io.murmur.model.Key;
+import io.murmur.model.Marker;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientRequest;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Implements the linearizable operations on one key. Arguments are already validated. Thread-safe. */
+public final class AtomicOperations<K, V> {
+    private final CacheRequests requests;
+    private final CacheCodec<K, V> codec;
+
+    public AtomicOperations(CacheRequests requests, CacheCodec<K, V> codec) {
+        this.requests = requests;
+        this.codec = codec;
+    }
+
+    public CompletableFuture<ConditionalResult<V>> putIfAbsent(K key, V value, DefaultRequestOptions options) {
+        return new PutIfAbsentCall(key, value, options).start();
+    }
+
+    /**
+     * The state of one {@code putIfAbsent} operation. A {@link Marker}, such as a load lease, counts as absent and is
+     * replaced by compare-and-set.
+     */
+    private final class PutIfAbsentCall {
+
+        private final K key;
+        private final V value;
+        private final DefaultRequestOptions options;
+        private final CompletableFuture<ConditionalResult<V>> future = new CompletableFuture<>();
+
+        private record TracedResult(Result result, @Nullable RequestTrace trace) {}
+
+        PutIfAbsentCall(K key, V value, DefaultRequestOptions options) {
+            this.key = key;
+            this.value = value;
+            this.options = options;
+        }
+
+        CompletableFuture<ConditionalResult<V>> start() {
+            change(
+                            "putIfAbsent",
+                            key,
+                            () -> new AtomicOperation.PutIfAbsent(codec.value(value), options.wireTtl()),
+                            options,
+                            TracedResult::new)
+                    .whenComplete(this::onResult);
+            return future;
+        }
+
+        private void onResult(@Nullable TracedResult reply, @Nullable Throwable failure) {
+            if (reply == null) {
+                future.completeExceptionally(failure);
+                return;
+            }
+            try {
+                byte[] marker = codec.blockingMarker(reply.result());
+                if (marker == null) {
+                    future.complete(codec.change(reply.result(), reply.trace()));
+                } else {
+                    replaceMarker(marker);
+                }
+            } catch (RuntimeException e) {
+                future.completeExceptionally(e);
+            }
+        }
+
+        private void replaceMarker(byte[] marker) {
+            change(
+                            "putIfAbsent",
+                            key,
+                            () -> new AtomicOperation.CompareAndSet(marker, codec.value(value), options.wireTtl()),
+                            options,
+                            codec::change)
+                    .whenComplete((change, failure) -> {
+                        if (change == null) {
+                            future.completeExceptionally(failure);
+                        } else if (change.applied()) {
+                            future.complete(change);
+                        } else {
+                            // The marker was replaced or removed in the meantime.
+                            start();
+                        }
+                    });
+        }
+    }
+
+    public CompletableFuture<ConditionalResult<V>> replace(K key, V value, DefaultRequestOptions options) {
+        return change(
+                "replace",
+                key,
+                () -> new AtomicOperation.Replace(codec.value(value), options.wireTtl()),
+                options,
+                codec::change);
+    }
+
+    public CompletableFuture<ConditionalResult<V>> compareAndSet(
+            K key, V expected, V value, DefaultRequestOptions options) {
+        return changeIfEqual(
+                "compareAndSet",
+                key,
+                expected,
+                null,
+                before -> {
+                    byte[] after = codec.value(value);
+                    if (before.length + after.length > Cache.MAX_COMPARE_AND_SET_BYTES) {
+                        throw CacheCodec.badRequest(
+                                "the two values of compareAndSet may total " + Cache.MAX_COMPARE_AND_SET_BYTES
+                                        + " bytes, but have " + (before.length + after.length),
+                                null);
+                    }
+                    return new AtomicOperation.CompareAndSet(before, after, options.wireTtl());
+                },
+                options);
+    }
+
+    public CompletableFuture<ConditionalResult<V>> compareAndDelete(K key, V expected, DefaultRequestOptions options) {
+        return changeIfEqual("compareAndDelete", key, expected, null, AtomicOperation.CompareAndRemove::new, options);
+    }
+
+    /**
+     * Runs an operation that requires an expected value. Nodes compare bytes, so the operation is retried if it finds
+     * an equal value with a different encoding.
+     *
+     * @param stored the bytes that the previous attempt found; null in the first attempt
+     */
+    private CompletableFuture<ConditionalResult<V>> changeIfEqual(
+            String operation,
+            K key,
+            V expected,
+            byte @Nullable [] stored,
+            Function<byte[], AtomicOperation> expecting,
+            DefaultRequestOptions options) {
+        ResultMapper<CompletableFuture<ConditionalResult<V>>> retryIfEquivalent = (result, trace) -> {
+            ConditionalResult<V> change = codec.change(result, trace);
+            return !change.applied()
+                            && change.currentValue()
+                                    .filter(found -> codec.isEquivalent(found, expected))
+                                    .isPresent()
+                    ? changeIfEqual(
+                            operation, key, expected, CacheCodec.changed(result).value(), expecting, options)
+                    : CompletableFuture.completedFuture(change);
+        };
+        CompletableFuture<ConditionalResult<V>> future = new CompletableFuture<>();
+        change(
+                        operation,
+                        key,
+                        () -> expecting.apply(stored == null ? codec.value(expected) : stored),
+                        options,
+                        retryIfEquivalent)
+                .thenCompose(next -> next)
+                .whenComplete((change, wrappedFailure) -> {
+                    if (wrappedFailure == null) {
+                        future.complete(change);
+                    } else {
+                        future.completeExceptionally(wrappedFailure.getCause());
+                    }
+                });
+        return future;
+    }
+
+    public CompletableFuture<Optional<V>> getAndPut(K key, V value, DefaultRequestOptions options) {
+        return change(
+                "getAndPut",
+                key,
+                () -> new AtomicOperation.GetAndPut(codec.value(value), options.wireTtl()),
+                options,
+                codec::previousValue);
+    }
+
+    public CompletableFuture<Optional<V>> getAndDelete(K key, DefaultRequestOptions options) {
+        return change("getAndDelete", key, AtomicOperation.GetAndRemove::new, options, codec::previousValue);
+    }
+
+    public CompletableFuture<Long> increment(K key, long delta, DefaultRequestOptions options) {
+        return change(
+                "increment",
+                key,
+                () -> new AtomicOperation.Increment(delta, options.wireTtl()),
+                options,
+                (result, trace) -> CacheCodec.sum(result));
+    }
+
+    private <T> CompletableFuture<T> change(
+            String operation,
+            K key,
+            Supplier<AtomicOperation> change,
+            DefaultRequestOptions options,
+            ResultMapper<T> mapper) {
+        return requests.submit(
+                operation,
+                () -> {
+                    Key wireKey = codec.key(key);
+                    AtomicOperation wireChange = change.get();
+                    PendingCall call = requests.call(
+                            wireKey,
+                            (id, epoch, deadline, origin) -> new ClientRequest.Change(
+                                    id, epoch, deadline, wireKey, wireChange, options.isTraced(), origin),
+                            true,
+                            false,
+                            options);
+                    call.markAtomic();
+                    return call;
+                },
+                mapper);
+    }
+}

@@ -1,0 +1,228 @@
+package io.murmur.client.internal.cache;
+
+import io.murmur.client.BatchResult;
+import io.murmur.client.MurmurException;
+import io.murmur.client.ReadResult;
+import io.murmur.client.WriteResult;
+import io.murmur.client.internal.connection.PendingCall;
+import io.murmur.client.internal.options.DefaultRequestOptions;
+import io.murmur.client.internal.result.DefaultBatchResult;
+import io.murmur.model.Key;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientRequest;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Implements {@code getAll} and {@code putAll}. Keys with the same first replica share a request. Thread-safe. */
+public final class BatchOperations<K, V> {
+
+    /** Approximate maximum size of the keys and values in one request. */
+    private static final int MAX_BYTES = 1 << 20;
+
+    private static final byte[] NO_VALUE = new byte[0];
+
+    private final CacheCodec<K, V> codec;
+    private final CacheRequests requests;
+
+    public BatchOperations(CacheRequests requests, CacheCodec<K, V> codec) {
+        this.requests = requests;
+        this.codec = codec;
+    }
+
+    public CompletableFuture<BatchResult<K, V>> getAll(
+            Collection<? extends K> requestedKeys, DefaultRequestOptions options) {
+        return readAll(requestedKeys, options, true).thenApply(read -> {
+            Map<K, V> found = new LinkedHashMap<>();
+            read.succeeded().forEach((key, one) -> one.value().ifPresent(value -> found.put(key, value)));
+            return new DefaultBatchResult<>(found, read.failed());
+        });
+    }
+
+    /**
+     * Reads keys with their versions.
+     *
+     * @param countsAsAccess whether the reads count as accesses for eviction. If false, as for the change feed, keys
+     *     whose values do not fit into the first reply fail as overloaded, which bounds memory use.
+     */
+    public CompletableFuture<BatchResult<K, ReadResult<V>>> readAll(
+            Collection<? extends K> requestedKeys, DefaultRequestOptions options, boolean countsAsAccess) {
+        Map<K, MurmurException> invalid = new LinkedHashMap<>();
+        List<Item<K>> items = new ArrayList<>();
+        for (K key : requestedKeys) {
+            item(key, () -> NO_VALUE, items, invalid);
+        }
+        List<CompletableFuture<BatchResult<K, ReadResult<V>>>> parts = new ArrayList<>();
+        for (List<Item<K>> chunk : chunks(items)) {
+            PendingCall call = requests.call(
+                    chunk.get(0).wireKey(), request(chunk, options, countsAsAccess), false, true, options);
+            parts.add(countsAsAccess ? readCompletely(call, chunk, List.of(), options) : read(call, chunk));
+        }
+        return merge("getAll", invalid, parts);
+    }
+
+    private PendingCall.RequestFactory request(
+            List<Item<K>> chunk, DefaultRequestOptions options, boolean countsAsAccess) {
+        List<Key> keys = chunk.stream().map(Item::wireKey).toList();
+        return (id, epoch, deadline, origin) ->
+                new ClientRequest.GetAll(id, epoch, deadline, keys, options.wireLevel(), countsAsAccess);
+    }
+
+    private CompletableFuture<BatchResult<K, ReadResult<V>>> read(PendingCall call, List<Item<K>> chunk) {
+        return submit(call, chunk, (result, key, found) -> found.put(key, codec.read(result, null)));
+    }
+
+    /**
+     * Reads the keys in {@code chunk}. Then sends further requests for the keys that did not fit into the reply, and
+     * for the keys in {@code later}.
+     */
+    private CompletableFuture<BatchResult<K, ReadResult<V>>> readCompletely(
+            PendingCall call, List<Item<K>> chunk, List<Item<K>> later, DefaultRequestOptions options) {
+        return read(call, chunk).thenCompose(part -> {
+            List<Item<K>> rest = omitted(call, chunk);
+            // The node reads every requested value, so request only about as many keys as fit into one reply.
+            int size = rest.isEmpty() ? 2 * chunk.size() : Math.max(1, chunk.size() - rest.size());
+            rest.forEach(item -> part.failed().remove(item.key()));
+            rest.addAll(later);
+            if (rest.isEmpty()) {
+                return CompletableFuture.completedFuture(part);
+            }
+            List<Item<K>> next = rest.subList(0, Math.min(size, rest.size()));
+            return readCompletely(
+                            call.continuation(request(next, options, true)),
+                            next,
+                            rest.subList(next.size(), rest.size()),
+                            options)
+                    .thenApply(more -> {
+                        part.succeeded().putAll(more.succeeded());
+                        part.failed().putAll(more.failed());
+                        return part;
+                    });
+        });
+    }
+
+    /** Returns the keys whose values did not fit into the reply to a completed call. */
+    private List<Item<K>> omitted(PendingCall call, List<Item<K>> chunk) {
+        List<Item<K>> omitted = new ArrayList<>();
+        if (!call.reply().isCompletedExceptionally() && call.reply().join() instanceof ClientReply.Many many) {
+            for (int i = 0; i < Math.min(chunk.size(), many.results().size()); i++) {
+                if (ClientReply.Failed.REPLY_FULL.equals(many.results().get(i))) {
+                    omitted.add(chunk.get(i));
+                }
+            }
+        }
+        return omitted;
+    }
+
+    public CompletableFuture<BatchResult<K, WriteResult>> putAll(
+            Map<? extends K, ? extends V> entries, DefaultRequestOptions options) {
+        Map<K, MurmurException> invalid = new LinkedHashMap<>();
+        List<Item<K>> items = new ArrayList<>();
+        entries.forEach((key, value) -> item(key, () -> codec.value(value), items, invalid));
+        List<CompletableFuture<BatchResult<K, WriteResult>>> parts = new ArrayList<>();
+        for (List<Item<K>> chunk : chunks(items)) {
+            List<ClientRequest.Entry> chunkEntries = chunk.stream()
+                    .map(item -> new ClientRequest.Entry(item.wireKey(), item.value()))
+                    .toList();
+            PendingCall call = requests.call(
+                    chunkEntries.get(0).key(),
+                    (id, epoch, deadline, origin) -> new ClientRequest.PutAll(
+                            id,
+                            epoch,
+                            deadline,
+                            chunkEntries,
+                            options.wireTtl(),
+                            options.wireLevel(),
+                            options.isSloppy(),
+                            origin),
+                    true,
+                    true,
+                    options);
+            parts.add(submit(call, chunk, (result, key, done) -> done.put(key, codec.receipt(result, null))));
+        }
+        return merge("putAll", invalid, parts);
+    }
+
+    private record Item<K>(K key, Key wireKey, byte[] value) {}
+
+    private void item(K key, Supplier<byte[]> value, List<Item<K>> items, Map<K, MurmurException> invalid) {
+        try {
+            items.add(new Item<>(key, codec.key(key), value.get()));
+        } catch (MurmurException e) {
+            invalid.put(key, e);
+        }
+    }
+
+    /** Adds one key's result to {@code done}, or throws a {@link MurmurException}. */
+    private interface Collector<K, T> {
+        void collect(Result result, K key, Map<K, T> done);
+    }
+
+    private <T> CompletableFuture<BatchResult<K, T>> submit(
+            PendingCall call, List<Item<K>> chunk, Collector<K, T> collector) {
+        requests.router().submit(call);
+        return call.reply().handle((reply, failure) -> {
+            BatchResult<K, T> part = new DefaultBatchResult<>(new LinkedHashMap<>(), new LinkedHashMap<>());
+            for (int i = 0; i < chunk.size(); i++) {
+                K key = chunk.get(i).key();
+                try {
+                    collector.collect(CacheCodec.resultAt(i, reply, failure, call), key, part.succeeded());
+                } catch (MurmurException e) {
+                    part.failed().put(key, e);
+                }
+            }
+            return part;
+        });
+    }
+
+    /**
+     * Merges the results of all requests. They may complete on different threads, so each has its own maps until all
+     * are complete.
+     */
+    private <T> CompletableFuture<BatchResult<K, T>> merge(
+            String operation, Map<K, MurmurException> invalid, List<CompletableFuture<BatchResult<K, T>>> parts) {
+        CompletableFuture<BatchResult<K, T>> all = CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]))
+                .thenApply(ignored -> {
+                    BatchResult<K, T> merged =
+                            new DefaultBatchResult<>(new LinkedHashMap<>(), new LinkedHashMap<>(invalid));
+                    for (CompletableFuture<BatchResult<K, T>> part : parts) {
+                        merged.succeeded().putAll(part.join().succeeded());
+                        merged.failed().putAll(part.join().failed());
+                    }
+                    return merged;
+                });
+        return requests.router().observed(operation, requests.cacheName(), all);
+    }
+
+    /** Groups keys by their first replica, in chunks that each fit into one request. */
+    private List<List<Item<K>>> chunks(List<Item<K>> items) {
+        Ring ring = requests.router().ring();
+        Map<Object, List<Item<K>>> open = new LinkedHashMap<>();
+        Map<Object, Integer> bytes = new LinkedHashMap<>();
+        List<List<Item<K>>> all = new ArrayList<>();
+        for (Item<K> item : items) {
+            Object owner = ring == null
+                    ? ""
+                    : ring.owners(ring.partitionOf(item.wireKey().slot())).get(0);
+            int size = item.wireKey().bytes().length + item.value().length;
+            List<Item<K>> chunk = open.get(owner);
+            if (chunk == null
+                    || chunk.size() == ClientRequest.MAX_BATCH
+                    || bytes.getOrDefault(owner, 0) + size > MAX_BYTES) {
+                chunk = new ArrayList<>();
+                all.add(chunk);
+                open.put(owner, chunk);
+                bytes.put(owner, 0);
+            }
+            chunk.add(item);
+            bytes.merge(owner, size, Integer::sum);
+        }
+        return all;
+    }
+}

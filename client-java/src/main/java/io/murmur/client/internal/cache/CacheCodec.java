@@ -1,0 +1,253 @@
+package io.murmur.client.internal.cache;
+
+import io.murmur.client.CacheDescription;
+import io.murmur.client.Codec;
+import io.murmur.client.ConditionalResult;
+import io.murmur.client.ConnectionException;
+import io.murmur.client.EntryVersion;
+import io.murmur.client.InvalidRequestException;
+import io.murmur.client.MurmurException;
+import io.murmur.client.MurmurException.Effect;
+import io.murmur.client.ReadResult;
+import io.murmur.client.RequestTrace;
+import io.murmur.client.WriteResult;
+import io.murmur.client.internal.codec.RawCodec;
+import io.murmur.client.internal.connection.PendingCall;
+import io.murmur.client.internal.result.DefaultCacheDescription;
+import io.murmur.client.internal.result.DefaultConditionalResult;
+import io.murmur.client.internal.result.DefaultEntryVersion;
+import io.murmur.client.internal.result.DefaultReadResult;
+import io.murmur.client.internal.result.DefaultWriteResult;
+import io.murmur.client.internal.result.Failures;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Limits;
+import io.murmur.model.Marker;
+import io.murmur.model.TaggedValue;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Result;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes the keys and values of one cache, and converts replies to the API's result types. Reports invalid data as a
+ * {@link MurmurException}.
+ */
+public final class CacheCodec<K, V> {
+
+    private final String name;
+    private final Codec<K> keys;
+    private final Codec<V> values;
+    private final boolean seesMarkers;
+    private final LongSupplier leadMillis;
+
+    /**
+     * Creates the codec for the cache {@code name}.
+     *
+     * @param seesMarkers whether a {@link Marker} is returned as bytes instead of being treated as absent
+     * @param leadMillis supplies how far versions and expiry times are ahead of the real time
+     */
+    public CacheCodec(String name, Codec<K> keys, Codec<V> values, boolean seesMarkers, LongSupplier leadMillis) {
+        this.leadMillis = leadMillis;
+        this.name = name;
+        this.keys = keys;
+        this.values = values;
+        this.seesMarkers = seesMarkers || values.equals(RawCodec.INSTANCE);
+    }
+
+    public Key key(K key) {
+        try {
+            return new Key(name, keys.encode(key));
+        } catch (RuntimeException e) {
+            throw badRequest("invalid key: " + e.getMessage(), e);
+        }
+    }
+
+    public K decodedKey(Key key) {
+        try {
+            return keys.decode(key.bytes());
+        } catch (RuntimeException e) {
+            throw badRequest("cannot decode a stored key of cache '" + name + "': " + e.getMessage(), e);
+        }
+    }
+
+    /** Decodes a key and checks that it encodes to the same bytes again, because some codecs are lossy. */
+    public K exactKey(Key key) {
+        K decoded = decodedKey(key);
+        if (!key(decoded).equals(key)) {
+            throw badRequest("the key codec cannot represent a stored key of cache '" + name + "'", null);
+        }
+        return decoded;
+    }
+
+    public byte[] value(V value) {
+        byte[] bytes;
+        try {
+            bytes = values.encode(value);
+        } catch (RuntimeException e) {
+            throw badRequest("cannot encode the value: " + e.getMessage(), e);
+        }
+        if (bytes.length > Limits.VALUE_CEILING_BYTES) {
+            throw badRequest(
+                    "a value must not exceed " + Limits.VALUE_CEILING_BYTES + " bytes, but has " + bytes.length, null);
+        }
+        return bytes;
+    }
+
+    /**
+     * Returns whether two values are equal and have the same canonical encoding. Returns false if the value codec has
+     * no separate canonical form.
+     */
+    boolean isEquivalent(V one, V other) {
+        Codec<V> canonical = values.canonical();
+        try {
+            return !canonical.equals(values)
+                    && Objects.deepEquals(one, other)
+                    && Arrays.equals(canonical.encode(one), canonical.encode(other));
+        } catch (IllegalArgumentException noCanonicalForm) {
+            return false;
+        }
+    }
+
+    static MurmurException badRequest(String detail, @Nullable RuntimeException cause) {
+        MurmurException bad = new InvalidRequestException("bad request: " + detail, Effect.NONE);
+        bad.initCause(cause);
+        return bad;
+    }
+
+    /** Returns one key's result from a multi-key reply, or throws its failure. */
+    static Result resultAt(int index, @Nullable ClientReply reply, @Nullable Throwable failure, PendingCall call) {
+        if (failure instanceof MurmurException exception) {
+            throw exception;
+        }
+        if (reply instanceof ClientReply.Many many && index < many.results().size()) {
+            return succeeded(many.results().get(index), null, call);
+        }
+        // A single result for a multi-key request is a failure that applies to all keys.
+        return succeeded(one(reply).result(), null, call);
+    }
+
+    static ClientReply.One one(@Nullable ClientReply reply) {
+        if (reply instanceof ClientReply.One one) {
+            return one;
+        }
+        throw unexpected(reply);
+    }
+
+    static List<CacheDescription> caches(ClientReply reply, PendingCall call) {
+        if (reply instanceof ClientReply.CachesReply listed) {
+            return listed.caches().stream().map(DefaultCacheDescription::of).toList();
+        }
+        throw unexpected(succeeded(one(reply).result(), null, call));
+    }
+
+    public static Result succeeded(Result result, @Nullable RequestTrace trace, PendingCall call) {
+        if (result instanceof ClientReply.Failed failed) {
+            throw Failures.toException(failed.failure(), call.effect(), trace);
+        }
+        return result;
+    }
+
+    public ReadResult<V> read(Result result, @Nullable RequestTrace trace) {
+        if (!(result instanceof ClientReply.Value value)) {
+            throw unexpected(result);
+        }
+        Cell.Live live = value.cell() == null || isHidden(value.cell().value()) ? null : value.cell();
+        return new DefaultReadResult<>(
+                live == null ? Optional.empty() : Optional.of(decoded(live.value())),
+                version(value.seen()),
+                live == null || live.expiresAtMillis() == Cell.NEVER
+                        ? Optional.empty()
+                        : Optional.of(Instant.ofEpochMilli(live.expiresAtMillis() - leadMillis.getAsLong())),
+                Optional.ofNullable(trace));
+    }
+
+    static ClientReply.Changed changed(Result result) {
+        if (result instanceof ClientReply.Changed changed) {
+            return changed;
+        }
+        throw unexpected(result);
+    }
+
+    ConditionalResult<V> change(Result result, @Nullable RequestTrace trace) {
+        ClientReply.Changed changed = changed(result);
+        return new DefaultConditionalResult<>(
+                changed.applied(), visibleValue(changed), version(changed.version()), Optional.ofNullable(trace));
+    }
+
+    Optional<V> previousValue(Result result, @Nullable RequestTrace ignored) {
+        return visibleValue(changed(result));
+    }
+
+    private Optional<V> visibleValue(ClientReply.Changed changed) {
+        byte[] value = changed.value();
+        return value == null || isHidden(value) ? Optional.empty() : Optional.of(decoded(value));
+    }
+
+    /**
+     * Returns the {@link Marker}, such as a load lease, that made an atomic operation's condition fail, or null if
+     * there was none.
+     */
+    byte @Nullable [] blockingMarker(Result result) {
+        byte[] value = changed(result).value();
+        return !changed(result).applied() && value != null && isHidden(value) ? value : null;
+    }
+
+    private boolean isHidden(byte[] value) {
+        return !seesMarkers && Marker.isMarker(value);
+    }
+
+    public static ClientReply.Keys keys(Result result) {
+        if (result instanceof ClientReply.Keys page) {
+            return page;
+        }
+        throw unexpected(result);
+    }
+
+    static long sum(Result result) {
+        byte[] sum = changed(result).value();
+        if (sum == null) {
+            throw unexpected(result);
+        }
+        return Codec.decimal().decode(sum);
+    }
+
+    public V decoded(byte[] bytes) {
+        if (TaggedValue.isCollection(bytes) && !values.equals(RawCodec.INSTANCE)) {
+            throw badRequest("this key holds a Redis collection, such as a hash; read it with a Redis client", null);
+        }
+        try {
+            return Objects.requireNonNull(values.decode(bytes), "the codec returned null");
+        } catch (RuntimeException e) {
+            throw badRequest("cannot decode a stored value of cache '" + name + "': " + e.getMessage(), e);
+        }
+    }
+
+    WriteResult receipt(Result result, @Nullable RequestTrace trace) {
+        if (!(result instanceof ClientReply.Written written)) {
+            throw unexpected(result);
+        }
+        return new DefaultWriteResult(
+                new DefaultEntryVersion(written.version(), leadMillis.getAsLong()),
+                written.acknowledged(),
+                written.required(),
+                written.hintedAcks(),
+                Optional.ofNullable(trace));
+    }
+
+    private Optional<EntryVersion> version(@Nullable Version version) {
+        return version == null
+                ? Optional.empty()
+                : Optional.of(new DefaultEntryVersion(version, leadMillis.getAsLong()));
+    }
+
+    private static MurmurException unexpected(@Nullable Object reply) {
+        return new ConnectionException("unexpected reply from a node: " + reply, Effect.UNKNOWN);
+    }
+}

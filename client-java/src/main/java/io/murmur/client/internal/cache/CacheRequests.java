@@ -1,0 +1,93 @@
+package io.murmur.client.internal.cache;
+
+import io.murmur.client.MurmurException;
+import io.murmur.client.RequestTrace;
+import io.murmur.client.internal.connection.PendingCall;
+import io.murmur.client.internal.connection.Router;
+import io.murmur.client.internal.options.DefaultRequestOptions;
+import io.murmur.client.internal.result.DefaultRequestTrace;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Result;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Creates and submits the requests for one cache. Thread-safe. */
+public final class CacheRequests {
+    private final String name;
+    private final Router router;
+    private final Clock clock;
+    private final Duration defaultTimeout;
+
+    public CacheRequests(String name, Router router, Clock clock, Duration defaultTimeout) {
+        this.name = name;
+        this.router = router;
+        this.clock = clock;
+        this.defaultTimeout = defaultTimeout;
+    }
+
+    public String cacheName() {
+        return name;
+    }
+
+    public Router router() {
+        return router;
+    }
+
+    public Clock clock() {
+        return clock;
+    }
+
+    /** Creates a request without submitting it. Its timeout starts now. */
+    public PendingCall call(
+            Key key,
+            PendingCall.RequestFactory requestFactory,
+            boolean isWrite,
+            boolean isBatch,
+            DefaultRequestOptions options) {
+        Duration timeout = options.timeout() == null ? defaultTimeout : options.timeout();
+        long deadline = clock.monotonicNanos() + timeout.toNanos();
+        PendingCall call = new PendingCall(key, requestFactory, isWrite, isBatch, deadline);
+        if (isWrite && Level.SERIAL.equals(options.wireLevel())) {
+            call.markAtomic();
+        }
+        return call;
+    }
+
+    /** Converts a wire result to the caller's result, or throws a {@link MurmurException}. */
+    public interface ResultMapper<T> {
+        T of(Result result, @Nullable RequestTrace trace);
+    }
+
+    public <T> CompletableFuture<T> submit(
+            String operation, Supplier<PendingCall> callFactory, ResultMapper<T> mapper) {
+        CompletableFuture<T> future = router.observed(operation, name, new CompletableFuture<>());
+        PendingCall call;
+        try {
+            call = callFactory.get();
+        } catch (MurmurException e) {
+            future.completeExceptionally(e);
+            return future;
+        }
+        call.reply().whenComplete((reply, failure) -> {
+            if (failure == null) {
+                try {
+                    ClientReply.One one = CacheCodec.one(reply);
+                    RequestTrace trace = DefaultRequestTrace.of(one.trace(), router.ring());
+                    future.complete(mapper.of(CacheCodec.succeeded(one.result(), trace, call), trace));
+                } catch (RuntimeException | Error e) {
+                    // A codec may throw anything, and the future must still complete.
+                    future.completeExceptionally(e);
+                }
+            } else {
+                future.completeExceptionally(failure);
+            }
+        });
+        router.submit(call);
+        return future;
+    }
+}

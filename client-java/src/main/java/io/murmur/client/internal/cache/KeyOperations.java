@@ -1,0 +1,134 @@
+package io.murmur.client.internal.cache;
+
+import io.murmur.client.ReadResult;
+import io.murmur.client.WriteResult;
+import io.murmur.client.internal.options.DefaultRequestOptions;
+import io.murmur.model.Key;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements plain reads and writes, clearing, and the listing of keys. Arguments are already validated. Thread-safe.
+ */
+public final class KeyOperations<K, V> {
+    private static final int KEYS_PER_PAGE = 1000;
+
+    private final CacheRequests requests;
+    private final CacheCodec<K, V> codec;
+
+    public KeyOperations(CacheRequests requests, CacheCodec<K, V> codec) {
+        this.requests = requests;
+        this.codec = codec;
+    }
+
+    public CompletableFuture<Optional<V>> get(K key, DefaultRequestOptions options) {
+        return read(key, options, ReadResult::value);
+    }
+
+    public CompletableFuture<ReadResult<V>> read(K key, DefaultRequestOptions options) {
+        return read(key, options, read -> read);
+    }
+
+    private <T> CompletableFuture<T> read(K key, DefaultRequestOptions options, Function<ReadResult<V>, T> mapper) {
+        return requests.submit(
+                "get",
+                () -> {
+                    Key wireKey = codec.key(key);
+                    return requests.call(
+                            wireKey,
+                            (id, epoch, deadline, origin) -> new ClientRequest.Get(
+                                    id, epoch, deadline, wireKey, options.wireLevel(), options.isTraced()),
+                            false,
+                            false,
+                            options);
+                },
+                (result, trace) -> mapper.apply(codec.read(result, trace)));
+    }
+
+    public CompletableFuture<WriteResult> put(K key, V value, DefaultRequestOptions options) {
+        return requests.submit(
+                "put",
+                () -> {
+                    Key wireKey = codec.key(key);
+                    byte[] bytes = codec.value(value);
+                    return requests.call(
+                            wireKey,
+                            (id, epoch, deadline, origin) -> new ClientRequest.Put(
+                                    id,
+                                    epoch,
+                                    deadline,
+                                    wireKey,
+                                    bytes,
+                                    options.wireTtl(),
+                                    options.wireLevel(),
+                                    options.isSloppy(),
+                                    options.isTraced(),
+                                    origin),
+                            true,
+                            false,
+                            options);
+                },
+                codec::receipt);
+    }
+
+    public CompletableFuture<WriteResult> delete(K key, DefaultRequestOptions options) {
+        return requests.submit(
+                "delete",
+                () -> {
+                    Key wireKey = codec.key(key);
+                    return requests.call(
+                            wireKey,
+                            (id, epoch, deadline, origin) -> new ClientRequest.Delete(
+                                    id,
+                                    epoch,
+                                    deadline,
+                                    wireKey,
+                                    options.wireLevel(),
+                                    options.isSloppy(),
+                                    options.isTraced(),
+                                    origin),
+                            true,
+                            false,
+                            options);
+                },
+                codec::receipt);
+    }
+
+    public CompletableFuture<WriteResult> clear(DefaultRequestOptions options) {
+        return requests.submit(
+                "clear",
+                () -> requests.call(
+                        Key.of(requests.cacheName(), ""),
+                        (id, epoch, deadline, origin) ->
+                                new ClientRequest.Clear(id, epoch, deadline, requests.cacheName(), origin),
+                        true,
+                        true,
+                        options),
+                codec::receipt);
+    }
+
+    /** Fetches one page of the cache's keys. */
+    public CompletableFuture<ClientReply.Keys> keys(int slot, @Nullable Key after, DefaultRequestOptions options) {
+        return requests.submit(
+                "keys",
+                () -> requests.call(
+                        Key.of(requests.cacheName(), ""),
+                        (id, epoch, deadline, origin) -> new ClientRequest.GetKeys(
+                                id,
+                                epoch,
+                                deadline,
+                                requests.cacheName(),
+                                slot,
+                                after,
+                                KEYS_PER_PAGE,
+                                options.wireLevel()),
+                        false,
+                        true,
+                        options),
+                (result, trace) -> CacheCodec.keys(result));
+    }
+}

@@ -1,0 +1,24 @@
+package io.murmur.client.internal.connection;
+
+import io.murmur.client.MurmurException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Waits for the results of requests. */
+public final class Futures {
+    private Futures() {}
+
+    /** Blocks until the future completes, and throws a {@link MurmurException} without a wrapper. */
+    public static <T> T await(CompletableFuture<T> future) {
+        try {
+            return future.join();
+        } catch (CompletionException e) {
+            if (!(e.getCause() instanceof MurmurException failure)) {
+                throw e;
+            }
+            // The exception was created on the event loop, so add the caller's stack trace.
+            failure.addSuppressed(new RuntimeException("called from here"));
+            throw failure;
+        }
+    }
+}

@@ -1,0 +1,233 @@
+package io.murmur.client.internal.connection;
+
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
+import io.murmur.transport.Connection;
+import io.murmur.transport.ConnectionSettings;
+import io.netty.channel.EventLoop;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The connection to one node, with its in-flight requests. Confined to the client's event loop. */
+public final class Link implements Connection.Listener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Link.class);
+    private static final long MAX_WAITING_BYTES = 16L << 20;
+
+    /**
+     * The node's deadline is earlier than the client's by a tenth of the remaining time, up to a maximum, so that the
+     * node's timeout reply still arrives in time.
+     */
+    private static final int REPLY_MARGIN_DIVISOR = 10;
+
+    private static final long MAX_REPLY_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    /** Receives a link's connection events and replies. */
+    interface Listener {
+        void linkReady();
+
+        /**
+         * Called when the connection is lost.
+         *
+         * @param sent requests that the node may have received
+         * @param unsent requests that the node cannot have received
+         */
+        void linkLost(Link link, List<PendingCall> sent, List<PendingCall> unsent, String reason);
+
+        void replied(Link link, PendingCall call, ClientReply reply);
+
+        /** Called for a reply to a request that has since been retried on another node. */
+        void repliedLate(Link link, PendingCall call, ClientReply reply);
+    }
+
+    private final Connection connection;
+    private final Listener listener;
+    private final Map<Long, PendingCall> inFlight = new HashMap<>();
+
+    /** Slow requests that were retried on other nodes. Their replies are still accepted. */
+    private final Map<Long, PendingCall> overdue = new HashMap<>();
+
+    /** The highest request id that has received a reply. */
+    private long highestRepliedId;
+
+    private long lastId;
+
+    /** The node's latest handshake reply; null before the first handshake. */
+    private Handshake.@Nullable Welcome welcome;
+
+    /** Whether the node was too slow and has not passed a probe since. A suspect node is used only as a last resort. */
+    private boolean suspect;
+
+    /** When to probe a suspect node next. */
+    private long nextProbeNanos;
+
+    /** Whether the node has left the ring, and so gets no new requests. */
+    private boolean retired;
+
+    /** Whether the node is shutting down. The connection takes no new requests, and closes after the last reply. */
+    private boolean leaving;
+
+    Link(String address, ConnectionSettings settings, EventLoop loop, Listener listener) {
+        this.listener = listener;
+        this.connection = new Connection(address, settings, loop, MAX_WAITING_BYTES, this);
+    }
+
+    void connect() {
+        connection.connect();
+    }
+
+    String address() {
+        return connection.address();
+    }
+
+    boolean isReady() {
+        return connection.isReady();
+    }
+
+    String lastReason() {
+        return connection.lastReason();
+    }
+
+    Connection.FailureKind failureKind() {
+        return connection.failureKind();
+    }
+
+    Handshake.@Nullable Welcome welcome() {
+        return welcome;
+    }
+
+    /** Drops the connection, which forces a reconnect and a new handshake. */
+    void disconnect() {
+        connection.disconnect();
+    }
+
+    boolean isSuspect() {
+        return suspect;
+    }
+
+    /** Marks the node as possibly stalled, so that requests avoid it, and schedules a probe at {@code untilNanos}. */
+    void suspect(long untilNanos) {
+        suspect = true;
+        nextProbeNanos = untilNanos;
+    }
+
+    boolean isProbeDue(long nowNanos) {
+        return suspect && isReady() && nextProbeNanos - nowNanos <= 0;
+    }
+
+    void clearSuspicion() {
+        suspect = false;
+    }
+
+    boolean isRetired() {
+        return retired;
+    }
+
+    void retire(boolean isRetired) {
+        retired = isRetired;
+    }
+
+    Map<Long, PendingCall> inFlight() {
+        return inFlight;
+    }
+
+    /**
+     * Sends the next attempt of a request. Returns false, having sent nothing, if the connection cannot accept it.
+     *
+     * @param attemptTimeoutNanos the time after which the reply is late
+     */
+    boolean send(PendingCall call, long epoch, long nowNanos, long attemptTimeoutNanos) {
+        long leftNanos = call.nanosLeft(nowNanos);
+        long marginNanos = Math.min(leftNanos / REPLY_MARGIN_DIVISOR, MAX_REPLY_MARGIN_NANOS);
+        ClientRequest request = call.request(++lastId, epoch, nowNanos + leftNanos - marginNanos);
+        if (!connection.send(request)) {
+            return false;
+        }
+        call.sent(this, request, connection.lastWrite(), nowNanos, attemptTimeoutNanos);
+        inFlight.put(call.id(), call);
+        return true;
+    }
+
+    /** Stops waiting for a reply, but still accepts it if it arrives before another node's. */
+    void markOverdue(PendingCall call) {
+        inFlight.remove(call.id());
+        if (!call.isDone()) {
+            overdue.put(call.id(), call);
+        }
+        disconnectIfDrained();
+    }
+
+    /** Removes the overdue requests that have completed. */
+    void sweep() {
+        if (!overdue.isEmpty()) {
+            overdue.values().removeIf(PendingCall::isDone);
+        }
+    }
+
+    /** Returns whether the node has replied neither to this request nor to any later one. */
+    boolean isSilentSince(PendingCall call) {
+        return highestRepliedId < call.id();
+    }
+
+    private void disconnectIfDrained() {
+        if (leaving && inFlight.isEmpty()) {
+            connection.disconnect();
+        }
+    }
+
+    void close() {
+        connection.close();
+    }
+
+    @Override
+    public void onReady(Handshake.Welcome reply) {
+        welcome = reply;
+        clearSuspicion();
+        listener.linkReady();
+    }
+
+    @Override
+    public void onGoAway() {
+        leaving = true;
+        disconnectIfDrained();
+    }
+
+    @Override
+    public void onDisconnected(String reason, boolean wasReady) {
+        leaving = false;
+        if (wasReady) {
+            LOG.info("lost the connection to {}: {}", address(), reason);
+        }
+        List<PendingCall> sent = new ArrayList<>();
+        List<PendingCall> unsent = new ArrayList<>();
+        inFlight.values().forEach(call -> (call.mayHaveBeenSent(connection) ? sent : unsent).add(call));
+        inFlight.clear();
+        overdue.clear();
+        listener.linkLost(this, sent, unsent, reason);
+    }
+
+    @Override
+    public void onMessage(Message message) {
+        if (message instanceof ClientReply reply) {
+            highestRepliedId = Math.max(highestRepliedId, reply.id());
+            PendingCall call = inFlight.remove(reply.id());
+            if (call != null) {
+                listener.replied(this, call, reply);
+                disconnectIfDrained();
+            } else if (!overdue.isEmpty()) {
+                PendingCall late = overdue.remove(reply.id());
+                if (late != null) {
+                    listener.repliedLate(this, late, reply);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package io.murmur.client.internal.connection;
+
+import io.murmur.client.AuthenticationException;
+import io.murmur.client.ConnectionException;
+import io.murmur.client.MurmurException;
+import io.murmur.client.MurmurException.Effect;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.transport.Connection.FailureKind;
+import io.murmur.transport.ConnectionSettings;
+import io.netty.channel.EventLoop;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Manages the client's connections, and selects the node for each request. Confined to the client's event loop unless
+ * noted otherwise.
+ */
+public final class Links {
+
+    /**
+     * How long consecutive requests stick to the same replica, so that the client, the node and its peers can batch
+     * system calls.
+     */
+    private static final long STICKY_NANOS = 2_000_000;
+
+    private final ConnectionSettings settings;
+    private final EventLoop loop;
+    private final @Nullable String zone;
+    private final Link.Listener listener;
+    private final Map<String, Link> byAddress = new LinkedHashMap<>();
+    private final List<Link> all = new CopyOnWriteArrayList<>();
+    private int roundRobin;
+
+    /** The link that requests currently stick to. */
+    private @Nullable Link stickyLink;
+
+    private long stickySinceNanos;
+
+    /**
+     * Creates an empty set of connections.
+     *
+     * @param zone the zone whose nodes are preferred; null for no preference
+     */
+    Links(ConnectionSettings settings, EventLoop loop, @Nullable String zone, Link.Listener listener) {
+        this.settings = settings;
+        this.loop = loop;
+        this.zone = zone;
+        this.listener = listener;
+    }
+
+    /** Returns all links, including disconnected ones. Thread-safe. */
+    List<Link> all() {
+        return all;
+    }
+
+    /** Returns the number of connected nodes. Thread-safe. */
+    int connected() {
+        return (int) all.stream().filter(Link::isReady).count();
+    }
+
+    /** Connects to an address, unless it already has a link. */
+    public void add(String address) {
+        if (!byAddress.containsKey(address)) {
+            Link link = new Link(address, settings, loop, listener);
+            byAddress.put(address, link);
+            all.add(link);
+            link.connect();
+        }
+    }
+
+    /**
+     * Selects the connection for a request, or returns null if none is usable. Prefers the key's replicas, especially
+     * in the local zone. Possibly stalled nodes and the node of the previous attempt come last. Ties go to the
+     * connection that recent requests used, or else round-robin.
+     */
+    @Nullable
+    Link choose(PendingCall call, @Nullable Ring ring, long nowNanos) {
+        if (ring == null && call.isWrite()) {
+            // A write needs a version, which needs the cluster time that arrives with the first ring.
+            return null;
+        }
+        Link preferred = call.preferredLink();
+        if (preferred != null && preferred.isReady() && !preferred.isRetired()) {
+            return preferred;
+        }
+        Link best = null;
+        int bestRank = Integer.MAX_VALUE;
+        Link sticky = call.prefersFirstReplica() ? null : currentStickyLink(nowNanos);
+        if (sticky == null) {
+            roundRobin++;
+        }
+        Key key = call.key();
+        if (ring != null && key != null) {
+            List<NodeId> owners = ring.owners(ring.partitionOf(key.slot()));
+            int start = call.prefersFirstReplica() ? 0 : roundRobin;
+            for (int i = 0; i < owners.size(); i++) {
+                Member owner = ring.member(owners.get(Math.floorMod(start + i, owners.size())));
+                Link link = owner == null ? null : byAddress.get(owner.address());
+                if (owner != null && link != null && link.isReady() && !link.isRetired()) {
+                    int rank = rank(link, call) + (zone == null || zone.equals(owner.zone()) ? 0 : 1);
+                    if (rank < bestRank || (rank == bestRank && link.equals(sticky))) {
+                        best = link;
+                        bestRank = rank;
+                    }
+                }
+            }
+        }
+        if (best != null && bestRank < 4) {
+            if (sticky == null) {
+                stickyLink = best;
+                stickySinceNanos = nowNanos;
+            }
+            return best;
+        }
+        for (int i = 0; i < all.size(); i++) {
+            Link link = all.get(Math.floorMod(roundRobin + i, all.size()));
+            int rank = rank(link, call) + 2;
+            if (link.isReady() && !link.isRetired() && rank < bestRank) {
+                best = link;
+                bestRank = rank;
+            }
+        }
+        return best;
+    }
+
+    /**
+     * Returns the connection that consecutive requests should reuse for batching, or null if its time slice has ended
+     * or it is idle.
+     */
+    private @Nullable Link currentStickyLink(long nowNanos) {
+        return stickyLink != null
+                        && nowNanos - stickySinceNanos < STICKY_NANOS
+                        && !stickyLink.inFlight().isEmpty()
+                ? stickyLink
+                : null;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // There is one link per node.
+    private static int rank(Link link, PendingCall call) {
+        return (link.isSuspect() ? 8 : 0) + (link == call.lastLink() ? 4 : 0);
+    }
+
+    /** Connects to the ring's members, and stops routing requests to any other node that is not a seed. */
+    void connectToRing(Ring ring, List<String> seeds) {
+        Set<String> addresses = new HashSet<>(seeds);
+        for (Member member : ring.members()) {
+            addresses.add(member.address());
+            add(member.address());
+        }
+        all.forEach(link -> link.retire(!addresses.contains(link.address())));
+    }
+
+    /** Closes the connections to nodes that have left the ring, once they have no requests in flight. */
+    void removeRetired() {
+        all.removeIf(this::closeIfRetired);
+    }
+
+    private boolean closeIfRetired(Link link) {
+        boolean isDrained = link.isRetired() && link.inFlight().isEmpty();
+        if (isDrained) {
+            byAddress.remove(link.address());
+            link.close();
+        }
+        return isDrained;
+    }
+
+    /** Creates the exception for a request or a startup that reached no node. Thread-safe. */
+    public MurmurException unreachable(String summary, Effect effect) {
+        // A node that is only temporarily down might still accept these credentials.
+        boolean isRejected = haveAllFailedPermanently()
+                && all.stream().anyMatch(link -> link.failureKind() == FailureKind.CREDENTIALS);
+        return isRejected
+                ? new AuthenticationException("not authenticated: " + reasons(), effect)
+                : new ConnectionException(summary + ": " + reasons(), effect);
+    }
+
+    /** Returns whether every connection has failed for a reason that retrying will not fix. */
+    boolean haveAllFailedPermanently() {
+        return all.stream().allMatch(link -> !link.isReady() && link.failureKind() != FailureKind.TRANSIENT);
+    }
+
+    /** Describes the state of each connection, for error messages. */
+    private String reasons() {
+        StringBuilder reasons = new StringBuilder();
+        for (Link link : all) {
+            reasons.append(reasons.isEmpty() ? "" : "; ")
+                    .append(link.address())
+                    .append(": ")
+                    .append(link.isReady() ? "connected" : link.lastReason());
+        }
+        return reasons.toString();
+    }
+}

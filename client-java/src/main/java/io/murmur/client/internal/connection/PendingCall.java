@@ -1,0 +1,326 @@
+package io.murmur.client.internal.connection;
+
+import io.murmur.client.MurmurException.Effect;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Origin;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.transport.Connection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one in-flight operation, which may be sent several times. Created on the calling thread, then confined
+ * to the client's event loop.
+ */
+public final class PendingCall {
+
+    /** Creates the request for each attempt. */
+    @FunctionalInterface
+    public interface RequestFactory {
+        /**
+         * Builds the request for one attempt.
+         *
+         * @param origin identifies a write across its attempts; null for reads
+         */
+        ClientRequest request(long id, long epoch, long deadlineNanos, @Nullable Origin origin);
+    }
+
+    /** The routing key; null if any node can handle the request. */
+    private final @Nullable Key key;
+
+    private final RequestFactory requestFactory;
+    private final boolean isWrite;
+
+    /** Whether to prefer the key's first replica, which all keys of a batch share, over round-robin selection. */
+    private final boolean prefersFirstReplica;
+
+    private final long deadlineNanos;
+    private final CompletableFuture<ClientReply> reply = new CompletableFuture<>();
+
+    /** The write's version, chosen before the first attempt; null for reads. */
+    private @Nullable Version version;
+
+    private long startNanos;
+
+    /** The latest attempt's request id. The next three fields also describe that attempt. */
+    private long id;
+
+    private long write;
+    private long sentNanos;
+    private long lateNanos;
+    private int attempts;
+
+    /** Whether the value is so large that a slow reply does not suggest a stalled node. */
+    private boolean hasLargeValue;
+
+    /** Whether the chosen connection's send buffer was full. */
+    private boolean wasSendBufferFull;
+
+    /** The end of the current backoff. */
+    private long notBeforeNanos;
+
+    /**
+     * Whether this is an atomic operation, for which only the latest attempt's reply counts: an earlier attempt that
+     * changed nothing does not stop a later one from being applied.
+     */
+    private boolean isAtomic;
+
+    /** The link for the first attempt. It is used whenever it is connected, even if the node is suspect. */
+    private @Nullable Link preferred;
+
+    /** The link of the latest attempt. */
+    private @Nullable Link lastLink;
+
+    /** Whether any attempt may have had an effect. Never for reads. */
+    private boolean mayHaveHappened;
+
+    /** Whether this request counts against the in-flight limit. Internal requests do not. */
+    private boolean isCounted;
+
+    /** Whether the operation has succeeded or failed. */
+    private boolean isDone;
+
+    /** The latest reply that reported a failure. */
+    private @Nullable ClientReply failure;
+
+    /** The merged results of the earlier attempts of a multi-key request. */
+    private ClientReply.@Nullable Many mergedResults;
+
+    public PendingCall(
+            @Nullable Key key,
+            RequestFactory requestFactory,
+            boolean isWrite,
+            boolean prefersFirstReplica,
+            long deadlineNanos) {
+        this.key = key;
+        this.requestFactory = requestFactory;
+        this.isWrite = isWrite;
+        this.prefersFirstReplica = prefersFirstReplica;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    /** Creates a follow-up request for the remaining keys, with the same routing and the same deadline. */
+    public PendingCall continuation(RequestFactory rest) {
+        return new PendingCall(key, rest, isWrite, prefersFirstReplica, deadlineNanos);
+    }
+
+    public @Nullable Key key() {
+        return key;
+    }
+
+    boolean prefersFirstReplica() {
+        return prefersFirstReplica;
+    }
+
+    /** Returns the future that completes with the final reply. */
+    public CompletableFuture<ClientReply> reply() {
+        return reply;
+    }
+
+    /** Returns the time until the deadline, which is zero or negative once the deadline has passed. */
+    long nanosLeft(long nowNanos) {
+        return deadlineNanos - nowNanos;
+    }
+
+    public void markAtomic() {
+        isAtomic = true;
+    }
+
+    boolean isAtomic() {
+        return isAtomic;
+    }
+
+    /** Asks for the first attempt to use the given link; null leaves the choice to the router. */
+    public void prefer(@Nullable Link link) {
+        preferred = link;
+    }
+
+    /** Returns the link that the next attempt should use if it is ready, or null if any link will do. */
+    @Nullable
+    Link preferredLink() {
+        return attempts == 0 ? preferred : null;
+    }
+
+    /** Returns whether this is a write whose version has yet to be chosen. */
+    boolean needsVersion() {
+        return isWrite && version == null;
+    }
+
+    void assignVersion(Version chosen, long nowNanos) {
+        version = chosen;
+        startNanos = nowNanos;
+    }
+
+    /**
+     * Discards the write's version so that the next attempt gets a new one. Returns false, and keeps the version, if an
+     * earlier attempt may have been applied.
+     */
+    boolean discardUnusedVersion() {
+        if (mayHaveHappened) {
+            return false;
+        }
+        version = null;
+        return true;
+    }
+
+    /**
+     * Returns the request of the next attempt.
+     *
+     * @param nodeDeadlineNanos the deadline that the node is given
+     */
+    public ClientRequest request(long requestId, long epoch, long nodeDeadlineNanos) {
+        id = requestId;
+        Version chosen = version;
+        return requestFactory.request(
+                id, epoch, nodeDeadlineNanos, chosen == null ? null : new Origin(chosen, startNanos, mayHaveHappened));
+    }
+
+    /**
+     * Records that a link has accepted an attempt.
+     *
+     * @param writeNumber the socket write that carries the request
+     * @param attemptTimeoutNanos the time after which the reply is late
+     */
+    void sent(Link link, ClientRequest request, long writeNumber, long nowNanos, long attemptTimeoutNanos) {
+        hasLargeValue =
+                request instanceof ClientRequest.Put put && put.value().length > MessageCodec.MAX_UNCHUNKED_BYTES;
+        write = writeNumber;
+        sentNanos = nowNanos;
+        lateNanos = nowNanos + attemptTimeoutNanos;
+        attempts++;
+        lastLink = link;
+    }
+
+    /** Returns the request id of the latest attempt. */
+    long id() {
+        return id;
+    }
+
+    int attempts() {
+        return attempts;
+    }
+
+    public @Nullable Link lastLink() {
+        return lastLink;
+    }
+
+    long nanosSinceSent(long nowNanos) {
+        return nowNanos - sentNanos;
+    }
+
+    /** Returns whether any byte of the latest attempt may have reached the node over its connection. */
+    boolean mayHaveBeenSent(Connection connection) {
+        return connection.mayHaveBeenSent(write);
+    }
+
+    /**
+     * Returns whether a healthy node replies to this request quickly, so that silence suggests that the node has
+     * stalled. Requests without a key are excluded, because they address one particular node.
+     */
+    boolean expectsQuickReply() {
+        return key != null && !prefersFirstReplica && !hasLargeValue;
+    }
+
+    boolean isLate(long nowNanos) {
+        return lateNanos - nowNanos <= 0;
+    }
+
+    /** Gives the latest attempt more time, up to the deadline. */
+    void waitLonger(long nowNanos, long attemptTimeoutNanos) {
+        lateNanos = Math.min(deadlineNanos, nowNanos + attemptTimeoutNanos);
+    }
+
+    /** Records whether the chosen link rejected the request because its send buffer was full. */
+    void setSendBufferFull(boolean isFull) {
+        wasSendBufferFull = isFull;
+    }
+
+    boolean wasSendBufferFull() {
+        return wasSendBufferFull;
+    }
+
+    void backOffUntil(long nanos) {
+        notBeforeNanos = nanos;
+    }
+
+    /** Returns whether the backoff is over or the deadline has passed. */
+    boolean isDue(long nowNanos) {
+        return notBeforeNanos - nowNanos <= 0 || nanosLeft(nowNanos) <= 0;
+    }
+
+    /** Records a failure reply. It becomes the result if no later attempt gets a reply. */
+    void attemptFailed(ClientReply failureReply, Failure cause) {
+        failure = failureReply;
+        if (cause.effect() == Failure.Effect.UNKNOWN) {
+            markOutcomeUnknown();
+        }
+    }
+
+    @Nullable
+    ClientReply lastFailure() {
+        return failure;
+    }
+
+    /** Counts this request against the client's in-flight limit. */
+    void markCounted() {
+        isCounted = true;
+    }
+
+    /** Marks the operation as done, and returns whether it still counted against the client's in-flight limit. */
+    boolean markDone() {
+        boolean wasCounted = isCounted && !isDone;
+        isDone = true;
+        return wasCounted;
+    }
+
+    boolean isDone() {
+        return isDone;
+    }
+
+    boolean isWrite() {
+        return isWrite;
+    }
+
+    /** Records that an attempt may have taken effect. Does nothing for reads. */
+    void markOutcomeUnknown() {
+        mayHaveHappened |= isWrite;
+    }
+
+    public Effect effect() {
+        return mayHaveHappened ? Effect.UNKNOWN : Effect.NONE;
+    }
+
+    private static boolean mayHaveHappened(ClientReply.Result result) {
+        return !(result instanceof ClientReply.Failed failed)
+                || failed.failure().effect() == Failure.Effect.UNKNOWN;
+    }
+
+    /**
+     * Merges a multi-key reply with those of earlier attempts, preferring a success for each key, and returns the
+     * result.
+     */
+    public ClientReply.Many merge(ClientReply.Many latest) {
+        if (latest.results().stream().anyMatch(PendingCall::mayHaveHappened)) {
+            markOutcomeUnknown();
+        }
+        ClientReply.Many previous = mergedResults;
+        mergedResults = latest;
+        if (previous != null && previous.results().size() == latest.results().size()) {
+            List<ClientReply.Result> results = new ArrayList<>(latest.results());
+            for (int i = 0; i < results.size(); i++) {
+                if (results.get(i) instanceof ClientReply.Failed
+                        && !(previous.results().get(i) instanceof ClientReply.Failed)) {
+                    results.set(i, previous.results().get(i));
+                }
+            }
+            mergedResults = new ClientReply.Many(latest.id(), latest.epoch(), results);
+        }
+        return mergedResults;
+    }
+}

@@ -1,0 +1,561 @@
+package io.murmur.client.internal.connection;
+
+import io.murmur.client.ConnectionException;
+import io.murmur.client.MurmurException;
+import io.murmur.client.MurmurException.Effect;
+import io.murmur.client.OverloadedException;
+import io.murmur.client.RequestObserver;
+import io.murmur.client.RequestTimeoutException;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Failed;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.transport.ConnectionSettings;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes each request to a replica of its key. Until the deadline, retries on another node if an attempt fails or is
+ * unusually slow. Retries are idempotent, because a write gets its version before it is first sent. Confined to the
+ * client's event loop, except for {@link #submit}.
+ */
+public final class Router implements Link.Listener {
+
+    private static final long SWEEP_MILLIS = 10;
+
+    /**
+     * A gap this long between sweeps means that the client stalled, not the nodes: their replies are waiting to be
+     * read.
+     */
+    private static final long CLIENT_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(4 * SWEEP_MILLIS);
+
+    private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long SUSPECT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RING_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** How often the cluster time is fetched again, to correct clock drift. */
+    private static final long CLOCK_SYNC_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /**
+     * An early attempt gets at most a third of the remaining time, which leaves time for a retry if the node has
+     * stalled.
+     */
+    private static final int ATTEMPT_TIME_DIVISOR = 3;
+
+    /** The latency of one reply in this many is sampled. */
+    private static final int SAMPLE_ONE_IN = 1 << 3;
+
+    /** A placeholder node id, used when there is no ring or no key. */
+    private static final NodeId NO_NODE = new NodeId(0, 0);
+
+    private final EventLoop loop;
+    private final Clock clock;
+    private final int maxInFlight;
+    private final long minAttemptTimeoutNanos;
+    private final RetryBudget retryBudget = new RetryBudget();
+    private final VersionGenerator versions = new VersionGenerator(new SplittableRandom());
+    private final ReplyLatencies latencies = new ReplyLatencies();
+    private final Links links;
+    private final List<String> seeds;
+    private final @Nullable RequestObserver observer;
+
+    /** Requests that wait for an available node or for their backoff to end. */
+    private final Deque<PendingCall> parked = new ArrayDeque<>();
+
+    private final CompletableFuture<Ring> firstRing = new CompletableFuture<>();
+
+    private final Queue<PendingCall> submitted = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isDrainScheduled = new AtomicBoolean();
+    private final AtomicInteger pending = new AtomicInteger();
+    private final Runnable drain = this::drain;
+
+    private final KnownRing known;
+    private volatile long leadMillis;
+    private boolean fetchingRing;
+    private long clockSyncedNanos;
+    private long sweptNanos;
+    private volatile boolean closed;
+    private final AtomicLong retries = new AtomicLong();
+
+    /**
+     * Creates a router, which connects to the seeds when it is started.
+     *
+     * @param minAttemptTimeout the minimum wait before a slow request is also sent to another node
+     */
+    public Router(
+            EventLoop loop,
+            ConnectionSettings settings,
+            @Nullable String zone,
+            int maxInFlight,
+            Duration minAttemptTimeout,
+            List<String> seeds,
+            @Nullable RequestObserver observer) {
+        this.loop = loop;
+        this.clock = settings.clock();
+        this.maxInFlight = maxInFlight;
+        this.minAttemptTimeoutNanos = minAttemptTimeout.toNanos();
+        this.seeds = List.copyOf(seeds);
+        this.observer = observer;
+        this.known = new KnownRing();
+        this.links = new Links(settings.withWelcomeValidator(known::rejectionReason), loop, zone, this);
+    }
+
+    public void start() {
+        loop.execute(() -> {
+            seeds.forEach(links::add);
+            fetchRing(null);
+            loop.scheduleAtFixedRate(this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+        });
+    }
+
+    /** Returns the connections to the nodes. */
+    public Links links() {
+        return links;
+    }
+
+    EventLoop loop() {
+        return loop;
+    }
+
+    /** Returns whether any call is waiting for a backoff to end or for a node to become available. */
+    boolean hasParkedCalls() {
+        return !parked.isEmpty();
+    }
+
+    public CompletableFuture<Ring> firstRing() {
+        return firstRing;
+    }
+
+    public @Nullable Ring ring() {
+        return known.ring();
+    }
+
+    public int connectedNodes() {
+        return links.connected();
+    }
+
+    /**
+     * Returns how many milliseconds the cluster time, which versions and expiry times use, is ahead of the real time;
+     * usually 0. Thread-safe.
+     */
+    public long leadMillis() {
+        return leadMillis;
+    }
+
+    public long retries() {
+        return retries.get();
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    public boolean inEventLoop() {
+        return loop.inEventLoop();
+    }
+
+    /**
+     * Reports an operation's start, and later its completion, to the observer. Returns the given future. Runs on the
+     * calling thread.
+     */
+    public <T> CompletableFuture<T> observed(String operation, String cache, CompletableFuture<T> future) {
+        if (observer != null) {
+            RequestObserver.Observation observation = observer.onStart(operation, cache);
+            future.whenComplete((ignored, failure) -> observation.onComplete(failure));
+        }
+        return future;
+    }
+
+    /** Queues a request for the event loop, which drains the queue in batches. Thread-safe. */
+    public void submit(PendingCall call) {
+        call.markCounted();
+        if (pending.incrementAndGet() > maxInFlight) {
+            fail(
+                    call,
+                    new OverloadedException(
+                            "overloaded: " + maxInFlight + " requests of this client are in flight (maxInFlight)",
+                            Effect.NONE));
+            return;
+        }
+        submitted.add(call);
+        if (isDrainScheduled.compareAndSet(false, true)) {
+            try {
+                loop.execute(drain);
+            } catch (RejectedExecutionException e) {
+                // The client was closed and its thread has ended.
+                drain();
+            }
+        }
+    }
+
+    /** Routes the submitted requests. Once the client is closed, fails them instead, and may run on any thread. */
+    public void drain() {
+        isDrainScheduled.set(false);
+        for (PendingCall call = submitted.poll(); call != null; call = submitted.poll()) {
+            if (closed) {
+                failClosed(call);
+            } else {
+                retryBudget.recordRequest();
+                route(call);
+            }
+        }
+    }
+
+    private void failClosed(PendingCall call) {
+        fail(call, new ConnectionException("the client was closed", call.effect()));
+    }
+
+    private void route(PendingCall call) {
+        if (call.isDone()) {
+            // A late reply to an earlier attempt has completed it.
+            return;
+        }
+        long now = clock.monotonicNanos();
+        long left = call.nanosLeft(now);
+        ClientReply failure = call.lastFailure();
+        if (closed) {
+            failClosed(call);
+        } else if (left <= 0 && failure != null) {
+            complete(call, failure);
+        } else if (left <= 0 && call.wasSendBufferFull()) {
+            fail(
+                    call,
+                    new OverloadedException(
+                            "overloaded: this client's send buffer is full; send fewer requests concurrently",
+                            call.effect()));
+        } else if (left <= 0) {
+            fail(call, links.unreachable("no node could be reached in time", call.effect()));
+        } else {
+            if (call.needsVersion() && known.ring() != null) {
+                call.assignVersion(
+                        call.isAtomic() ? versions.nextOperationId(now) : versions.next(versionNodeId(call), now), now);
+            }
+            Link link = links.choose(call, known.ring(), now);
+            call.setSendBufferFull(
+                    link != null && !link.send(call, known.epoch(), now, attemptTimeoutNanos(call, left)));
+            if (link == null || call.wasSendBufferFull()) {
+                park(call, now);
+            }
+        }
+    }
+
+    /**
+     * Returns how long an attempt may take before the request is also sent to another node. The time doubles with each
+     * attempt.
+     */
+    private long attemptTimeoutNanos(PendingCall call, long leftNanos) {
+        long share = leftNanos / ATTEMPT_TIME_DIVISOR;
+        long baseTimeoutNanos = call.prefersFirstReplica()
+                ? share
+                : Math.min(share, latencies.lateAfterNanos() << Math.min(call.attempts(), 8));
+        return Math.min(leftNanos, Math.max(baseTimeoutNanos, minAttemptTimeoutNanos << Math.min(call.attempts(), 8)));
+    }
+
+    /**
+     * Returns the node id for a write's version: the key's first replica. All clients use the same ids, so nodes have
+     * few to store.
+     */
+    private NodeId versionNodeId(PendingCall call) {
+        Ring ring = known.ring();
+        Key key = call.key();
+        return ring == null || key == null
+                ? NO_NODE
+                : ring.owners(ring.partitionOf(key.slot())).get(0);
+    }
+
+    private void park(PendingCall call, long notBeforeNanos) {
+        call.backOffUntil(notBeforeNanos);
+        parked.add(call);
+    }
+
+    /** Routes the waiting requests whose backoff has ended or whose deadline has passed. */
+    private void unpark() {
+        long now = clock.monotonicNanos();
+        for (int i = parked.size(); i > 0; i--) {
+            PendingCall call = parked.removeFirst();
+            if (closed || call.isDue(now)) {
+                route(call);
+            } else {
+                parked.add(call);
+            }
+        }
+    }
+
+    @Override
+    public void replied(Link link, PendingCall call, ClientReply reply) {
+        if (reply instanceof ClientReply.RingReply ringReply) {
+            clockSyncedNanos = clock.monotonicNanos();
+            versions.syncClock(ringReply.wallMillis(), clockSyncedNanos);
+            leadMillis = ringReply.leadMillis();
+            if (known.adopt(ringReply.ring(), link, links)) {
+                links.connectToRing(ringReply.ring(), seeds);
+                firstRing.complete(ringReply.ring());
+            }
+        }
+        if (call.isDone()) {
+            return;
+        }
+        if (call.id() % SAMPLE_ONE_IN == 0) {
+            latencies.record(call.nanosSinceSent(clock.monotonicNanos()));
+        }
+        if (reply instanceof ClientReply.One one && one.result() instanceof Failed failed) {
+            failed(link, call, reply, failed.failure());
+        } else if (reply instanceof ClientReply.Many many) {
+            replied(link, call, many);
+        } else {
+            complete(call, reply);
+        }
+        if (reply.epoch() > known.epoch() && !(reply instanceof ClientReply.RingReply)) {
+            fetchRing(link);
+        }
+    }
+
+    /** Accepts a late reply only if it is a success: one attempt's rejection says nothing about the other attempts. */
+    @Override
+    public void repliedLate(Link link, PendingCall call, ClientReply reply) {
+        boolean hasFailed = (reply instanceof ClientReply.One one && one.result() instanceof Failed)
+                || (reply instanceof ClientReply.Many many
+                        && many.results().stream().anyMatch(Failed.class::isInstance));
+        if (!hasFailed && !call.isDone() && !call.isAtomic()) {
+            complete(call, reply);
+        }
+    }
+
+    /** Handles a multi-key reply. If a key failed, the whole request is retried, which is idempotent. */
+    private void replied(Link link, PendingCall call, ClientReply.Many reply) {
+        ClientReply.Many all = call.merge(reply);
+        for (ClientReply.Result result : all.results()) {
+            // An oversized reply is also reported as overloaded, and a retry would fail the same way.
+            if (result instanceof Failed failed && !(failed.failure() instanceof Failure.Overloaded)) {
+                failed(link, call, all, failed.failure());
+                return;
+            }
+        }
+        complete(call, all);
+    }
+
+    private void failed(Link link, PendingCall call, ClientReply reply, Failure failure) {
+        call.attemptFailed(reply, failure);
+        long backoffNanos = RetryBackoff.nanos(call.attempts(), failure);
+        if (failure instanceof Failure.StaleRing) {
+            fetchRing(link);
+        }
+        boolean isDrift = failure instanceof Failure.ClockDrift && failure.effect() == Failure.Effect.NONE;
+        if (isDrift) {
+            link.suspect(clock.monotonicNanos() + SUSPECT_NANOS);
+        }
+        // After the cluster time has moved forward, a new write looks so old that its deadline seems to have passed.
+        boolean mayBeBehind =
+                call.isWrite() && failure instanceof Failure.Timeout && failure.effect() == Failure.Effect.NONE;
+        if (isDrift || mayBeBehind) {
+            if (call.discardUnusedVersion() && isDrift) {
+                versions.reset();
+            }
+            fetchRing(link);
+        }
+        // These failures are detected before any work is done, so a retry adds almost no load.
+        boolean isCheap = isDrift || failure instanceof Failure.Unavailable || failure instanceof Failure.StaleRing;
+        // A retry without enough time for a reply would only turn a known outcome into an unknown one.
+        if (backoffNanos == RetryBackoff.NEVER || !mayRetry(call, backoffNanos + RetryBackoff.FIRST_NANOS, isCheap)) {
+            complete(call, reply);
+        } else if (backoffNanos == 0) {
+            route(call);
+        } else {
+            park(call, clock.monotonicNanos() + backoffNanos);
+        }
+    }
+
+    /**
+     * Returns whether the request may be retried, and counts the retry if so.
+     *
+     * @param isFree whether the retry cannot worsen an overload, and so bypasses the retry budget
+     */
+    private boolean mayRetry(PendingCall call, long afterNanos, boolean isFree) {
+        boolean isAllowed =
+                !closed && call.nanosLeft(clock.monotonicNanos()) > afterNanos && (isFree || retryBudget.tryAcquire());
+        if (isAllowed) {
+            retries.incrementAndGet();
+        }
+        return isAllowed;
+    }
+
+    @Override
+    public void linkReady() {
+        unpark();
+    }
+
+    @Override
+    public void linkLost(Link link, List<PendingCall> sent, List<PendingCall> unsent, String reason) {
+        for (PendingCall call : sent) {
+            call.markOutcomeUnknown();
+            // Retry immediately at first, then back off: the request itself may be breaking the connections.
+            long backoffNanos = call.attempts() <= 2 ? 0 : RetryBackoff.nanos(call.attempts());
+            if (mayRetry(call, backoffNanos, true)) {
+                park(call, clock.monotonicNanos() + backoffNanos);
+            } else {
+                fail(
+                        call,
+                        new ConnectionException(
+                                "the connection to " + link.address() + " was lost before the reply: " + reason,
+                                call.effect()));
+            }
+        }
+        // No node has received these requests, so routing them again does not count as a retry.
+        unsent.forEach(this::route);
+        unpark();
+        if (links.haveAllFailedPermanently() && !firstRing.isDone()) {
+            firstRing.completeExceptionally(links.unreachable("cannot connect to any node", Effect.NONE));
+        }
+    }
+
+    /** Runs periodically to handle timeouts and late replies, probe suspect nodes and refresh the ring. */
+    void sweep() {
+        long now = clock.monotonicNanos();
+        boolean hasClientStalled = now - sweptNanos > CLIENT_STALL_NANOS;
+        sweptNanos = now;
+        if (hasClientStalled) {
+            return;
+        }
+        for (Link link : links.all()) {
+            List<PendingCall> late = null;
+            link.sweep();
+            for (PendingCall call : link.inFlight().values()) {
+                if (call.isLate(now) || seemsStalled(link, call, now)) {
+                    late = late == null ? new ArrayList<>() : late;
+                    late.add(call);
+                }
+            }
+            if (late != null) {
+                link.suspect(now + SUSPECT_NANOS);
+                late.forEach(call -> late(call, link, now));
+            } else if (link.isProbeDue(now)) {
+                probe(link, now);
+            }
+        }
+        links.removeRetired();
+        unpark();
+        if (known.ring() == null || now - clockSyncedNanos > CLOCK_SYNC_NANOS) {
+            fetchRing(null);
+        }
+    }
+
+    /**
+     * Returns whether the node has been silent for so long that it counts as stalled, regardless of the usual latency.
+     */
+    private boolean seemsStalled(Link link, PendingCall call, long now) {
+        return call.nanosSinceSent(now)
+                        >= Math.max(SILENCE_NANOS, minAttemptTimeoutNanos) << Math.min(call.attempts() - 1, 8)
+                && call.expectsQuickReply()
+                && link.isSilentSince(call);
+    }
+
+    /** Probes a suspect node with a ring request, so that no application request is delayed if it is still stalled. */
+    private void probe(Link link, long now) {
+        link.suspect(now + SUSPECT_NANOS);
+        PendingCall ringRequest = ringRequest(now + SUSPECT_NANOS);
+        ringRequest.reply().whenComplete((reply, failure) -> {
+            if (failure == null) {
+                link.clearSuspicion();
+            }
+        });
+        link.send(ringRequest, known.epoch(), now, SUSPECT_NANOS);
+    }
+
+    private static PendingCall ringRequest(long deadlineNanos) {
+        return new PendingCall(
+                null,
+                (id, epoch, deadline, origin) -> new ClientRequest.GetRing(id, epoch, deadline),
+                false,
+                false,
+                deadlineNanos);
+    }
+
+    private void late(PendingCall call, Link link, long now) {
+        call.markOutcomeUnknown();
+        ClientReply failure = call.lastFailure();
+        // A node that replies to other requests may just be overloaded, so the retry budget applies.
+        if (call.isDone()) {
+            link.markOverdue(call);
+        } else if (mayRetry(call, 0, link.isSilentSince(call))) {
+            link.markOverdue(call);
+            route(call);
+        } else if (call.nanosLeft(now) > 0) {
+            call.waitLonger(now, minAttemptTimeoutNanos);
+        } else if (failure != null) {
+            link.markOverdue(call);
+            complete(call, failure);
+        } else {
+            link.markOverdue(call);
+            fail(
+                    call,
+                    new RequestTimeoutException(
+                            "timeout: " + link.address() + " did not respond in time", 0, 0, call.effect()));
+        }
+    }
+
+    /** Fetches the ring from the given node, or from any node if that one is null or unavailable. */
+    private void fetchRing(@Nullable Link from) {
+        if (fetchingRing || closed) {
+            return;
+        }
+        fetchingRing = true;
+        long now = clock.monotonicNanos();
+        PendingCall call = ringRequest(now + RING_TIMEOUT_NANOS);
+        call.reply().whenComplete((reply, failure) -> fetchingRing = false);
+        if (from == null || !from.send(call, known.epoch(), now, RING_TIMEOUT_NANOS / ATTEMPT_TIME_DIVISOR)) {
+            route(call);
+        }
+    }
+
+    private void complete(PendingCall call, ClientReply reply) {
+        if (reply instanceof ClientReply.One one && one.result() instanceof ClientReply.Written written) {
+            versions.observe(written.version());
+        }
+        markDone(call);
+        call.reply().complete(reply);
+    }
+
+    private void fail(PendingCall call, MurmurException failure) {
+        markDone(call);
+        call.reply().completeExceptionally(failure);
+    }
+
+    private void markDone(PendingCall call) {
+        if (call.markDone()) {
+            pending.decrementAndGet();
+        }
+    }
+
+    /** Fails all in-flight requests and closes the connections. */
+    public void close() {
+        closed = true;
+        links.all().forEach(Link::close);
+        unpark();
+    }
+
+    /** Throws {@link IllegalStateException} on the client's event loop, where blocking would deadlock. */
+    public void checkBlockingAllowed() {
+        if (inEventLoop()) {
+            throw new IllegalStateException(
+                    "a blocking call on the client's event loop would deadlock; use the asynchronous API instead");
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.murmur.client.internal.connection;
+
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import java.util.random.RandomGenerator;
+
+/**
+ * Generates the version of each write before it is first sent. Uses the cluster time, which nodes report periodically,
+ * and never the local wall clock. Each version is higher than every version that this client has generated or observed.
+ * Confined to the client's event loop.
+ *
+ * <p>The version of a plain write becomes the cell's version. It carries a node's id, because nodes can index only a
+ * limited number of ids. Two clients may therefore generate the same version, which replicas detect. The version of an
+ * atomic operation only identifies the operation. A collision would go undetected, so it carries this client's random
+ * id.
+ */
+final class VersionGenerator {
+
+    /** Nodes start the logical counter at 0. Clients start at a random value in the upper half of its range. */
+    private static final int FIRST_CLIENT_COUNTER = 1 << 15;
+
+    private static final int COUNTER_BITS = 16;
+
+    /** Bound of the random offset, 1/64 ms, that separates clients after they have observed the same version. */
+    private static final int MAX_JITTER = 1 << 10;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    private final RandomGenerator random;
+    private final NodeId self;
+    private long offsetMillis;
+    private long last;
+
+    VersionGenerator(RandomGenerator random) {
+        this.random = random;
+        this.self = new NodeId(random.nextLong(), random.nextLong());
+    }
+
+    /** Synchronizes with the cluster time that a node has just reported. */
+    void syncClock(long wallMillis, long nowNanos) {
+        offsetMillis = wallMillis - nowNanos / NANOS_PER_MILLI;
+    }
+
+    /** Ensures that later versions are higher than the given one. */
+    void observe(Version version) {
+        if (version.timestamp() > last) {
+            last = version.timestamp() + random.nextInt(MAX_JITTER);
+        }
+    }
+
+    /** Discards the last timestamp, after nodes have rejected it as too far in the future. */
+    void reset() {
+        last = 0;
+    }
+
+    /** Returns a globally unique id for an atomic operation. */
+    Version nextOperationId(long nowNanos) {
+        return next(self, nowNanos);
+    }
+
+    /**
+     * Returns the version for a plain write.
+     *
+     * @param node the node id that the version carries
+     */
+    Version next(NodeId node, long nowNanos) {
+        long millis = nowNanos / NANOS_PER_MILLI + offsetMillis;
+        last = Math.max(last + 1, millis << COUNTER_BITS | FIRST_CLIENT_COUNTER | random.nextInt(FIRST_CLIENT_COUNTER));
+        return new Version(last, node);
+    }
+}

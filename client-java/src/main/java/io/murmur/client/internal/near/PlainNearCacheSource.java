@@ -1,0 +1,68 @@
+package io.murmur.client.internal.near;
+
+import io.murmur.client.Cache;
+import io.murmur.client.Codec;
+import io.murmur.client.NearCache;
+import io.murmur.client.ReadResult;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.internal.cache.InternalCache;
+import io.murmur.client.internal.near.NearCacheSource.Found;
+import io.murmur.model.Marker;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Adapts a {@link Cache} without a loader as the source of a {@link NearCache}. */
+public final class PlainNearCacheSource<K, V> implements NearCacheSource<K, V> {
+
+    private final InternalCache<K, byte[]> cache;
+    private final Cache<K, byte[]> entries;
+    private final Codec<V> values;
+
+    public PlainNearCacheSource(InternalCache<K, byte[]> cache, Codec<V> values) {
+        this.cache = cache;
+        this.entries = cache.synchronous();
+        this.values = values;
+    }
+
+    @Override
+    public Found<V> find(K key) {
+        return entries.get(key).map(this::found).orElseGet(Found::nothing);
+    }
+
+    private Found<V> found(byte[] entry) {
+        return Marker.isMarker(entry) ? Found.nothing() : new Found<>(Optional.of(values.decode(entry)), entry.length);
+    }
+
+    @Override
+    public Map<K, Found<V>> revalidate(Map<K, Found<V>> before) {
+        Map<K, ReadResult<byte[]>> reads =
+                cache.readAll(before.keySet(), RequestOptions.defaults()).join().succeeded();
+        Map<K, Found<V>> now = new HashMap<>();
+        before.forEach((key, previous) -> {
+            ReadResult<byte[]> read = reads.get(key);
+            if (read != null) {
+                now.put(key, Objects.requireNonNullElseGet(previous.revalidated(read, this::found), Found::nothing));
+            }
+        });
+        return now;
+    }
+
+    @Override
+    public int store(K key, V value) {
+        byte[] entry = values.encode(value);
+        entries.put(key, entry);
+        return entry.length;
+    }
+
+    @Override
+    public void delete(K key) {
+        entries.delete(key);
+    }
+
+    @Override
+    public void clear() {
+        entries.clear();
+    }
+}

@@ -1,0 +1,182 @@
+package io.murmur.client.internal.options;
+
+import io.murmur.client.LoadingOptions;
+import io.murmur.client.RequestOptions;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link LoadingOptions}. Immutable. */
+public final class DefaultLoadingOptions implements LoadingOptions {
+    private static final int THREADS = 16;
+    private static final Executor DEFAULT_EXECUTOR = threads();
+
+    public static final DefaultLoadingOptions DEFAULTS = new DefaultLoadingOptions(new Settings());
+
+    private final Settings settings;
+
+    /** Modified only before it is passed to the constructor, whose final field publishes it safely. */
+    private static final class Settings {
+        private @Nullable Duration ttl;
+        private boolean isNoExpiry;
+        private double ttlJitter;
+        private Duration staleWhileRevalidate = Duration.ZERO;
+        private @Nullable Duration refreshAfterWrite;
+        private Duration missTtl = Duration.ZERO;
+        private Duration leaseTime = Duration.ofSeconds(3);
+        private Duration loadTimeout = Duration.ofMinutes(1);
+        private Executor executor = DEFAULT_EXECUTOR;
+        private boolean loadsWhenUnavailable = true;
+    }
+
+    private DefaultLoadingOptions(Settings settings) {
+        if (!(settings.ttlJitter >= 0 && settings.ttlJitter <= 0.9)) {
+            throw new IllegalArgumentException("ttlJitter must be a fraction from 0 to 0.9, not " + settings.ttlJitter);
+        }
+        if (settings.ttl == null && (settings.ttlJitter > 0 || !settings.staleWhileRevalidate.isZero())) {
+            throw new IllegalArgumentException("ttlJitter and staleWhileRevalidate require a TTL; call ttl first");
+        }
+        this.settings = settings;
+    }
+
+    /** Returns the implementation behind the interface. */
+    public static DefaultLoadingOptions of(LoadingOptions options) {
+        return (DefaultLoadingOptions) Objects.requireNonNull(options, "options");
+    }
+
+    private LoadingOptions with(Consumer<Settings> change) {
+        Settings copy = new Settings();
+        copy.ttl = settings.ttl;
+        copy.isNoExpiry = settings.isNoExpiry;
+        copy.ttlJitter = settings.ttlJitter;
+        copy.staleWhileRevalidate = settings.staleWhileRevalidate;
+        copy.refreshAfterWrite = settings.refreshAfterWrite;
+        copy.missTtl = settings.missTtl;
+        copy.leaseTime = settings.leaseTime;
+        copy.loadTimeout = settings.loadTimeout;
+        copy.executor = settings.executor;
+        copy.loadsWhenUnavailable = settings.loadsWhenUnavailable;
+        change.accept(copy);
+        return new DefaultLoadingOptions(copy);
+    }
+
+    @Override
+    public LoadingOptions ttl(Duration ttl) {
+        return with(copy -> {
+            copy.ttl = Durations.checkPositive("ttl", ttl);
+            copy.isNoExpiry = false;
+        });
+    }
+
+    @Override
+    public LoadingOptions noExpiry() {
+        return with(copy -> {
+            copy.ttl = null;
+            copy.isNoExpiry = true;
+        });
+    }
+
+    @Override
+    public LoadingOptions ttlJitter(double fraction) {
+        return with(copy -> copy.ttlJitter = fraction);
+    }
+
+    public double ttlJitter() {
+        return settings.ttlJitter;
+    }
+
+    @Override
+    public LoadingOptions staleWhileRevalidate(Duration duration) {
+        return with(
+                copy -> copy.staleWhileRevalidate = Durations.checkZeroOrPositive("staleWhileRevalidate", duration));
+    }
+
+    public Duration staleWhileRevalidate() {
+        return settings.staleWhileRevalidate;
+    }
+
+    @Override
+    public LoadingOptions refreshAfterWrite(Duration duration) {
+        return with(copy -> copy.refreshAfterWrite = Durations.checkPositive("refreshAfterWrite", duration));
+    }
+
+    public @Nullable Duration refreshAfterWrite() {
+        return settings.refreshAfterWrite;
+    }
+
+    @Override
+    public LoadingOptions cacheMissesFor(Duration duration) {
+        return with(copy -> copy.missTtl = Durations.checkZeroOrPositive("cacheMissesFor", duration));
+    }
+
+    public Duration missTtl() {
+        return settings.missTtl;
+    }
+
+    @Override
+    public LoadingOptions leaseTime(Duration duration) {
+        return with(copy -> copy.leaseTime = Durations.checkPositive("leaseTime", duration));
+    }
+
+    public Duration leaseTime() {
+        return settings.leaseTime;
+    }
+
+    @Override
+    public LoadingOptions loadTimeout(Duration duration) {
+        return with(copy -> copy.loadTimeout = Durations.checkPositive("loadTimeout", duration));
+    }
+
+    public Duration loadTimeout() {
+        return settings.loadTimeout;
+    }
+
+    @Override
+    public LoadingOptions executor(Executor executor) {
+        return with(copy -> copy.executor = Objects.requireNonNull(executor, "executor"));
+    }
+
+    public Executor executor() {
+        return settings.executor;
+    }
+
+    @Override
+    public LoadingOptions failWhenUnavailable() {
+        return with(copy -> copy.loadsWhenUnavailable = false);
+    }
+
+    public boolean loadsWhenUnavailable() {
+        return settings.loadsWhenUnavailable;
+    }
+
+    @Override
+    public RequestOptions writeOptions() {
+        if (settings.ttl == null) {
+            return settings.isNoExpiry ? RequestOptions.defaults().noExpiry() : RequestOptions.defaults();
+        }
+        double share = 1 - ttlJitter() * ThreadLocalRandom.current().nextDouble();
+        Duration jittered =
+                Duration.ofMillis(Math.max(1, Math.round(TimeUnit.MILLISECONDS.convert(settings.ttl) * share)));
+        return RequestOptions.defaults().ttl(jittered.plus(staleWhileRevalidate()));
+    }
+
+    /** Creates the default executor, whose daemon threads exit when idle. */
+    private static Executor threads() {
+        AtomicInteger number = new AtomicInteger();
+        ThreadPoolExecutor threads =
+                new ThreadPoolExecutor(THREADS, THREADS, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                    Thread thread = new Thread(task, "murmur-loading-" + number.incrementAndGet());
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        threads.allowCoreThreadTimeOut(true);
+        return threads;
+    }
+}
