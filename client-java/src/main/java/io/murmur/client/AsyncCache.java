@@ -248,4 +248,21 @@ public interface AsyncCache<K, V> {
      */
     CompletableFuture<BatchResult<K, WriteResult>> putAll(
             Map<? extends K, ? extends V> entries, RequestOptions options);
+
+    /** Calls {@link #loading(AsyncCacheLoader, LoadingOptions)} with {@link LoadingOptions#defaults()}. */
+    default AsyncLoadingCache<K, V> loading(AsyncCacheLoader<? super K, V> loader) {
+        return loading(loader, LoadingOptions.defaults());
+    }
+
+    /**
+     * Returns a loading view that has no default loader. Only {@link AsyncLoadingCache#get(Object, AsyncCacheLoader)}
+     * loads values.
+     */
+    AsyncLoadingCache<K, V> loading(LoadingOptions options);
+
+    /**
+     * Returns a read-through view of this cache, which loads each missing value once across all clients. Create one
+     * instance and share it.
+     */
+    AsyncLoadingCache<K, V> loading(AsyncCacheLoader<? super K, V> loader, LoadingOptions options);
 }

@@ -416,13 +416,6 @@ public interface Cache<K, V> {
      */
     NearCache<K, V> near(long maxBytes, Duration maxStaleness);
 
-    /**
-     * Acquires a load lease for each absent key, and blocks until that is done. Pass at most a few hundred keys.
-     *
-     * @throws MurmurException if the cluster does not respond
-     */
-    LoadReservation<K, V> reserve(Collection<? extends K> keys);
-
     /** Returns a feed of future changes to this cache. The feed starts at most one second after it is first polled. */
     ChangeFeed<K, V> changes();
 

@@ -1,6 +1,11 @@
 package io.murmur.client;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Loads the values that are missing from a {@link LoadingCache}, typically from a database. Must be thread-safe:
@@ -16,4 +21,36 @@ public interface CacheLoader<K, V> {
      *     wrapped in a {@link java.util.concurrent.CompletionException} if it is checked.
      */
     Optional<V> load(K key) throws Exception;
+
+    /**
+     * Loads several keys for {@link LoadingCache#getAll}. The default calls {@link #load} for one key after another.
+     * Must not request any key of that {@code getAll} from the cache.
+     *
+     * @param keys 1 to 1,000 keys; unmodifiable
+     * @return the values of the keys that have one; entries for other keys are ignored
+     * @throws Exception if loading fails, as for {@link #load}; none of the keys is then cached
+     */
+    default Map<K, V> loadAll(Set<K> keys) throws Exception {
+        Map<K, V> values = new HashMap<>();
+        for (K key : keys) {
+            load(key).ifPresent(value -> values.put(key, value));
+        }
+        return values;
+    }
+
+    /** Returns a loader that uses the function as its {@link #loadAll}, and also for single keys. */
+    static <K, V> CacheLoader<K, V> bulk(Function<Set<K>, Map<K, V>> function) {
+        Objects.requireNonNull(function, "function");
+        return new CacheLoader<>() {
+            @Override
+            public Optional<V> load(K key) {
+                return Optional.ofNullable(loadAll(Set.of(key)).get(key));
+            }
+
+            @Override
+            public Map<K, V> loadAll(Set<K> keys) {
+                return function.apply(keys);
+            }
+        };
+    }
 }

@@ -1,6 +1,8 @@
 package io.murmur.client;
 
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -41,6 +43,18 @@ public interface LoadingCache<K, V> {
      *     {@link LoadingOptions#failWhenUnavailable} is set
      */
     Optional<V> get(K key, CacheLoader<? super K, V> loader);
+
+    /**
+     * Returns the values of any number of keys, and loads the missing ones. The keys are read in batches. For every
+     * 1,000 misses, this method acquires their leases, calls {@link CacheLoader#loadAll} once, and then waits for the
+     * keys that other callers are loading. It calls the loader again for keys that those callers did not cache.
+     * Overlapping requests cannot deadlock, because none waits while it holds a lease. Propagates exceptions from the
+     * loader.
+     *
+     * @return an unmodifiable map of the keys that have a value, in the order of {@code keys}; not a snapshot
+     * @throws MurmurException as {@link #get(Object)} does, for any key
+     */
+    Map<K, V> getAll(Collection<? extends K> keys);
 
     /**
      * Returns the cached value unless it is stale, and never loads.

@@ -76,7 +76,12 @@ public interface LoadingOptions {
      */
     LoadingOptions loadTimeout(Duration duration);
 
-    /** Sets the executor for background reloads. The default is a shared pool of up to 16 daemon threads. */
+    /**
+     * Sets the executor for background work. A {@link CacheLoader} runs on it for reloads only; the default is a shared
+     * pool of up to 16 daemon threads. An {@link AsyncLoadingCache} uses it to call its loader, decode values and
+     * complete futures; its default is the common {@link java.util.concurrent.ForkJoinPool}. An executor that runs tasks
+     * on the submitting thread moves that work to the client's event loop.
+     */
     LoadingOptions executor(Executor executor);
 
     /** Throws a {@link MurmurException} while the cluster is unreachable, instead of calling the loader. */

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,14 @@ class LoadingCacheTest {
 
     private static <T> CompletableFuture<T> inBackground(java.util.function.Supplier<T> call) {
         return CompletableFuture.supplyAsync(call, task -> new Thread(task, "caller").start());
+    }
+
+    /** Returns whether a caller that missed has no step left to run, which implies that it has joined a load. */
+    static boolean isWaitingForLoad(Thread caller) {
+        return Stream.of(caller.getStackTrace())
+                .map(StackTraceElement::getMethodName)
+                .toList()
+                .containsAll(List.of("take", "park"));
     }
 
     private long leases() {
@@ -162,8 +171,7 @@ class LoadingCacheTest {
         CompletableFuture<Optional<String>> second = new CompletableFuture<>();
         Thread waiter = new Thread(() -> second.completeAsync(() -> loading.get("k"), Runnable::run), "waiter");
         waiter.start();
-        FakeCluster.await(() -> Stream.of(waiter.getStackTrace())
-                .anyMatch(frame -> frame.getMethodName().equals("awaitLoad")));
+        FakeCluster.await(() -> isWaitingForLoad(waiter));
 
         isAwaited.countDown();
 
@@ -362,24 +370,52 @@ class LoadingCacheTest {
     }
 
     @Test
-    void fillsOnlyUnchangedReservedKeys() {
-        Cache<String, String> direct = cache;
-        direct.put("there", "before");
-        List<String> keys = List.of("there", "free", "written", "deleted");
-        try (LoadReservation<String, String> reserved = cache.reserve(
-                Stream.concat(keys.stream(), Stream.of("unfilled")).toList())) {
-            direct.put("written", "newer");
-            direct.delete("deleted");
+    void bulkLoadStoresOnlyUnchangedKeys() {
+        cache.put("there", "before");
+        List<String> keys = List.of("there", "free", "written", "deleted", "none", "free");
+        Thread caller = Thread.currentThread();
+        LoadingCache<String, String> bulk = cache.loading(CacheLoader.<String, String>bulk(missing -> {
+            assertThat(Thread.currentThread()).isSameAs(caller);
+            assertThat(missing).containsExactly("free", "written", "deleted", "none");
+            cache.put("written", "newer");
+            cache.delete("deleted");
+            return Map.of("free", "1", "written", "2", "deleted", "3", "unrequested", "4");
+        }));
 
-            assertThat(keys.stream()
-                            .filter(key -> reserved.complete(key, "loaded", RequestOptions.defaults()))
-                            .toList())
-                    .containsExactly("free");
+        assertThat(bulk.getAll(keys).values()).containsExactly("before", "1", "2", "3");
+
+        assertThat(cluster.node(1).received(ClientRequest.GetAll.class)).hasSize(1);
+        assertThat(bulk.stats().loadSuccessCount()).isEqualTo(1);
+        assertThat(cache.getAll(keys).succeeded())
+                .isEqualTo(Map.of("there", "before", "free", "1", "written", "newer"));
+        assertThat(cluster.node(1).cells()).hasSize(3);
+        assertThat(bulk.getAll(List.of())).isEmpty();
+    }
+
+    @Test
+    void bulkLoadsMoreKeysThanFitInFlight() {
+        List<String> keys = IntStream.range(0, 1100).mapToObj(i -> "k" + i).toList();
+        LoadingCache<String, String> bulk = FakeCluster.texts(cluster.client(builder -> builder.maxInFlight(200)))
+                .loading(this::load, LONG_TTL.leaseTime(Duration.ofHours(1)));
+
+        Map<String, String> values = bulk.getAll(keys);
+
+        assertThat(values).hasSize(1100).isEqualTo(cache.getAll(keys).succeeded());
+        assertThat(bulk.stats().loadSuccessCount()).isEqualTo(2);
+    }
+
+    @Test
+    void interruptEndsOnlyTheWaitForAnotherCaller() {
+        cluster.client().cache("texts", Codec.string(), Codec.bytes()).put("leased", Marker.lease(UUID.randomUUID()));
+        Thread.currentThread().interrupt();
+        try {
+            assertThat(loading.get("k")).contains("k1");
+            assertThatThrownBy(() -> loading.get("leased")).hasCauseInstanceOf(InterruptedException.class);
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
         }
-
-        assertThat(direct.getAll(keys).succeeded())
-                .isEqualTo(Map.of("there", "before", "free", "loaded", "written", "newer"));
-        assertThat(loading.get("unfilled")).contains("unfilled1");
+        cache.delete("leased");
+        assertThat(loading.get("leased")).contains("leased2");
     }
 
     @Test

@@ -9,7 +9,6 @@ import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.near.PlainNearCacheSource;
 import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,7 +100,7 @@ class NearCacheTest {
     }
 
     @Test
-    void duringOutageCallersShareOnlyLoadsStartedAfterTheirRequest() {
+    void duringOutageCallerIgnoresLoadStartedBeforeItsRequest() {
         Cache<String, String> brief =
                 FakeCluster.texts(cluster.client(builder -> builder.requestTimeout(Duration.ofMillis(100))));
         cluster.node(1).close();
@@ -116,30 +115,17 @@ class NearCacheTest {
         Queue<String> answers = new ConcurrentLinkedQueue<>();
         List<Thread> callers = Stream.generate(
                         () -> new Thread(() -> answers.add(front.get("k").orElseThrow())))
-                .limit(3)
+                .limit(2)
                 .toList();
         callers.get(0).start();
         FakeCluster.await(() -> loads.get() == 1);
         callers.get(1).start();
-        callers.get(2).start();
-        FakeCluster.await(() -> waiting(callers, 1) == 2);
+        FakeCluster.await(() -> LoadingCacheTest.isWaitingForLoad(callers.get(1)));
 
-        mayEnd.release();
-        FakeCluster.await(() -> answers.size() == 3 || (loads.get() == 2 && waiting(callers, 2) == 1));
         mayEnd.release(2);
 
-        FakeCluster.await(() -> answers.size() == 3);
-        assertThat(answers).containsExactlyInAnyOrder("load 1", "load 2", "load 2");
-    }
-
-    /** Returns how many callers wait for another caller's load for the first time, or for the second. */
-    private static long waiting(List<Thread> callers, int time) {
-        return callers.stream()
-                .map(caller -> Stream.of(caller.getStackTrace())
-                        .map(StackTraceElement::getMethodName)
-                        .toList())
-                .filter(methods -> methods.contains("awaitLoad") && Collections.frequency(methods, "loadOnce") == time)
-                .count();
+        FakeCluster.await(() -> answers.size() == 2);
+        assertThat(answers).containsExactlyInAnyOrder("load 1", "load 2");
     }
 
     @Test

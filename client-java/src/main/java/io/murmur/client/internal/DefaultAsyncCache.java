@@ -1,10 +1,13 @@
 package io.murmur.client.internal;
 
 import io.murmur.client.AsyncCache;
+import io.murmur.client.AsyncCacheLoader;
+import io.murmur.client.AsyncLoadingCache;
 import io.murmur.client.BatchResult;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.ConditionalResult;
+import io.murmur.client.LoadingOptions;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.WriteResult;
@@ -14,6 +17,8 @@ import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.cache.KeyOperations;
+import io.murmur.client.internal.loading.DefaultAsyncLoadingCache;
+import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.options.Operation;
 import io.murmur.model.Key;
@@ -152,6 +157,17 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
 
     CompletableFuture<ClientReply.Keys> keys(int slot, @Nullable Key after, DefaultRequestOptions options) {
         return plain.keys(slot, after, options);
+    }
+
+    @Override
+    public AsyncLoadingCache<K, V> loading(LoadingOptions options) {
+        return new DefaultAsyncLoadingCache<>(this, null, DefaultLoadingOptions.of(options));
+    }
+
+    @Override
+    public AsyncLoadingCache<K, V> loading(AsyncCacheLoader<? super K, V> loader, LoadingOptions options) {
+        Objects.requireNonNull(loader, "loader");
+        return new DefaultAsyncLoadingCache<>(this, loader, DefaultLoadingOptions.of(options));
     }
 
     @Override

@@ -6,9 +6,7 @@ import io.murmur.client.Cache;
 import io.murmur.client.CacheLoader;
 import io.murmur.client.CacheWriter;
 import io.murmur.client.ChangeFeed;
-import io.murmur.client.Codec;
 import io.murmur.client.ConditionalResult;
-import io.murmur.client.LoadReservation;
 import io.murmur.client.LoadingCache;
 import io.murmur.client.LoadingOptions;
 import io.murmur.client.NearCache;
@@ -20,7 +18,6 @@ import io.murmur.client.WriteResult;
 import io.murmur.client.internal.cache.KeyIterator;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.feed.DefaultChangeFeed;
-import io.murmur.client.internal.loading.DefaultLoadReservation;
 import io.murmur.client.internal.loading.DefaultLoadingCache;
 import io.murmur.client.internal.near.DefaultNearCache;
 import io.murmur.client.internal.near.PlainNearCacheSource;
@@ -144,13 +141,6 @@ final class DefaultCache<K, V> implements Cache<K, V> {
                 new PlainNearCacheSource<>(async.entries(async.keyCodec()), async.valueCodec()),
                 maxBytes,
                 maxStaleness);
-    }
-
-    @Override
-    public LoadReservation<K, V> reserve(Collection<? extends K> keys) {
-        Objects.requireNonNull(keys, "keys");
-        keys.forEach(key -> Objects.requireNonNull(key, "key"));
-        return new DefaultLoadReservation<>(async.entries(Codec.bytes()), async.codec(), keys);
     }
 
     @Override

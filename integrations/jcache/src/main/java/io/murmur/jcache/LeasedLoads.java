@@ -3,22 +3,20 @@ package io.murmur.jcache;
 import static io.murmur.jcache.ClusterCalls.call;
 
 import io.murmur.client.Cache;
-import io.murmur.client.LoadReservation;
+import io.murmur.client.CacheLoader;
 import io.murmur.client.LoadingOptions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import javax.cache.event.EventType;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Loads missing values under leases, so that a load never restores a concurrently removed entry. Thread-safe. */
 final class LeasedLoads<K, V> {
-
-    /** Maximum number of keys per call of the loader. */
-    private static final int MAX_KEYS = 250;
 
     private final Cache<K, V> cache;
     private final StoredEntries<K, V> entries;
@@ -45,51 +43,44 @@ final class LeasedLoads<K, V> {
     /** Loads a value, once across all clients. Returns null if the loader has none. */
     @Nullable
     V load(K key) {
-        Duration timeToLive = expiry.forCreation();
+        return load(List.of(key), expiry.forCreation(), missing -> {
+                    V value = integration.load(key);
+                    return value == null ? Map.of() : Map.of(key, value);
+                })
+                .get(key);
+    }
+
+    private Map<K, V> load(Collection<K> keys, Duration timeToLive, Function<Collection<K>, Map<K, V>> loader) {
+
         if (timeToLive.isZero()) {
-            return integration.load(key);
+            return loader.apply(keys);
         }
         LoadingOptions options = timeToLive.equals(ExpiryRules.NEVER)
                 ? LoadingOptions.defaults().noExpiry()
                 : LoadingOptions.defaults().ttl(timeToLive);
-        boolean[] isLoaded = {false};
-        V value = call(() -> cache.loading(options).get(key, missing -> {
-                    listeners.dispatch(key, entries.foundMissing(key));
-                    Optional<V> loaded = Optional.ofNullable(integration.load(missing));
-                    isLoaded[0] = loaded.isPresent();
-                    return loaded;
-                }))
-                .orElse(null);
-        if (isLoaded[0]) {
+        List<K> loaded = new ArrayList<>();
+        CacheLoader<K, V> recording = CacheLoader.bulk(missing -> {
+            missing.forEach(key -> listeners.dispatch(key, entries.foundMissing(key)));
+            Map<K, V> values = loader.apply(missing);
+            missing.stream().filter(values::containsKey).forEach(loaded::add);
+            return values;
+        });
+        Map<K, V> all = call(() -> cache.loading(recording, options).getAll(keys));
+        for (K key : loaded) {
             counters.recordPut();
             // Read the key again, because a concurrent change may have prevented the value from being stored.
             listeners.dispatch(key, entries.readAgain(key));
         }
-        return value;
+        return all;
     }
 
-    /** Loads several keys and returns their values. Keys leased by other callers are also loaded, but not stored. */
+    /** Loads several keys, each once across all clients, and returns their values. */
     Map<K, V> loadAll(Collection<K> missing) {
-        List<K> keys = List.copyOf(missing);
         Map<K, V> all = new HashMap<>();
-        for (int from = 0; from < keys.size(); from += MAX_KEYS) {
-            List<K> batch = keys.subList(from, Math.min(keys.size(), from + MAX_KEYS));
-            try (LoadReservation<K, V> reserved = call(() -> cache.reserve(batch))) {
-                integration.loadAll(batch).forEach((key, value) -> {
-                    all.put(key, value);
-                    Duration timeToLive = expiry.forCreation();
-                    if (!timeToLive.isZero()
-                            && entries.fill(
-                                    key,
-                                    value,
-                                    timeToLive,
-                                    () -> reserved.complete(key, value, StoredEntries.ttlOptions(timeToLive)))) {
-                        counters.recordPut();
-                        listeners.dispatch(EventType.CREATED, key, value, null);
-                    }
-                });
-            }
-        }
+        // JSR-107 asks the expiry policy for each entry. The usual policies are constant, so there is one group.
+        missing.stream()
+                .collect(Collectors.groupingBy(key -> expiry.forCreation()))
+                .forEach((timeToLive, keys) -> all.putAll(load(keys, timeToLive, integration::loadAll)));
         return all;
     }
 }

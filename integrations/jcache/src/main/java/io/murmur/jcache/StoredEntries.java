@@ -117,11 +117,6 @@ final class StoredEntries<K, V> {
         return record == null ? null : record.refresh(new Key(name, keys.encode(key)), read);
     }
 
-    /** Stores a loaded value by running {@code storing}, and records it. Returns whether it was stored. */
-    boolean fill(K key, V value, Duration timeToLive, BooleanSupplier storing) {
-        return known == null ? call(storing::getAsBoolean) : recorded(key, values.encode(value), timeToLive, storing);
-    }
-
     /**
      * Runs a change, records it for the listeners, and returns whether it was applied.
      *

@@ -1,12 +1,14 @@
 package io.murmur.client.internal.loading;
 
+import io.murmur.client.ConditionalResult;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.model.Marker;
+import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An exclusive lease on loading one key. It is stored as a cache entry, and expires unless it is renewed. Thread-safe.
@@ -20,7 +22,8 @@ final class LoadLease {
     private final byte[] name;
     private final byte[] token = Marker.lease(UUID.randomUUID());
     private final DefaultLoadingOptions options;
-    private volatile long endNanos;
+    private final RequestOptions ttl;
+    private volatile @Nullable CompletableFuture<Boolean> timer;
     private volatile boolean isStopped;
 
     /**
@@ -32,15 +35,7 @@ final class LoadLease {
         this.entries = entries;
         this.name = name;
         this.options = options;
-    }
-
-    /** Creates a lease under a separate key, so that the current value stays readable during a refresh. */
-    static LoadLease forRefresh(InternalCache<byte[], byte[]> entries, byte[] key, DefaultLoadingOptions options) {
-        return new LoadLease(entries, Marker.refreshLeaseKey(key), options);
-    }
-
-    byte[] name() {
-        return name;
+        this.ttl = RequestOptions.defaults().ttl(options.leaseTime());
     }
 
     /** Returns the value of the lease's entry, which is unique to this lease. */
@@ -48,26 +43,35 @@ final class LoadLease {
         return token;
     }
 
-    RequestOptions options() {
-        return RequestOptions.defaults().ttl(options.leaseTime());
+    /**
+     * Tries to acquire the lease, and then renews it until the load timeout at most.
+     *
+     * @param previous the entry to replace; null if the key must be absent
+     */
+    CompletableFuture<ConditionalResult<byte[]>> acquire(byte @Nullable [] previous) {
+        return (previous == null
+                        ? entries.putIfAbsent(name, token, ttl)
+                        : entries.compareAndSet(name, previous, token, ttl))
+                .thenApply(result -> {
+                    if (result.applied()) {
+                        renewLater(entries.clock().monotonicNanos());
+                    }
+                    return result;
+                });
     }
 
-    /** Starts renewing the acquired lease, until the load timeout at most. */
-    void startRenewing() {
-        endNanos = entries.clock().monotonicNanos() + options.loadTimeout().toNanos();
-        renewLater();
+    private void renewLater(long acquiredNanos) {
+        CompletableFuture<Boolean> next = Steps.timer(options.leaseTime().dividedBy(RENEWALS), Runnable::run);
+        timer = next;
+        next.thenRun(() -> renew(acquiredNanos));
     }
 
-    private void renewLater() {
-        CompletableFuture.delayedExecutor(options.leaseTime().toNanos() / RENEWALS, TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(this::renew);
-    }
-
-    private void renew() {
-        if (!isStopped && entries.clock().monotonicNanos() - endNanos < 0) {
-            entries.compareAndSet(name, token, token, options()).whenComplete((change, failure) -> {
-                if (failure != null || change.applied()) {
-                    renewLater();
+    private void renew(long acquiredNanos) {
+        Duration held = Duration.ofNanos(entries.clock().monotonicNanos() - acquiredNanos);
+        if (!isStopped && !entries.isClosed() && held.compareTo(options.loadTimeout()) < 0) {
+            entries.compareAndSet(name, token, token, ttl).whenComplete((result, failure) -> {
+                if (failure != null || result.applied()) {
+                    renewLater(acquiredNanos);
                 }
             });
         }
@@ -75,11 +79,15 @@ final class LoadLease {
 
     void stopRenewing() {
         isStopped = true;
+        CompletableFuture<Boolean> pending = timer;
+        if (pending != null) {
+            pending.complete(false);
+        }
     }
 
     /** Deletes the lease, so that other callers can load immediately. */
-    void release() {
+    CompletableFuture<?> release() {
         stopRenewing();
-        entries.compareAndDelete(name, token);
+        return entries.compareAndDelete(name, token);
     }
 }

@@ -85,7 +85,7 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
         this.delayedExecutor = CompletableFuture.delayedExecutor(
                 maxStalenessNanos / BATCH_DELAY_DIVISOR,
                 TimeUnit.NANOSECONDS,
-                DefaultLoadingOptions.DEFAULTS.executor());
+                DefaultLoadingOptions.DEFAULTS.blockingExecutor());
         this.entries = Caffeine.newBuilder()
                 .maximumWeight(maxBytes)
                 .weigher((K key, LocalEntry<V> entry) -> entry.found.bytes() + OVERHEAD_BYTES)

@@ -5,6 +5,7 @@ import io.murmur.client.RequestOptions;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -32,7 +33,7 @@ public final class DefaultLoadingOptions implements LoadingOptions {
         private Duration missTtl = Duration.ZERO;
         private Duration leaseTime = Duration.ofSeconds(3);
         private Duration loadTimeout = Duration.ofMinutes(1);
-        private Executor executor = DEFAULT_EXECUTOR;
+        private @Nullable Executor executor;
         private boolean loadsWhenUnavailable = true;
     }
 
@@ -143,8 +144,16 @@ public final class DefaultLoadingOptions implements LoadingOptions {
         return with(copy -> copy.executor = Objects.requireNonNull(executor, "executor"));
     }
 
-    public Executor executor() {
-        return settings.executor;
+    /** Returns the executor for reloads with a blocking loader. */
+    public Executor blockingExecutor() {
+        return settings.executor == null ? DEFAULT_EXECUTOR : settings.executor;
+    }
+
+    /** Returns the executor for the steps of asynchronous requests, which must not queue behind blocking reloads. */
+    @SuppressWarnings("UnnecessaryMethodReference")
+    public Executor asyncExecutor() {
+        // Given the pool itself, CompletableFuture would start a thread per task on machines with one or two cores.
+        return settings.executor == null ? ForkJoinPool.commonPool()::execute : settings.executor;
     }
 
     @Override

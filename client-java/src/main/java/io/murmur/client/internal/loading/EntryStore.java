@@ -1,0 +1,167 @@
+package io.murmur.client.internal.loading;
+
+import io.murmur.client.BatchResult;
+import io.murmur.client.Cache;
+import io.murmur.client.Codec;
+import io.murmur.client.ConditionalResult;
+import io.murmur.client.LoadingCache;
+import io.murmur.client.MurmurException;
+import io.murmur.client.ReadResult;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.internal.cache.InternalCache;
+import io.murmur.client.internal.near.NearCacheSource.Found;
+import io.murmur.client.internal.options.DefaultLoadingOptions;
+import io.murmur.model.Marker;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads, writes and decodes the entries of a loading cache, behind a {@link CircuitBreaker}. Thread-safe. */
+final class EntryStore<V> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LoadingCache.class);
+
+    private final InternalCache<byte[], byte[]> entries;
+    private final Cache<byte[], byte[]> blocking;
+    private final Codec<V> values;
+    private final DefaultLoadingOptions options;
+    private final CircuitBreaker circuitBreaker = new CircuitBreaker();
+
+    EntryStore(InternalCache<?, V> cache, DefaultLoadingOptions options) {
+        this.entries = cache.entries(Codec.bytes());
+        this.blocking = entries.synchronous();
+        this.values = cache.valueCodec();
+        this.options = options;
+    }
+
+    /** Returns the entries, for requests that bypass the circuit breaker. */
+    InternalCache<byte[], byte[]> entries() {
+        return entries;
+    }
+
+    DefaultLoadingOptions options() {
+        return options;
+    }
+
+    /** Sends a request through the circuit breaker, which fails fast during an outage. */
+    <T> CompletableFuture<T> guarded(byte[] key, Supplier<CompletableFuture<T>> request) {
+        try {
+            circuitBreaker.throwIfOpen(nowNanos());
+        } catch (MurmurException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return request.get().whenComplete((result, failure) -> {
+            if (failure == null) {
+                circuitBreaker.recordSuccess();
+            } else if (Steps.unwrap(failure) instanceof MurmurException e) {
+                circuitBreaker.recordFailure(e, key, nowNanos());
+            }
+        });
+    }
+
+    /** Reads a key and blocks. This is the hot path, so it adds no stage to the request's future. */
+    ReadResult<byte[]> read(byte[] key) {
+        circuitBreaker.throwIfOpen(nowNanos());
+        try {
+            ReadResult<byte[]> read = blocking.read(key);
+            circuitBreaker.recordSuccess();
+            return read;
+        } catch (MurmurException e) {
+            circuitBreaker.recordFailure(e, key, nowNanos());
+            throw e;
+        }
+    }
+
+    /** Reads keys in batches, and returns a future for each key, in the same order. */
+    List<CompletableFuture<ReadResult<byte[]>>> readAll(List<byte[]> keys) {
+        if (keys.size() <= 1) {
+            // A single read fails over to another node sooner than a batch.
+            return keys.stream()
+                    .map(key -> guarded(key, () -> entries.read(key)))
+                    .toList();
+        }
+        try {
+            circuitBreaker.throwIfOpen(nowNanos());
+        } catch (MurmurException e) {
+            return Collections.nCopies(keys.size(), CompletableFuture.failedFuture(e));
+        }
+        CompletableFuture<BatchResult<byte[], ReadResult<byte[]>>> batch = entries.readAll(
+                        keys, RequestOptions.defaults())
+                .thenApply(result -> {
+                    if (result.succeeded().isEmpty()) {
+                        result.failed().forEach((key, e) -> circuitBreaker.recordFailure(e, key, nowNanos()));
+                    } else {
+                        circuitBreaker.recordSuccess();
+                    }
+                    return result;
+                });
+        return keys.stream()
+                .map(key -> batch.thenApply(result -> resultOf(key, result)))
+                .toList();
+    }
+
+    private static <T> T resultOf(byte[] key, BatchResult<byte[], T> batch) {
+        MurmurException failure = batch.failed().get(key);
+        if (failure != null) {
+            throw failure;
+        }
+        return Objects.requireNonNull(batch.succeeded().get(key));
+    }
+
+    /** Returns whether a request's failure is transient, and loading without the cluster is enabled. */
+    boolean allowsUncachedLoad(Throwable failure) {
+        return options.loadsWhenUnavailable() && Steps.unwrap(failure) instanceof MurmurException e && e.isTransient();
+    }
+
+    byte[] encode(V value) {
+        return values.encode(value);
+    }
+
+    /** Decodes an entry. Returns null for no entry, a lease or an undecodable value. */
+    @Nullable
+    Found<V> decode(byte @Nullable [] entry) {
+        if (entry == null) {
+            return null;
+        }
+        if (Marker.isMarker(entry)) {
+            return Marker.isLease(entry) ? null : Found.nothing();
+        }
+        try {
+            return new Found<>(Optional.of(values.decode(entry)), entry.length);
+        } catch (RuntimeException e) {
+            LOG.warn("cannot decode a cached value; removing it so that it is reloaded: {}", e.toString());
+            return null;
+        }
+    }
+
+    /**
+     * Stores a loader's result if the key still has the previous entry, and returns whether it did.
+     *
+     * @param loaded the encoded value; null if the loader found none
+     */
+    CompletableFuture<Boolean> replace(byte[] key, byte[] previous, byte @Nullable [] loaded) {
+        return guarded(key, () -> {
+                    if (loaded != null) {
+                        return entries.compareAndSet(key, previous, loaded, options.writeOptions());
+                    }
+                    return options.missTtl().isZero()
+                            ? entries.compareAndDelete(key, previous)
+                            : entries.compareAndSet(
+                                    key,
+                                    previous,
+                                    Marker.cachedMiss(),
+                                    RequestOptions.defaults().ttl(options.missTtl()));
+                })
+                .thenApply(ConditionalResult::applied);
+    }
+
+    private long nowNanos() {
+        return entries.clock().monotonicNanos();
+    }
+}

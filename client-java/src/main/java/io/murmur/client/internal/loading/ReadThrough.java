@@ -1,0 +1,182 @@
+package io.murmur.client.internal.loading;
+
+import io.murmur.client.Codec;
+import io.murmur.client.LoadingStats;
+import io.murmur.client.MurmurException;
+import io.murmur.client.ReadResult;
+import io.murmur.client.internal.cache.InternalCache;
+import io.murmur.client.internal.near.NearCacheSource.Found;
+import io.murmur.client.internal.options.DefaultLoadingOptions;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The operations and state that the blocking and asynchronous views of a loading cache share. Passes misses to
+ * {@link LeasedLoad} and old values to {@link Refresher}. With a null loader, nothing is loaded. Thread-safe.
+ */
+final class ReadThrough<K, V> {
+
+    private final Codec<K> keyCodec;
+    private final EntryStore<V> store;
+    private final Refresher<K, V> refresher;
+    private final InFlightLoads<K, V> inFlight = new InFlightLoads<>();
+    private final StatsCounter stats = new StatsCounter();
+
+    ReadThrough(InternalCache<K, V> cache, DefaultLoadingOptions options) {
+        this.keyCodec = cache.keyCodec();
+        this.store = new EntryStore<>(cache, options);
+        this.refresher = new Refresher<>(store, stats);
+    }
+
+    EntryStore<V> store() {
+        return store;
+    }
+
+    Refresher<K, V> refresher() {
+        return refresher;
+    }
+
+    LoadingStats stats() {
+        return stats.snapshot();
+    }
+
+    EncodedKey<K> encode(K key) {
+        return new EncodedKey<>(key, keyCodec.encode(Objects.requireNonNull(key, "key")));
+    }
+
+    /** Looks up a key, and blocks. A hit costs one request and no executor. */
+    Found<V> find(K key, @Nullable Loader<K, V> loader) {
+        EncodedKey<K> encoded = encode(key);
+        store.entries().checkBlockingAllowed();
+        ReadResult<byte[]> read;
+        try {
+            read = store.read(encoded.bytes());
+        } catch (MurmurException e) {
+            return resolveBlocking(unreachable(encoded, e, loader), loader);
+        }
+        Found<V> found = inspect(encoded, read, loader);
+        return found != null
+                ? found
+                : resolveBlocking(Miss.of(encoded, read.value().orElse(null)), loader);
+    }
+
+    private Found<V> resolveBlocking(Miss<K> miss, @Nullable Loader<K, V> loader) {
+        Map<EncodedKey<K>, Found<V>> results = new ConcurrentHashMap<>();
+        CallerExecutor.run(executor -> resolve(List.of(miss), loader, executor, results));
+        return results.getOrDefault(miss.key(), Found.nothing());
+    }
+
+    /** Looks up keys, and returns those that have a value. */
+    CompletableFuture<Map<K, V>> getAll(
+            Collection<? extends K> keys, @Nullable Loader<K, V> loader, Executor executor) {
+        List<EncodedKey<K>> requested =
+                Objects.requireNonNull(keys, "keys").stream().map(this::encode).toList();
+        List<EncodedKey<K>> distinct = requested.stream().distinct().toList();
+        Map<EncodedKey<K>, Found<V>> results = new ConcurrentHashMap<>();
+        List<Miss<K>> misses = new ArrayList<>();
+        List<CompletableFuture<ReadResult<byte[]>>> reads =
+                store.readAll(distinct.stream().map(EncodedKey::bytes).toList());
+        return Steps.all(reads.stream())
+                .handleAsync(
+                        (ignored, anyFailure) -> {
+                            for (int i = 0; i < distinct.size(); i++) {
+                                EncodedKey<K> key = distinct.get(i);
+                                try {
+                                    ReadResult<byte[]> read = reads.get(i).join();
+                                    Found<V> found = inspect(key, read, loader);
+                                    if (found == null) {
+                                        misses.add(Miss.of(key, read.value().orElse(null)));
+                                    } else {
+                                        results.put(key, found);
+                                    }
+                                } catch (CompletionException e) {
+                                    misses.add(unreachable(key, e, loader));
+                                }
+                            }
+                            return resolve(misses, loader, executor, results);
+                        },
+                        executor)
+                .thenCompose(resolved -> resolved)
+                .thenApply(ignored -> values(requested, results));
+    }
+
+    private Map<K, V> values(List<EncodedKey<K>> keys, Map<EncodedKey<K>, Found<V>> results) {
+        Map<K, V> values = new LinkedHashMap<>();
+        for (EncodedKey<K> key : keys) {
+            results.getOrDefault(key, Found.nothing()).value().ifPresent(value -> values.put(key.key(), value));
+        }
+        return Collections.unmodifiableMap(values);
+    }
+
+    /** Counts a lookup and returns its result, or null if it is a miss that must be {@linkplain #resolve resolved}. */
+    private @Nullable Found<V> inspect(EncodedKey<K> key, ReadResult<byte[]> read, @Nullable Loader<K, V> loader) {
+        if (loader == null && (read.value().isEmpty() || refresher.isStale(read))) {
+            stats.recordLookup(false);
+            return Found.nothing();
+        }
+        Found<V> found = store.decode(read.value().orElse(null));
+        stats.recordLookup(found != null);
+        if (found != null && loader != null) {
+            refresher.refreshIfDue(key, read, loader);
+        }
+        return found;
+    }
+
+    /** Turns a failed read into a miss, or rethrows the failure if the key must not be loaded without the cluster. */
+    private Miss<K> unreachable(EncodedKey<K> key, RuntimeException failure, @Nullable Loader<K, V> loader) {
+        if (loader == null || !store.allowsUncachedLoad(failure)) {
+            throw failure;
+        }
+        return new Miss<>(key, null, false);
+    }
+
+    /** Loads the missing keys. Without a loader, only deletes their undecodable values. */
+    private CompletableFuture<Void> resolve(
+            List<Miss<K>> misses,
+            @Nullable Loader<K, V> loader,
+            Executor executor,
+            Map<EncodedKey<K>, Found<V>> results) {
+        if (loader == null) {
+            return Steps.forEach(
+                    misses,
+                    executor,
+                    miss -> miss.undecodable() == null
+                            ? Steps.done()
+                            : store.entries().compareAndDelete(miss.key().bytes(), miss.undecodable()));
+        }
+        return Steps.forEachChunk(
+                misses,
+                LeasedLoad.MAX_KEYS,
+                executor,
+                chunk -> new LeasedLoad<>(store, inFlight, stats, loader, executor, results).run(chunk));
+    }
+
+    CompletableFuture<Void> put(EncodedKey<K> key, byte[] entry) {
+        return store.guarded(
+                        key.bytes(),
+                        () -> store.entries()
+                                .put(key.bytes(), entry, store.options().writeOptions()))
+                .whenComplete((result, failure) -> inFlight.remove(key))
+                .thenRun(stats::recordPut);
+    }
+
+    CompletableFuture<Void> delete(EncodedKey<K> key) {
+        return store.guarded(key.bytes(), () -> store.entries().delete(key.bytes()))
+                .whenComplete((result, failure) -> inFlight.remove(key))
+                .thenRun(stats::recordDelete);
+    }
+
+    CompletableFuture<Void> clear() {
+        return store.guarded(new byte[0], store.entries()::clear).thenRun(inFlight::clear);
+    }
+}

@@ -1,0 +1,135 @@
+package io.murmur.client.internal.loading;
+
+import io.murmur.client.ConsistencyLevel;
+import io.murmur.client.LoadingCache;
+import io.murmur.client.ReadResult;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.internal.options.DefaultLoadingOptions;
+import io.murmur.model.Marker;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reloads old and stale values in the background, once across all clients. The lease is stored under a separate key, so
+ * readers get the previous value in the meantime. Thread-safe.
+ */
+final class Refresher<K, V> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LoadingCache.class);
+
+    /** Limits asynchronous reloads, which no thread pool does. A later reader retries a skipped one. */
+    private static final int MAX_ASYNC_RELOADS = 1000;
+
+    private final EntryStore<V> store;
+    private final DefaultLoadingOptions options;
+    private final StatsCounter stats;
+    private final Set<EncodedKey<K>> refreshing = ConcurrentHashMap.newKeySet();
+
+    Refresher(EntryStore<V> store, StatsCounter stats) {
+        this.store = store;
+        this.options = store.options();
+        this.stats = stats;
+    }
+
+    /** Returns whether the value is past its TTL and within the stale-while-revalidate period. */
+    boolean isStale(ReadResult<byte[]> read) {
+        long staleMillis = options.staleWhileRevalidate().toMillis();
+        return staleMillis > 0
+                && read.expiresAt()
+                        .filter(end -> end.toEpochMilli() - nowMillis() <= staleMillis)
+                        .isPresent();
+    }
+
+    private boolean isOld(ReadResult<byte[]> read) {
+        Duration age = options.refreshAfterWrite();
+        return age != null
+                && read.version()
+                        .filter(version -> nowMillis() - version.writtenAt().toEpochMilli() >= age.toMillis())
+                        .isPresent();
+    }
+
+    private boolean isDue(ReadResult<byte[]> read) {
+        return (isStale(read) || isOld(read))
+                && read.value().filter(entry -> !Marker.isMarker(entry)).isPresent();
+    }
+
+    /** Starts a reload if the value needs one and none is in flight. */
+    void refreshIfDue(EncodedKey<K> key, ReadResult<byte[]> read, Loader<K, V> loader) {
+        if (!isDue(read) || (!loader.isBlocking() && refreshing.size() >= MAX_ASYNC_RELOADS) || !refreshing.add(key)) {
+            return;
+        }
+        Function<Executor, CompletableFuture<Void>> refresh =
+                executor -> refresh(key, read.value().orElseThrow(), loader, executor);
+        CompletableFuture<Void> done = loader.isBlocking()
+                ? Steps.done().thenRunAsync(() -> CallerExecutor.run(refresh), options.blockingExecutor())
+                : Steps.done().thenCompose(ignored -> refresh.apply(options.asyncExecutor()));
+        done.whenComplete((ignored, failure) -> {
+            refreshing.remove(key);
+            if (failure != null) {
+                log(Steps.unwrap(failure));
+            }
+        });
+    }
+
+    private static void log(Throwable failure) {
+        if (failure instanceof RejectedExecutionException) {
+            LOG.debug("the executor has rejected a refresh; a later reader tries again", failure);
+        } else {
+            LOG.warn("refresh failed; serving the previous value until it expires: {}", failure.toString());
+        }
+    }
+
+    private CompletableFuture<Void> refresh(
+            EncodedKey<K> key, byte[] previous, Loader<K, V> loader, Executor executor) {
+        LoadLease lease = new LoadLease(store.entries(), Marker.refreshLeaseKey(key.bytes()), options);
+        return lease.acquire(null).thenCompose(result -> {
+            if (!result.applied()) {
+                return Steps.done();
+            }
+            // Another client may have just refreshed the value.
+            return ifStillDue(key, previous, executor, () -> reload(key, previous, loader, executor))
+                    // After a failure the lease must expire, so that readers do not retry the load immediately.
+                    .whenComplete((ignored, failure) -> lease.stopRenewing())
+                    .thenRun(lease::release);
+        });
+    }
+
+    private CompletableFuture<Boolean> reload(
+            EncodedKey<K> key, byte[] previous, Loader<K, V> loader, Executor executor) {
+        return loader.load(List.of(key.key()), stats)
+                .thenComposeAsync(
+                        values -> {
+                            V value = values.get(key.key());
+                            byte[] entry = value == null ? null : store.encode(value);
+                            // Compare-and-set alone would miss a concurrent write of identical bytes.
+                            return ifStillDue(
+                                    key, previous, executor, () -> store.replace(key.bytes(), previous, entry));
+                        },
+                        executor);
+    }
+
+    private CompletableFuture<Boolean> ifStillDue(
+            EncodedKey<K> key, byte[] previous, Executor executor, Supplier<CompletableFuture<Boolean>> step) {
+        return store.entries()
+                .read(key.bytes(), RequestOptions.defaults().consistency(ConsistencyLevel.SERIAL))
+                .thenComposeAsync(
+                        read -> Arrays.equals(read.value().orElse(null), previous) && isDue(read)
+                                ? step.get()
+                                : CompletableFuture.completedFuture(false),
+                        executor);
+    }
+
+    private long nowMillis() {
+        return store.entries().clock().wallMillis();
+    }
+}
