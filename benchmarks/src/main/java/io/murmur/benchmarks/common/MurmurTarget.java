@@ -1,7 +1,7 @@
 package io.murmur.benchmarks.common;
 
 import io.murmur.benchmarks.driver.Target;
-import io.murmur.client.Cache;
+import io.murmur.client.AsyncCache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 public final class MurmurTarget implements Target {
 
     private final MurmurClient client;
-    private final Cache<byte[], byte[]> cache;
+    private final AsyncCache<byte[], byte[]> cache;
     private final RequestOptions reads;
     private final RequestOptions writes;
     private volatile int valueBytes;
@@ -21,7 +21,7 @@ public final class MurmurTarget implements Target {
     /** Takes ownership of {@code client}, and closes it in {@link #close}. */
     public MurmurTarget(MurmurClient client, RequestOptions reads, RequestOptions writes) {
         this.client = client;
-        this.cache = client.cache("default", Codec.bytes(), Codec.bytes());
+        this.cache = client.cache("default", Codec.bytes(), Codec.bytes()).async();
         this.reads = reads;
         this.writes = writes;
     }
@@ -33,17 +33,17 @@ public final class MurmurTarget implements Target {
 
     @Override
     public CompletionStage<Boolean> get(byte[] key) {
-        return cache.async().get(key, reads).thenApply(value -> value.isPresent() && value.get().length == valueBytes);
+        return cache.get(key, reads).thenApply(value -> value.isPresent() && value.get().length == valueBytes);
     }
 
     @Override
     public CompletionStage<?> put(byte[] key, byte[] value) {
-        return cache.async().put(key, value, writes);
+        return cache.put(key, value, writes);
     }
 
     @Override
     public CompletionStage<?> increment(byte[] key) {
-        return cache.async().increment(key, 1);
+        return cache.increment(key, 1);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.murmur.benchmarks.failover;
 
-import io.murmur.client.Cache;
+import io.murmur.client.AsyncCache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import java.nio.file.Path;
@@ -58,12 +58,13 @@ final class WriteGapProbe {
     }
 
     private void run() {
-        Cache<String, String> cache = client.cache("default", Codec.string(), Codec.string());
+        AsyncCache<String, String> cache =
+                client.cache("default", Codec.string(), Codec.string()).async();
         while (!stopped) {
             for (int each = 0; each < KEYS && inFlight.get() < MAX_IN_FLIGHT; each++) {
                 int key = each;
                 inFlight.incrementAndGet();
-                cache.async().put("probe-" + key, "written").whenComplete((receipt, failure) -> {
+                cache.put("probe-" + key, "written").whenComplete((receipt, failure) -> {
                     inFlight.decrementAndGet();
                     if (failure == null) {
                         onAcknowledged(key, System.nanoTime());

@@ -1,6 +1,6 @@
 package io.murmur.node.backup;
 
-import io.murmur.client.Cache;
+import io.murmur.client.AsyncCache;
 import io.murmur.client.Codec;
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
@@ -37,7 +37,7 @@ public final class BulkEntryWriter {
     private static final RequestOptions LONG_TIMEOUT = RequestOptions.defaults().timeout(Duration.ofSeconds(30));
 
     private final MurmurClient client;
-    private final Map<String, Cache<byte[], byte[]>> caches = new HashMap<>();
+    private final Map<String, AsyncCache<byte[], byte[]>> caches = new HashMap<>();
     private final Semaphore availablePermits = new Semaphore(MAX_IN_FLIGHT);
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final AtomicLong rejected = new AtomicLong();
@@ -63,7 +63,7 @@ public final class BulkEntryWriter {
             RequestOptions options = expiresAtMillis == Cell.NEVER
                     ? LONG_TIMEOUT.noExpiry()
                     : LONG_TIMEOUT.ttl(Duration.ofMillis(ttlMillis));
-            send(cache, key, value.length, to -> to.async().put(key, value, options));
+            send(cache, key, value.length, to -> to.put(key, value, options));
         }
     }
 
@@ -75,17 +75,22 @@ public final class BulkEntryWriter {
             write(cache, key, value, expiresAtMillis);
         }
         if (sent == before) {
-            send(cache, key, 0, from -> from.async().delete(key, LONG_TIMEOUT));
+            send(cache, key, 0, from -> from.delete(key, LONG_TIMEOUT));
         }
     }
 
     private void send(
-            String cache, byte[] key, int bytes, Function<Cache<byte[], byte[]>, CompletableFuture<WriteResult>> call)
+            String cache,
+            byte[] key,
+            int bytes,
+            Function<AsyncCache<byte[], byte[]>, CompletableFuture<WriteResult>> call)
             throws IOException, InterruptedException {
         int permits = Math.min(MAX_IN_FLIGHT, 1 + bytes / BYTES_PER_PERMIT);
         throwIfFailed();
         availablePermits.acquire(permits);
-        call.apply(caches.computeIfAbsent(cache, name -> client.cache(name, Codec.bytes(), Codec.bytes())))
+        call.apply(caches.computeIfAbsent(
+                        cache,
+                        name -> client.cache(name, Codec.bytes(), Codec.bytes()).async()))
                 .whenComplete((receipt, thrown) -> {
                     if (cause(thrown) instanceof InvalidRequestException reason) {
                         recordRejected(key, String.valueOf(reason.getMessage()));

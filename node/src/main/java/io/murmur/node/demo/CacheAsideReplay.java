@@ -1,6 +1,6 @@
 package io.murmur.node.demo;
 
-import io.murmur.client.Cache;
+import io.murmur.client.AsyncCache;
 import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
 import java.util.Arrays;
@@ -26,7 +26,7 @@ final class CacheAsideReplay {
     private static final long MAX_MICROS = 60_000_000;
 
     private final AccessTrace trace;
-    private final Cache<byte[], byte[]> cache;
+    private final AsyncCache<byte[], byte[]> cache;
     private final RequestOptions options;
     private final int maxInFlight;
     private final Set<Integer> acknowledgedIds = new HashSet<>();
@@ -47,7 +47,7 @@ final class CacheAsideReplay {
      *
      * @param maxInFlight number of concurrent requests, at least 1
      */
-    CacheAsideReplay(AccessTrace trace, Cache<byte[], byte[]> cache, RequestOptions options, int maxInFlight) {
+    CacheAsideReplay(AccessTrace trace, AsyncCache<byte[], byte[]> cache, RequestOptions options, int maxInFlight) {
         this.trace = trace;
         this.cache = cache;
         this.options = options;
@@ -119,7 +119,7 @@ final class CacheAsideReplay {
     private void get(int id) {
         boolean acknowledgedBefore = acknowledgedIds.contains(id);
         long start = System.nanoTime();
-        cache.async().get(DemoObjects.key(id), options).whenComplete((value, failure) -> {
+        cache.get(DemoObjects.key(id), options).whenComplete((value, failure) -> {
             synchronized (this) {
                 record(getMicros, start);
                 if (failure == null) {
@@ -145,7 +145,7 @@ final class CacheAsideReplay {
 
     private void put(int id) {
         long start = System.nanoTime();
-        cache.async().put(DemoObjects.key(id), DemoObjects.value(id), options).whenComplete((receipt, failure) -> {
+        cache.put(DemoObjects.key(id), DemoObjects.value(id), options).whenComplete((receipt, failure) -> {
             synchronized (this) {
                 record(putMicros, start);
                 if (failure == null) {

@@ -1,6 +1,6 @@
 package io.murmur.node.demo;
 
-import io.murmur.client.Cache;
+import io.murmur.client.AsyncCache;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
@@ -169,7 +169,8 @@ public final class DemoCommand implements Callable<Integer> {
             builder.seed(cluster.address(node));
         }
         try (MurmurClient client = builder.build()) {
-            Cache<byte[], byte[]> cache = client.cache("default", Codec.bytes(), Codec.bytes());
+            AsyncCache<byte[], byte[]> cache =
+                    client.cache("default", Codec.bytes(), Codec.bytes()).async();
             NodeJoinStep growth = new NodeJoinStep(cluster, FOUNDERS, trace.size(), report);
             NodeCrashStep outage = new NodeCrashStep(cluster, trace.size(), report);
             ReplayProgress progress = new ReplayProgress(trace.size(), report);

@@ -1,6 +1,6 @@
 package io.murmur.node.demo;
 
-import io.murmur.client.Cache;
+import io.murmur.client.AsyncCache;
 import io.murmur.client.RequestOptions;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class ReadBackCheck {
 
     private final int[] acknowledgedIds;
-    private final Cache<byte[], byte[]> cache;
+    private final AsyncCache<byte[], byte[]> cache;
     private final RequestOptions options;
     private final int maxInFlight;
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
@@ -22,7 +22,7 @@ final class ReadBackCheck {
     private int pending;
     private final Map<Verdict, Integer> counts = new EnumMap<>(Verdict.class);
 
-    ReadBackCheck(int[] acknowledgedIds, Cache<byte[], byte[]> cache, RequestOptions options, int maxInFlight) {
+    ReadBackCheck(int[] acknowledgedIds, AsyncCache<byte[], byte[]> cache, RequestOptions options, int maxInFlight) {
         this.acknowledgedIds = acknowledgedIds;
         this.cache = cache;
         this.options = options;
@@ -71,8 +71,7 @@ final class ReadBackCheck {
         while (pending < maxInFlight && next < acknowledgedIds.length) {
             int id = acknowledgedIds[next++];
             pending++;
-            cache.async()
-                    .get(DemoObjects.key(id), options)
+            cache.get(DemoObjects.key(id), options)
                     .whenComplete(
                             (value, failure) -> onResult(failure == null ? compare(id, value) : Verdict.UNREADABLE));
         }

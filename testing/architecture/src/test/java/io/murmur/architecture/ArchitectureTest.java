@@ -143,6 +143,11 @@ class ArchitectureTest {
     }
 
     @Test
+    void onlyTheClientUsesItsInternalPackages() {
+        only("io.murmur.client.internal..", "io.murmur.client..").check(MURMUR);
+    }
+
+    @Test
     void protocolCodeIsDeterministic() {
         Determinism.holdsFor(PROTOCOL).check(MURMUR);
     }

@@ -60,6 +60,9 @@ public final class DefaultChangeFeed<K, V> implements ChangeFeed<K, V> {
     /** Held by the active subscriber. Other subscribers wait until its subscription ends. */
     private final Lock deliveryLock = new ReentrantLock();
 
+    /** Guards the feed's state. Not a monitor, because a poll blocks and would pin a virtual thread. */
+    private final Lock stateLock = new ReentrantLock();
+
     private volatile boolean isClosed;
 
     private record DeliveredState(@Nullable EntryVersion version, boolean isPresent) {}
@@ -92,30 +95,35 @@ public final class DefaultChangeFeed<K, V> implements ChangeFeed<K, V> {
     /**
      * Polls like {@link #poll}, and accumulates changes until {@code isEnough} accepts their number or the time is up.
      */
-    public synchronized List<ChangeEvent<K, V>> poll(Duration timeout, IntPredicate isEnough) {
-        cache.checkBlockingAllowed();
-        long endNanos = System.nanoTime() + timeout.toNanos();
-        List<ChangeEvent<K, V>> changes = new ArrayList<>();
-        boolean isDone = isClosed;
-        while (!isDone) {
-            if (changes.isEmpty()) {
-                cursors.markProcessed();
-            }
-            try {
-                saveIfDue(changes.isEmpty());
-                FeedCursors.Cursor cursor = cursors.next();
-                if (cursor == null || !step(cursor, changes)) {
-                    pause(PAUSE, endNanos);
-                }
-            } catch (MurmurException e) {
+    public List<ChangeEvent<K, V>> poll(Duration timeout, IntPredicate isEnough) {
+        stateLock.lock();
+        try {
+            cache.checkBlockingAllowed();
+            long endNanos = System.nanoTime() + timeout.toNanos();
+            List<ChangeEvent<K, V>> changes = new ArrayList<>();
+            boolean isDone = isClosed;
+            while (!isDone) {
                 if (changes.isEmpty()) {
-                    throw e;
+                    cursors.markProcessed();
                 }
-                break;
+                try {
+                    saveIfDue(changes.isEmpty());
+                    FeedCursors.Cursor cursor = cursors.next();
+                    if (cursor == null || !step(cursor, changes)) {
+                        pause(PAUSE, endNanos);
+                    }
+                } catch (MurmurException e) {
+                    if (changes.isEmpty()) {
+                        throw e;
+                    }
+                    break;
+                }
+                isDone = isClosed || isEnough.test(changes.size()) || System.nanoTime() - endNanos >= 0;
             }
-            isDone = isClosed || isEnough.test(changes.size()) || System.nanoTime() - endNanos >= 0;
+            return changes;
+        } finally {
+            stateLock.unlock();
         }
-        return changes;
     }
 
     /** Polls briefly for changes. Returns an empty list after a transient failure. */
@@ -132,43 +140,57 @@ public final class DefaultChangeFeed<K, V> implements ChangeFeed<K, V> {
     }
 
     @Override
-    public synchronized void commit() {
-        cursors.markProcessed();
-        save(false);
+    public void commit() {
+        runLocked(() -> {
+            cursors.markProcessed();
+            save(false);
+        });
     }
 
     @Override
-    public synchronized void heartbeat() {
-        saveIfDue(false);
+    public void heartbeat() {
+        runLocked(() -> saveIfDue(false));
     }
 
     @Override
-    public synchronized String position() {
-        if (member != null) {
-            throw new IllegalStateException("position() is unavailable in a consumer group; use commit()");
+    public String position() {
+        stateLock.lock();
+        try {
+            if (member != null) {
+                throw new IllegalStateException("position() is unavailable in a consumer group; use commit()");
+            }
+            return cursors.positions().get(0).toString();
+        } finally {
+            stateLock.unlock();
         }
-        return cursors.positions().get(0).toString();
     }
 
     /** Commits this group member's processed position immediately, which also serves as a {@link #heartbeat}. */
-    public synchronized void save() {
-        save(false);
+    public void save() {
+        runLocked(() -> save(false));
     }
 
     /** Marks all returned changes as processed. */
-    public synchronized void markProcessed() {
-        cursors.markProcessed();
+    public void markProcessed() {
+        runLocked(cursors::markProcessed);
     }
 
     /** Rewinds the feed, so that unacknowledged changes are delivered again. */
-    public synchronized void rewind() {
-        cursors.rewind();
-        delivered.clear();
+    public void rewind() {
+        runLocked(() -> {
+            cursors.rewind();
+            delivered.clear();
+        });
     }
 
     /** Returns whether the key was assigned to this consumer at its last {@link #heartbeat}. */
-    public synchronized boolean isAssigned(Key key) {
-        return cursors.isAssigned(key);
+    public boolean isAssigned(Key key) {
+        stateLock.lock();
+        try {
+            return cursors.isAssigned(key);
+        } finally {
+            stateLock.unlock();
+        }
     }
 
     /** Returns whether the change's key is assigned to this consumer; true if the change has no decoded key. */
@@ -178,6 +200,15 @@ public final class DefaultChangeFeed<K, V> implements ChangeFeed<K, V> {
         }
         return !(change instanceof ChangeEvent.Delete<K, V> removed)
                 || isAssigned(cache.codec().key(removed.key()));
+    }
+
+    private void runLocked(Runnable action) {
+        stateLock.lock();
+        try {
+            action.run();
+        } finally {
+            stateLock.unlock();
+        }
     }
 
     private void saveIfDue(boolean mayRebalance) {
@@ -333,10 +364,10 @@ public final class DefaultChangeFeed<K, V> implements ChangeFeed<K, V> {
     @Override
     public void close() {
         isClosed = true;
-        synchronized (this) {
+        runLocked(() -> {
             if (member != null && !cache.isClosed()) {
                 member.leave(cursors.processed());
             }
-        }
+        });
     }
 }
