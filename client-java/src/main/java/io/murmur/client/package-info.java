@@ -9,8 +9,8 @@
  *       settings of a cache.
  *   <li>{@link io.murmur.client.RequestOptions}: the consistency level, TTL and timeout of one operation.
  *   <li>{@link io.murmur.client.Codec}: serializes keys and values.
- *   <li>{@link io.murmur.client.Read}, {@link io.murmur.client.WriteResult}, {@link io.murmur.client.Change},
- *       {@link io.murmur.client.Batch}: the results of operations.
+ *   <li>{@link io.murmur.client.ReadResult}, {@link io.murmur.client.WriteResult},
+ *       {@link io.murmur.client.ConditionalResult}, {@link io.murmur.client.BatchResult}: the results of operations.
  *   <li>{@link io.murmur.client.MurmurException}: failures, and whether a failed write may have been applied.
  *   <li>{@link io.murmur.client.ChangeFeed}: consumes a cache's changes.
  *   <li>{@link io.murmur.client.WriteBehind}: writes a cache's changes to a database.

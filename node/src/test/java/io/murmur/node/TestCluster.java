@@ -217,7 +217,7 @@ public final class TestCluster implements AutoCloseable {
         int owners = running.size();
         return cache.async()
                 .put(key, "", ConsistencyLevel.replicas(owners))
-                .thenApply(receipt -> receipt.receivedAcks() >= owners)
+                .thenApply(result -> result.receivedAcks() >= owners)
                 .exceptionally(failure -> {
                     if (failure.getCause() instanceof UnavailableException
                             || failure.getCause() instanceof ConnectionException) {

@@ -64,7 +64,7 @@ final class WriteGapProbe {
             for (int each = 0; each < KEYS && inFlight.get() < MAX_IN_FLIGHT; each++) {
                 int key = each;
                 inFlight.incrementAndGet();
-                cache.put("probe-" + key, "written").whenComplete((receipt, failure) -> {
+                cache.put("probe-" + key, "written").whenComplete((result, failure) -> {
                     inFlight.decrementAndGet();
                     if (failure == null) {
                         onAcknowledged(key, System.nanoTime());

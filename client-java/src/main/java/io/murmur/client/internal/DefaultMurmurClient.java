@@ -6,7 +6,7 @@ import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
-import io.murmur.client.internal.cache.CacheAdmin;
+import io.murmur.client.internal.cache.AdminOperations;
 import io.murmur.client.internal.cache.CacheNames;
 import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.connection.Router;
@@ -30,14 +30,14 @@ public final class DefaultMurmurClient implements MurmurClient {
     private final EventLoopGroup group;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final Router router;
-    private final CacheAdmin admin;
+    private final AdminOperations admin;
     private final Clock clock;
     private final Duration requestTimeout;
 
     DefaultMurmurClient(EventLoopGroup group, Router router, Clock clock, Duration requestTimeout) {
         this.group = group;
         this.router = router;
-        this.admin = new CacheAdmin(router, clock, requestTimeout);
+        this.admin = new AdminOperations(router, clock, requestTimeout);
         this.clock = clock;
         this.requestTimeout = requestTimeout;
     }

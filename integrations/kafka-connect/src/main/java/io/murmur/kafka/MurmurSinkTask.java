@@ -116,7 +116,7 @@ public final class MurmurSinkTask extends SinkTask {
 
     private void onUnmappedRecord(Target to, SinkRecord record, DataException cause) {
         String reason = position(record) + ": " + cause.getMessage();
-        boolean isChange = to.mapping.isDebezium() && (record.value() == null || ChangeEvent.isChangeEvent(record));
+        boolean isChange = to.mapping.isDebezium() && (record.value() == null || DebeziumEvent.isChangeEvent(record));
         if (!isChange) {
             reject(record, cause);
         } else if (to.clearsIfUncertain) {

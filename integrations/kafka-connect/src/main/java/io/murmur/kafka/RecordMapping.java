@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Translates records into cache writes. Stateless.
  *
  * @param refreshes whether values are stored; otherwise keys are deleted
- * @param isDebezium whether values are {@linkplain ChangeEvent change events}
+ * @param isDebezium whether values are {@linkplain DebeziumEvent change events}
  * @param trustsOldValues whether old column values are used even if they look like substitutes
  */
 record RecordMapping(KeyTemplate template, boolean refreshes, boolean isDebezium, boolean trustsOldValues) {
@@ -33,7 +33,7 @@ record RecordMapping(KeyTemplate template, boolean refreshes, boolean isDebezium
 
     /** Returns whether a record says that its table was truncated. */
     boolean clears(SinkRecord record) {
-        return isDebezium && new ChangeEvent(record).operation().equals("t");
+        return isDebezium && new DebeziumEvent(record).operation().equals("t");
     }
 
     /**
@@ -49,7 +49,7 @@ record RecordMapping(KeyTemplate template, boolean refreshes, boolean isDebezium
                     ? List.of()
                     : List.of(new KeyState(template.fill(record, value), null));
         }
-        if (ChangeEvent.isChangeEvent(record) != isDebezium) {
+        if (DebeziumEvent.isChangeEvent(record) != isDebezium) {
             throw new DataException(
                     isDebezium
                             ? "the value is not a Debezium change event; check value.converter and transforms, or set "
@@ -57,11 +57,11 @@ record RecordMapping(KeyTemplate template, boolean refreshes, boolean isDebezium
                             : "the value is a Debezium change event; set " + ConnectorSettings.ENVELOPE + "=debezium");
         }
         return isDebezium
-                ? eventStates(new ChangeEvent(record)).toList()
+                ? eventStates(new DebeziumEvent(record)).toList()
                 : List.of(new KeyState(template.fill(record, value), refreshes ? value.bytes() : null));
     }
 
-    private Stream<KeyState> eventStates(ChangeEvent event) {
+    private Stream<KeyState> eventStates(DebeziumEvent event) {
         return switch (event.operation()) {
             case "c", "r" -> newRow(event);
             case "u" -> template.uses("value") ? Stream.concat(oldRow(event), newRow(event)) : newRow(event);
@@ -71,7 +71,7 @@ record RecordMapping(KeyTemplate template, boolean refreshes, boolean isDebezium
         };
     }
 
-    private Stream<KeyState> oldRow(ChangeEvent event) {
+    private Stream<KeyState> oldRow(DebeziumEvent event) {
         if (event.before().value() == null && template.uses("value")) {
             throw new DataException(
                     "the event lacks the old row; give the table REPLICA IDENTITY FULL, or use only <key.FIELD> in "
@@ -80,7 +80,7 @@ record RecordMapping(KeyTemplate template, boolean refreshes, boolean isDebezium
         Stream<KeyState> deletion = rowState(event.record(), event.before(), null);
         if (!trustsOldValues && event.mayLackOldColumns()) {
             template.resolve(event.record(), event.before()).forEach((placeholder, column) -> {
-                if (ChangeEvent.mayBeSubstitute(column)) {
+                if (DebeziumEvent.mayBeSubstitute(column)) {
                     throw new DataException("the old value of <" + placeholder
                             + "> is null, empty, zero or the column's default, which Debezium also sends for a column"
                             + " that PostgreSQL omitted; give the table REPLICA IDENTITY FULL, or, if the replica"
@@ -92,10 +92,10 @@ record RecordMapping(KeyTemplate template, boolean refreshes, boolean isDebezium
         return deletion;
     }
 
-    private Stream<KeyState> newRow(ChangeEvent event) {
+    private Stream<KeyState> newRow(DebeziumEvent event) {
         ConnectData row = event.after();
         byte[] value = refreshes && row.value() != null && !event.mayLackNewColumns() ? row.bytes() : null;
-        return rowState(event.record(), row, value == null || ChangeEvent.hasUnavailableMarker(value) ? null : value);
+        return rowState(event.record(), row, value == null || DebeziumEvent.hasUnavailableMarker(value) ? null : value);
     }
 
     /** Returns the write for a row, or none if a column of its cache key is NULL. */

@@ -8,7 +8,7 @@
  *   <li>{@link io.murmur.kafka.MurmurSinkConnector}, {@link io.murmur.kafka.MurmurSinkTask}: from topics to a cache.
  *   <li>{@link io.murmur.kafka.RecordMapping}, {@link io.murmur.kafka.KeyTemplate},
  *       {@link io.murmur.kafka.ConnectData}: translate records to cache writes.
- *   <li>{@link io.murmur.kafka.ChangeEvent}: which values of a Debezium event are reliable.
+ *   <li>{@link io.murmur.kafka.DebeziumEvent}: which values of a Debezium event are reliable.
  * </ul>
  */
 @NullMarked

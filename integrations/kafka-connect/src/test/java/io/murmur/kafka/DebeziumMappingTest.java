@@ -113,10 +113,10 @@ class DebeziumMappingTest {
     @Test
     void recognizesOmittedColumnPlaceholderOfEachType() {
         ConnectData before =
-                new ChangeEvent(RecordedEvents.of("DELETE FROM types").getFirst()).before();
+                new DebeziumEvent(RecordedEvents.of("DELETE FROM types").getFirst()).before();
         assertThat(before.fields())
                 .map(field -> field.name())
-                .filteredOn(name -> !ChangeEvent.mayBeSubstitute(before.field(name)))
+                .filteredOn(name -> !DebeziumEvent.mayBeSubstitute(before.field(name)))
                 .containsExactly("id");
     }
 

@@ -91,7 +91,7 @@ public final class BulkEntryWriter {
         call.apply(caches.computeIfAbsent(
                         cache,
                         name -> client.cache(name, Codec.bytes(), Codec.bytes()).async()))
-                .whenComplete((receipt, thrown) -> {
+                .whenComplete((result, thrown) -> {
                     if (cause(thrown) instanceof InvalidRequestException reason) {
                         recordRejected(key, String.valueOf(reason.getMessage()));
                     } else if (thrown == null) {

@@ -65,7 +65,7 @@ final class ClientOptions {
         }
         try (MurmurClient client = connection.client(Duration.ofMillis(timeoutMillis))) {
             Consumer<Optional<RequestTrace>> trace =
-                    recorded -> recorded.ifPresent(callTrace -> TracePrinter.print(err, callTrace));
+                    recorded -> recorded.ifPresent(requestTrace -> TracePrinter.print(err, requestTrace));
             try {
                 return action.run(client.cache(cache, Codec.string(), Codec.string()), options, trace);
             } catch (MurmurException e) {

@@ -35,9 +35,9 @@ final class DeleteCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         return options.run(spec.commandLine().getErr(), (cache, call, trace) -> {
-            WriteResult receipt = cache.delete(key, sloppy ? call.sloppyQuorum() : call);
-            trace.accept(receipt.trace());
-            spec.commandLine().getOut().println(PutCommand.describe(receipt));
+            WriteResult result = cache.delete(key, sloppy ? call.sloppyQuorum() : call);
+            trace.accept(result.trace());
+            spec.commandLine().getOut().println(PutCommand.describe(result));
             return 0;
         });
     }

@@ -48,17 +48,17 @@ final class PutCommand implements Callable<Integer> {
             if (timeToLiveMillis != null) {
                 writeOptions = writeOptions.ttl(Duration.ofMillis(timeToLiveMillis));
             }
-            WriteResult receipt = cache.put(key, value, writeOptions);
-            trace.accept(receipt.trace());
-            spec.commandLine().getOut().println(describe(receipt));
+            WriteResult result = cache.put(key, value, writeOptions);
+            trace.accept(result.trace());
+            spec.commandLine().getOut().println(describe(result));
             return 0;
         });
     }
 
-    static String describe(WriteResult receipt) {
-        return "done: version " + receipt.version() + ", acknowledged by " + receipt.receivedAcks() + " replicas ("
-                + receipt.requiredAcks() + " required"
-                + (receipt.hintedAcks() == 0 ? "" : ", " + receipt.hintedAcks() + " by fallback nodes")
+    static String describe(WriteResult result) {
+        return "done: version " + result.version() + ", acknowledged by " + result.receivedAcks() + " replicas ("
+                + result.requiredAcks() + " required"
+                + (result.hintedAcks() == 0 ? "" : ", " + result.hintedAcks() + " by fallback nodes")
                 + ")";
     }
 }

@@ -145,7 +145,7 @@ final class CacheAsideReplay {
 
     private void put(int id) {
         long start = System.nanoTime();
-        cache.put(DemoObjects.key(id), DemoObjects.value(id), options).whenComplete((receipt, failure) -> {
+        cache.put(DemoObjects.key(id), DemoObjects.value(id), options).whenComplete((result, failure) -> {
             synchronized (this) {
                 record(putMicros, start);
                 if (failure == null) {

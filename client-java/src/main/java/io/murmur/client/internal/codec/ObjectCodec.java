@@ -10,8 +10,8 @@ import java.io.ObjectStreamClass;
 import java.io.UncheckedIOException;
 
 /**
- * Implements {@link Codec#javaSerialization}: Java serialization with a given class loader. The JVM's deserialization filter
- * (JEP 290) applies.
+ * Implements {@link Codec#javaSerialization}: Java serialization with a given class loader. The JVM's deserialization
+ * filter (JEP 290) applies.
  */
 public final class ObjectCodec<T> implements Codec<T> {
 

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Sends the requests that create, alter, drop and list caches. Methods block. Thread-safe. */
-public final class CacheAdmin {
+public final class AdminOperations {
     /** Allows time for the nodes to agree on a cache definition, propagate it, and clear a dropped cache. */
     private static final Duration MANAGE_TIMEOUT = Duration.ofSeconds(30);
 
@@ -22,7 +22,7 @@ public final class CacheAdmin {
     private final Clock clock;
     private final Duration requestTimeout;
 
-    public CacheAdmin(Router router, Clock clock, Duration requestTimeout) {
+    public AdminOperations(Router router, Clock clock, Duration requestTimeout) {
         this.router = router;
         this.clock = clock;
         this.requestTimeout = requestTimeout;

@@ -17,7 +17,7 @@ import org.apache.kafka.connect.sink.SinkRecord;
  * columns of the new row that an update did not change. Debezium substitutes values that look like data. Events do
  * not state the replica identity, so this class infers it. The test resource {@code debezium-events.txt} has examples.
  */
-record ChangeEvent(SinkRecord record) {
+record DebeziumEvent(SinkRecord record) {
 
     private static final String UNAVAILABLE = "__debezium_unavailable_value";
     private static final String UNAVAILABLE_BASE64 =
