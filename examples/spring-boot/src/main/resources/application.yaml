@@ -1,3 +1,6 @@
+server.servlet.session:
+  timeout: 2h
+  cookie.same-site: strict
 spring:
   datasource:
     url: jdbc:postgresql://localhost/shop

@@ -47,6 +47,13 @@ public class MurmurProperties {
     /** Settings of individual caches, by name. */
     private Map<String, CacheProperties> caches = new HashMap<>();
 
+    private final Sessions session = new Sessions();
+
+    /** Returns the settings for Spring Session. */
+    public Sessions getSession() {
+        return session;
+    }
+
     public List<String> getSeeds() {
         return seeds;
     }
@@ -203,6 +210,32 @@ public class MurmurProperties {
 
         public void setNearStaleness(@Nullable Duration nearStaleness) {
             this.nearStaleness = nearStaleness;
+        }
+    }
+
+    /** The settings for Spring Session. */
+    public static class Sessions {
+
+        /** Whether to store HTTP sessions in Murmur if Spring Session is present. */
+        private boolean enabled = true;
+
+        /** Cache for the sessions. Applications that use the same cache share their logins. */
+        private String cache = "spring-sessions";
+
+        public boolean isEnabled() {
+            return enabled;
+        }
+
+        public void setEnabled(boolean enabled) {
+            this.enabled = enabled;
+        }
+
+        public String getCache() {
+            return cache;
+        }
+
+        public void setCache(String cache) {
+            this.cache = cache;
         }
     }
 }

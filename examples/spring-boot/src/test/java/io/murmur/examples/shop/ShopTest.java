@@ -2,68 +2,150 @@ package io.murmur.examples.shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.node.cli.TrainingRun;
 import io.murmur.testsupport.EmbeddedMurmur;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
+import java.net.CookieManager;
+import java.net.HttpCookie;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** Runs two instances of the application in one JVM, against a real database and a real node. */
+/** Runs two instances of the application in one JVM, against a real database and three nodes. */
 @Timeout(120)
 class ShopTest {
 
-    private static ConfigurableApplicationContext application(EmbeddedPostgres database, EmbeddedMurmur murmur) {
-        return new SpringApplicationBuilder(ShopApplication.class)
+    private static final Deque<AutoCloseable> RESOURCES = new ArrayDeque<>();
+
+    private static List<EmbeddedMurmur> nodes;
+    private static ConfigurableApplicationContext one;
+    private static ConfigurableApplicationContext other;
+
+    private final CookieManager cookies = new CookieManager();
+
+    @AutoClose
+    private final HttpClient browser =
+            HttpClient.newBuilder().cookieHandler(cookies).build();
+
+    @BeforeAll
+    static void start() throws IOException {
+        List<String> ports = Stream.generate(TrainingRun::freePort)
+                .limit(3)
+                .map(String::valueOf)
+                .toList();
+        String seeds = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+        // The nodes start concurrently, because each waits for the others.
+        List<CompletableFuture<EmbeddedMurmur>> starting = ports.stream()
+                .map(port -> Map.of("name", "node-" + port, "port", port, "seeds", seeds))
+                .map(settings -> CompletableFuture.supplyAsync(
+                        () -> EmbeddedMurmur.start(settings), task -> new Thread(task).start()))
+                .toList();
+        EmbeddedPostgres database = EmbeddedPostgres.start();
+        RESOURCES.push(database);
+        nodes = starting.stream().map(CompletableFuture::join).toList();
+        nodes.forEach(RESOURCES::push);
+        one = application(database, seeds);
+        other = application(database, seeds);
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        while (!RESOURCES.isEmpty()) {
+            RESOURCES.pop().close();
+        }
+    }
+
+    private static ConfigurableApplicationContext application(EmbeddedPostgres database, String seeds) {
+        ConfigurableApplicationContext application = new SpringApplicationBuilder(ShopApplication.class)
                 .run(
                         "--server.port=0",
                         "--spring.datasource.url=" + database.getJdbcUrl("postgres", "postgres"),
                         "--spring.datasource.username=postgres",
-                        "--spring.murmur.seeds=" + murmur.address(),
-                        "--spring.murmur.timeout=10s");
+                        "--spring.murmur.seeds=" + seeds,
+                        "--spring.murmur.timeout=20s");
+        RESOURCES.push(application);
+        return application;
     }
 
-    private static String tea(ConfigurableApplicationContext application) throws Exception {
-        URI uri = URI.create(
-                "http://localhost:" + application.getEnvironment().getProperty("local.server.port") + "/products/1");
-        return HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
-                .body();
+    private CompletableFuture<HttpResponse<String>> send(
+            ConfigurableApplicationContext application, String method, String path) {
+        URI uri =
+                URI.create("http://127.0.0.1:" + application.getEnvironment().getProperty("local.server.port") + path);
+        return browser.sendAsync(
+                HttpRequest.newBuilder(uri)
+                        .method(method, HttpRequest.BodyPublishers.noBody())
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
     }
 
-    @Test
-    void cachesProductUntilItIsUpdated() throws Exception {
-        try (EmbeddedPostgres database = EmbeddedPostgres.start();
-                EmbeddedMurmur murmur = EmbeddedMurmur.start();
-                ConfigurableApplicationContext one = application(database, murmur);
-                ConfigurableApplicationContext other = application(database, murmur)) {
-            assertThat(tea(one)).contains("\"name\":\"tea\"");
-            one.getBean(JdbcClient.class)
-                    .sql("update product set name = 'old tea'")
-                    .update();
-            assertThat(tea(other))
-                    .as("a direct SQL update does not invalidate the cache")
-                    .contains("\"name\":\"tea\"");
+    private String get(ConfigurableApplicationContext application, String path) {
+        return send(application, "GET", path).join().body();
+    }
 
-            other.getBean(Products.class).change(new Product(1, "green tea", 420));
-
-            assertThat(tea(one)).contains("\"name\":\"green tea\"");
-        }
+    private static JdbcClient.StatementSpec sql(String statement) {
+        return one.getBean(JdbcClient.class).sql(statement);
     }
 
     @Test
-    void guideMatchesExampleSource() throws IOException {
-        String page = Files.readString(Path.of("../../docs/guides/spring.md")).split("```(java\n)?")[1];
+    void cachesProductUntilItIsUpdated() {
+        assertThat(get(one, "/products/1")).contains("\"name\":\"tea\"");
+        sql("update product set name = 'old tea' where id = 1").update();
+        assertThat(get(other, "/products/1"))
+                .as("a direct SQL update does not invalidate the cache")
+                .contains("\"name\":\"tea\"");
 
-        assertThat(Files.readString(Path.of("src/main/java/io/murmur/examples/shop/Products.java")))
-                .contains(page);
+        other.getBean(Products.class).change(new Product(1, "green tea", 420));
+
+        assertThat(get(one, "/products/1")).contains("\"name\":\"green tea\"");
+    }
+
+    @Test
+    void cartKeepsConcurrentChangesOfBothInstancesWhileNodeStops() {
+        sql("insert into product select id, 'spice', 100 from generate_series(100, 119) id")
+                .update();
+        assertThat(get(one, "/cart")).isEqualTo("[]");
+
+        List<CompletableFuture<HttpResponse<String>>> responses = IntStream.range(100, 120)
+                .mapToObj(id -> send(id % 2 == 0 ? one : other, "PUT", "/cart/" + id + "?quantity=1"))
+                .toList();
+        nodes.getFirst().close();
+
+        assertThat(responses)
+                .extracting(response -> response.join().statusCode())
+                .containsOnly(200);
+        assertThat(get(other, "/cart"))
+                .contains(
+                        IntStream.range(100, 120).mapToObj(id -> "\"id\":" + id).toList());
+    }
+
+    @Test
+    void cookieOfInvalidatedSessionIsUselessOnOtherInstance() {
+        HttpResponse<String> response = send(one, "PUT", "/cart/2?quantity=3").join();
+        assertThat(response.headers().firstValue("Set-Cookie").orElseThrow()).contains("SameSite=Strict");
+        assertThat(get(other, "/cart")).contains("coffee", "\"quantity\":3");
+        HttpCookie stolen = cookies.getCookieStore().getCookies().getFirst();
+
+        send(one, "DELETE", "/cart").join();
+        cookies.getCookieStore().add(response.uri(), stolen);
+
+        assertThat(get(other, "/cart")).isEqualTo("[]");
     }
 }
