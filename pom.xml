@@ -65,6 +65,7 @@
     <module>testing/scenarios</module>
     <module>testing/system</module>
     <module>testing/redis-compatibility</module>
+    <module>testing/guides</module>
     <module>testing/architecture</module>
   </modules>
 

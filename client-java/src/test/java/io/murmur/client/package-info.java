@@ -7,7 +7,7 @@
  *   <li>{@link io.murmur.client.RoutingTest}: node selection.
  *   <li>{@link io.murmur.client.OutcomesTest}: retries, and the outcomes of failed operations.
  *   <li>{@link io.murmur.client.LifecycleTest}: connecting, reconnecting and closing.
- *   <li>{@link io.murmur.client.PublicApiTest}, {@link io.murmur.client.ExampleTest}: the public API and its examples.
+ *   <li>{@link io.murmur.client.PublicApiTest}: the public API.
  * </ul>
  */
 @NullMarked
