@@ -95,6 +95,7 @@
     <hash4j.version>0.31.0</hash4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.0</jackson.version>
+    <jackson-3.version>3.1.8</jackson-3.version>
     <h2.version>2.5.252</h2.version>
     <hibernate.version>7.4.17.Final</hibernate.version>
     <bucket4j.version>8.21.0</bucket4j.version>
@@ -163,6 +164,13 @@
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>tools.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson-3.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -1,9 +1,8 @@
 package io.murmur.client;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.murmur.client.internal.codec.JsonCodec;
 import io.murmur.client.internal.codec.ObjectCodec;
 import io.murmur.client.internal.codec.RawCodec;
+import io.murmur.client.internal.json.JsonCodecs;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.function.Function;
@@ -57,14 +56,48 @@ public interface Codec<T> {
         return of(number -> string().encode(Long.toString(number)), bytes -> Long.parseLong(string().decode(bytes)));
     }
 
-    /** Returns a JSON codec that uses Jackson's default settings. */
+    /**
+     * Returns a JSON codec. It uses Jackson 3 if the application has it, and otherwise Jackson 2; only
+     * {@code jackson-databind} is needed. Each version reads the values of the other, and encodes keys identically.
+     *
+     * <p>The codec supports {@code Optional}, and ignores unknown properties. It stores {@code java.time} values as their
+     * {@code toString()}, regardless of {@code @JsonFormat}. It reports errors as {@link IllegalArgumentException}.
+     *
+     * @throws IllegalStateException if the application has neither Jackson version
+     */
     static <T> Codec<T> json(Class<T> type) {
-        return json(type, new ObjectMapper());
+        return JsonCodecs.of(type);
     }
 
-    /** Returns a JSON codec that uses the given mapper. */
-    static <T> Codec<T> json(Class<T> type, ObjectMapper mapper) {
-        return new JsonCodec<>(type, mapper);
+    /**
+     * Returns a codec like {@link #json(Class)} for a generic type, such as {@code new GenericType<List<User>>() {}}.
+     *
+     * @throws IllegalArgumentException if the type contains a type variable
+     * @throws IllegalStateException if the application has neither Jackson version
+     */
+    static <T> Codec<T> json(GenericType<T> type) {
+        return JsonCodecs.of(JsonCodecs.typeOf(type));
+    }
+
+    /**
+     * Returns a JSON codec that uses the application's mapper, with exactly its current settings and modules.
+     *
+     * @param mapper an {@code ObjectMapper} of Jackson 2 or 3; declared as {@code Object} so that applications compile
+     *     with only one of them
+     * @throws IllegalArgumentException if {@code mapper} is not an {@code ObjectMapper}
+     */
+    static <T> Codec<T> json(Class<T> type, Object mapper) {
+        return JsonCodecs.of(type, mapper);
+    }
+
+    /**
+     * Returns a codec like {@link #json(Class, Object)} for a generic type.
+     *
+     * @throws IllegalArgumentException if the type contains a type variable, or {@code mapper} is not an
+     *     {@code ObjectMapper}
+     */
+    static <T> Codec<T> json(GenericType<T> type, Object mapper) {
+        return JsonCodecs.of(JsonCodecs.typeOf(type), mapper);
     }
 
     /**

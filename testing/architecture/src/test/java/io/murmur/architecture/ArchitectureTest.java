@@ -253,16 +253,16 @@ class ArchitectureTest {
     }
 
     @Test
-    void jacksonIsUsedOnlyForJsonFilesHttpAndTheClientsJsonCodec() {
+    void jacksonIsUsedOnlyForJsonFilesHttpAndJsonCodecs() {
         noClasses()
                 .that(not(resideInAnyPackage("io.murmur.node..", "io.murmur.security..", "io.murmur.benchmarks.."))
                         .and(DescribedPredicate.describe(
-                                "are not the client's codecs",
+                                "are not JSON codecs",
                                 type -> !type.getName()
-                                        .matches("io\\.murmur\\.client\\.(internal\\.codec\\.|Codec).*"))))
+                                        .matches(".*\\.(json\\.Jackson[23]|serializer\\.JsonSerializer).*"))))
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("com.fasterxml.jackson..")
+                .resideInAnyPackage("com.fasterxml.jackson..", "tools.jackson..")
                 .check(MURMUR);
     }
 

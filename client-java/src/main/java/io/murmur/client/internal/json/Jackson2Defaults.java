@@ -1,0 +1,56 @@
+package io.murmur.client.internal.json;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import java.io.IOException;
+
+/** The default Jackson 2 mapper, which needs only {@code jackson-databind} to match {@link Jackson3Defaults}. */
+final class Jackson2Defaults {
+
+    static final ObjectMapper MAPPER = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(MapperFeature.USE_STD_BEAN_NAMING)
+            .addModules(timeModule(), new Jackson2Backports())
+            .build();
+
+    private Jackson2Defaults() {}
+
+    private static SimpleModule timeModule() {
+        SimpleModule module = new SimpleModule("murmur-time");
+        TimeType.ALL.forEach(time -> add(module, time));
+        return module;
+    }
+
+    private static <T> void add(SimpleModule module, TimeType<T> time) {
+        module.addSerializer(time.type(), ToStringSerializer.instance);
+        module.addKeySerializer(time.type(), new JsonSerializer<T>() {
+            @Override
+            public void serialize(T key, JsonGenerator out, SerializerProvider context) throws IOException {
+                out.writeFieldName(key.toString());
+            }
+        });
+        module.addDeserializer(time.type(), new FromStringDeserializer<T>(time.type()) {
+            @Override
+            protected T _deserialize(String text, DeserializationContext context) {
+                return time.parser().apply(text);
+            }
+        });
+        module.addKeyDeserializer(time.type(), new KeyDeserializer() {
+            @Override
+            public Object deserializeKey(String key, DeserializationContext context) {
+                return time.parser().apply(key);
+            }
+        });
+    }
+}

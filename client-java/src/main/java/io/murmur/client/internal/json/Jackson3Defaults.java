@@ -1,0 +1,55 @@
+package io.murmur.client.internal.json;
+
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.deser.std.FromStringDeserializer;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.std.ToStringSerializer;
+
+/** The default Jackson 3 mapper, which must write the same JSON as {@link Jackson2Defaults}. */
+final class Jackson3Defaults {
+
+    static final ObjectMapper MAPPER = JsonMapper.builderWithJackson2Defaults()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(MapperFeature.DETECT_PARAMETER_NAMES)
+            .addModule(timeModule())
+            .build();
+
+    private Jackson3Defaults() {}
+
+    private static SimpleModule timeModule() {
+        SimpleModule module = new SimpleModule("murmur-time");
+        TimeType.ALL.forEach(time -> add(module, time));
+        return module;
+    }
+
+    private static <T> void add(SimpleModule module, TimeType<T> time) {
+        module.addSerializer(time.type(), ToStringSerializer.instance);
+        module.addKeySerializer(time.type(), new ValueSerializer<T>() {
+            @Override
+            public void serialize(T key, JsonGenerator out, SerializationContext context) {
+                out.writeName(key.toString());
+            }
+        });
+        module.addDeserializer(time.type(), new FromStringDeserializer<T>(time.type()) {
+            @Override
+            protected T _deserialize(String text, DeserializationContext context) {
+                return time.parser().apply(text);
+            }
+        });
+        module.addKeyDeserializer(time.type(), new KeyDeserializer() {
+            @Override
+            public Object deserializeKey(String key, DeserializationContext context) {
+                return time.parser().apply(key);
+            }
+        });
+    }
+}
