@@ -20,14 +20,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Overrides Spring Boot 3.5's Netty 4.1. With Spring Boot's parent POM, set netty.version instead. -->
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
+      <!-- Selects Netty 4.1 and an older Jackson 2 than Murmur is compiled with. -->
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>

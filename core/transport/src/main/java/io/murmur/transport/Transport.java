@@ -3,14 +3,13 @@ package io.murmur.transport;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.epoll.EpollTcpInfo;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -45,12 +44,14 @@ public final class Transport {
 
     private Transport() {}
 
-    /** Creates an event loop group of daemon threads with the given name. */
+    /**
+     * Creates an event loop group of daemon threads with the given name. Applications may use Netty 4.1, which lacks
+     * {@code MultiThreadIoEventLoopGroup}. In Netty 4.2, the deprecated groups are subclasses of it.
+     */
+    @SuppressWarnings("deprecation")
     public static EventLoopGroup loops(int threads, String name) {
-        return new MultiThreadIoEventLoopGroup(
-                threads,
-                new DefaultThreadFactory(name, true),
-                EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        DefaultThreadFactory factory = new DefaultThreadFactory(name, true);
+        return EPOLL ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
     }
 
     public static Class<? extends Channel> channel() {
