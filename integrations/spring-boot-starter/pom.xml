@@ -39,6 +39,11 @@
       <groupId>io.murmur</groupId>
       <artifactId>murmur-client-java</artifactId>
     </dependency>
+    <!-- Only the streaming parser, which triggers no auto-configuration and can coexist with Jackson 2. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
     <!-- Optional, so that the application chooses the Spring Boot version. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -143,6 +148,20 @@
 
   <build>
     <plugins>
+      <plugin>
+        <!-- Generates the property metadata for IDEs. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <annotationProcessorPaths combine.children="append">
+            <path>
+              <groupId>org.springframework.boot</groupId>
+              <artifactId>spring-boot-configuration-processor</artifactId>
+              <version>${spring-boot.version}</version>
+            </path>
+          </annotationProcessorPaths>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

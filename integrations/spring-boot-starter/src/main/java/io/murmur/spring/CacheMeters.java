@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Registers Micrometer meters for the client and for each cache, using the standard cache meter names. */
 final class CacheMeters implements MeterBinder {
 
-    private final @Nullable SpringCaches caches;
+    private final @Nullable MurmurCacheManager caches;
     private final MurmurClient client;
 
     /**
@@ -19,7 +19,7 @@ final class CacheMeters implements MeterBinder {
      *
      * @param caches the cache manager; null if the application defines its own
      */
-    CacheMeters(@Nullable SpringCaches caches, MurmurClient client) {
+    CacheMeters(@Nullable MurmurCacheManager caches, MurmurClient client) {
         this.caches = caches;
         this.client = client;
     }

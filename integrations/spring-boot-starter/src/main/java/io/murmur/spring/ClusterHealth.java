@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 /** The result of the Actuator health check for the Murmur cluster. */
 record ClusterHealth(String status, Map<String, Object> details) {
 
-    private static final String UNREACHABLE = "is unreachable";
+    private static final String UNREACHABLE = "unreachable";
 
     /**
      * Checks the cluster by reading one key. With {@code on-failure=miss}, the status is UP even if the read fails.
      *
      * @param caches null if the application defines its own cache manager
      */
-    static ClusterHealth check(MurmurClient client, @Nullable SpringCaches caches, MurmurProperties properties) {
+    static ClusterHealth check(MurmurClient client, @Nullable MurmurCacheManager caches, MurmurProperties properties) {
         String cache = caches == null
                 ? "default"
                 : caches.getCacheNames().stream().sorted().findFirst().orElse("default");
@@ -36,11 +36,11 @@ record ClusterHealth(String status, Map<String, Object> details) {
         try {
             client.cache(MurmurClient.sanitizeCacheName(cache), Codec.string(), Codec.raw())
                     .get("murmur-health", options);
-            return "answers";
+            return "available";
         } catch (MurmurException e) {
             // A missing cache or permission does not show whether the cluster is healthy.
             return e instanceof InvalidRequestException || e instanceof UnauthorizedException
-                    ? "is connected"
+                    ? "connected"
                     : UNREACHABLE;
         }
     }

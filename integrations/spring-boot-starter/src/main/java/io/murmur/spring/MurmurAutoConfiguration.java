@@ -1,13 +1,22 @@
 package io.murmur.spring;
 
+import static java.util.Objects.requireNonNull;
+
 import io.micrometer.core.instrument.MeterRegistry;
+import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestObserver;
 import io.murmur.client.telemetry.MicrometerObserver;
 import io.murmur.client.telemetry.OpenTelemetryObserver;
+import io.murmur.spring.serializer.Serializers;
 import io.opentelemetry.api.OpenTelemetry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -40,14 +49,18 @@ public class MurmurAutoConfiguration {
     /** Creates the client without waiting for a node, so that the application can start while the cluster is down. */
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
-    MurmurClient murmurClient(MurmurProperties properties, ObjectProvider<RequestObserver> observers) {
+    MurmurClient murmurClient(
+            MurmurProperties properties,
+            ObjectProvider<RequestObserver> observers,
+            ObjectProvider<MurmurClientBuilderCustomizer> customizers) {
         MurmurClient.Builder builder = MurmurClient.builder()
                 .clientName("spring")
                 .requestTimeout(properties.getTimeout())
                 .connectInBackground();
         properties.getSeeds().forEach(builder::seed);
+        Optional.ofNullable(properties.getZone()).ifPresent(builder::zone);
         observers.orderedStream().forEach(builder::observer);
-        String user = properties.getUser();
+        String user = properties.getUsername();
         if (user != null) {
             String password = properties.getPassword();
             builder.credentials(user, password == null ? "" : password);
@@ -55,14 +68,29 @@ public class MurmurAutoConfiguration {
         if (properties.isTls()) {
             builder.tls();
         }
+        customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         return builder.build();
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    @SuppressWarnings("unchecked")
+    Serializers murmurSerializers(MurmurProperties properties, ConfigurableBeanFactory beans) {
+        List<String> allowedTypes = new ArrayList<>(properties.getAllowedTypes());
+        if (AutoConfigurationPackages.has(beans)) {
+            allowedTypes.addAll(AutoConfigurationPackages.get(beans));
+        }
+        return new Serializers(
+                requireNonNull(beans.getBeanClassLoader()),
+                allowedTypes,
+                name -> beans.containsBean(name) ? beans.getBean(name, Codec.class) : null);
     }
 
     @Bean
     @ConditionalOnMissingBean(CacheManager.class)
     @ConditionalOnProperty(name = "spring.cache.type", havingValue = "murmur", matchIfMissing = true)
-    SpringCaches cacheManager(MurmurClient client, MurmurProperties properties) {
-        return new SpringCaches(client, properties);
+    MurmurCacheManager cacheManager(MurmurClient client, MurmurProperties properties, Serializers serializers) {
+        return new MurmurCacheManager(client, properties, serializers);
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -70,7 +98,7 @@ public class MurmurAutoConfiguration {
     static class Meters {
         @Bean
         @ConditionalOnMissingBean
-        CacheMeters murmurMeters(ObjectProvider<SpringCaches> caches, MurmurClient client) {
+        CacheMeters murmurMeters(ObjectProvider<MurmurCacheManager> caches, MurmurClient client) {
             return new CacheMeters(caches.getIfAvailable(), client);
         }
 
@@ -96,7 +124,7 @@ public class MurmurAutoConfiguration {
     static class Health {
         @Bean
         org.springframework.boot.health.contributor.HealthIndicator murmurHealthIndicator(
-                MurmurClient client, ObjectProvider<SpringCaches> caches, MurmurProperties properties) {
+                MurmurClient client, ObjectProvider<MurmurCacheManager> caches, MurmurProperties properties) {
             return () -> {
                 ClusterHealth health = ClusterHealth.check(client, caches.getIfAvailable(), properties);
                 return org.springframework.boot.health.contributor.Health.status(health.status())
@@ -109,10 +137,10 @@ public class MurmurAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
     @ConditionalOnMissingClass("org.springframework.boot.health.contributor.HealthIndicator")
-    static class HealthOfBoot3 {
+    static class Boot3Health {
         @Bean
         org.springframework.boot.actuate.health.HealthIndicator murmurHealthIndicator(
-                MurmurClient client, ObjectProvider<SpringCaches> caches, MurmurProperties properties) {
+                MurmurClient client, ObjectProvider<MurmurCacheManager> caches, MurmurProperties properties) {
             return () -> {
                 ClusterHealth health = ClusterHealth.check(client, caches.getIfAvailable(), properties);
                 return org.springframework.boot.actuate.health.Health.status(health.status())

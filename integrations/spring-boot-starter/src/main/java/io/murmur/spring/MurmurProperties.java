@@ -1,5 +1,6 @@
 package io.murmur.spring;
 
+import io.murmur.client.CacheOptions;
 import io.murmur.client.RequestOptions;
 import java.time.Duration;
 import java.util.HashMap;
@@ -7,9 +8,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.util.unit.DataSize;
 
-/** The configuration properties under {@code spring.murmur}. */
-@ConfigurationProperties("spring.murmur")
+/**
+ * The configuration properties under {@code spring.murmur}. An unknown property stops the application from starting,
+ * unless it comes from an environment variable or a system property. Not thread-safe.
+ */
+@ConfigurationProperties(prefix = "spring.murmur", ignoreUnknownFields = false)
 public class MurmurProperties {
 
     /** How cache operations behave when the cluster is unavailable. */
@@ -23,8 +28,11 @@ public class MurmurProperties {
     /** Nodes from which to discover the cluster, as host:port. */
     private List<String> seeds = List.of("127.0.0.1:7101");
 
+    /** Zone that the application runs in. Replicas in that zone are preferred. */
+    private @Nullable String zone;
+
     /** User name, if the cluster requires authentication. */
-    private @Nullable String user;
+    private @Nullable String username;
 
     /** The user's password. */
     private @Nullable String password;
@@ -40,6 +48,12 @@ public class MurmurProperties {
 
     /** How cache operations behave when the cluster is unavailable. */
     private OnFailure onFailure = OnFailure.MISS;
+
+    /** Whether to auto-configure Murmur. */
+    private boolean enabled = true;
+
+    /** Packages and classes that stored values may contain, besides the application's packages and JDK value types. */
+    private List<String> allowedTypes = List.of();
 
     /** Default settings for all caches. Each can be overridden per cache. */
     private CacheProperties defaults = new CacheProperties();
@@ -62,12 +76,20 @@ public class MurmurProperties {
         this.seeds = seeds;
     }
 
-    public @Nullable String getUser() {
-        return user;
+    public @Nullable String getZone() {
+        return zone;
     }
 
-    public void setUser(@Nullable String user) {
-        this.user = user;
+    public void setZone(@Nullable String zone) {
+        this.zone = zone;
+    }
+
+    public @Nullable String getUsername() {
+        return username;
+    }
+
+    public void setUsername(@Nullable String username) {
+        this.username = username;
     }
 
     public @Nullable String getPassword() {
@@ -112,6 +134,22 @@ public class MurmurProperties {
         this.onFailure = onFailure;
     }
 
+    public boolean isEnabled() {
+        return enabled;
+    }
+
+    public void setEnabled(boolean enabled) {
+        this.enabled = enabled;
+    }
+
+    public List<String> getAllowedTypes() {
+        return allowedTypes;
+    }
+
+    public void setAllowedTypes(List<String> allowedTypes) {
+        this.allowedTypes = allowedTypes;
+    }
+
     public CacheProperties getDefaults() {
         return defaults;
     }
@@ -133,8 +171,24 @@ public class MurmurProperties {
             @Nullable Duration timeToLive,
             Duration staleWhileRevalidate,
             double jitter,
+            String serializer,
+            @Nullable DataSize maxBytes,
+            @Nullable Long maxEntries,
             long nearBytes,
-            Duration nearStaleness) {}
+            Duration nearStaleness) {
+
+        /** Returns the configured size limits, or null if there are none. */
+        @Nullable
+        CacheOptions sizeLimits() {
+            if (maxBytes == null && maxEntries == null) {
+                return null;
+            }
+            CacheOptions options = maxBytes == null
+                    ? CacheOptions.defaults()
+                    : CacheOptions.defaults().maxBytes(maxBytes.toBytes());
+            return maxEntries == null ? options : options.maxEntries(maxEntries);
+        }
+    }
 
     /** Resolves each setting from the cache's properties, then the configured defaults, then the built-in default. */
     CacheSettings of(String cache) {
@@ -143,7 +197,10 @@ public class MurmurProperties {
                 own.timeToLive != null ? own.timeToLive : defaults.timeToLive,
                 first(own.staleWhileRevalidate, defaults.staleWhileRevalidate, Duration.ZERO),
                 first(own.jitter, defaults.jitter, 0.0),
-                first(own.nearBytes, defaults.nearBytes, 0L),
+                first(own.serializer, defaults.serializer, "json"),
+                own.maxBytes != null ? own.maxBytes : defaults.maxBytes,
+                own.maxEntries != null ? own.maxEntries : defaults.maxEntries,
+                first(own.nearBytes, defaults.nearBytes, DataSize.ofBytes(0)).toBytes(),
                 first(own.nearStaleness, defaults.nearStaleness, Duration.ofSeconds(1)));
     }
 
@@ -166,8 +223,17 @@ public class MurmurProperties {
         /** Maximum fraction, 0 to 0.9, by which each TTL is randomly shortened. */
         private @Nullable Double jitter;
 
-        /** Size limit of the in-process near cache, in bytes; 0 disables it. */
-        private @Nullable Long nearBytes;
+        /** Format of stored values: json, java or the name of a Codec bean. */
+        private @Nullable String serializer;
+
+        /** Size limit on each node. Defaults to the limit of the cache in the cluster. */
+        private @Nullable DataSize maxBytes;
+
+        /** Maximum number of entries on each node. Defaults to the limit of the cache in the cluster. */
+        private @Nullable Long maxEntries;
+
+        /** Size limit of the in-process near cache; 0 disables it. */
+        private @Nullable DataSize nearBytes;
 
         /** Maximum staleness of values in the near cache. Defaults to 1s. */
         private @Nullable Duration nearStaleness;
@@ -196,11 +262,35 @@ public class MurmurProperties {
             this.jitter = jitter;
         }
 
-        public @Nullable Long getNearBytes() {
+        public @Nullable String getSerializer() {
+            return serializer;
+        }
+
+        public void setSerializer(@Nullable String serializer) {
+            this.serializer = serializer;
+        }
+
+        public @Nullable DataSize getMaxBytes() {
+            return maxBytes;
+        }
+
+        public void setMaxBytes(@Nullable DataSize maxBytes) {
+            this.maxBytes = maxBytes;
+        }
+
+        public @Nullable Long getMaxEntries() {
+            return maxEntries;
+        }
+
+        public void setMaxEntries(@Nullable Long maxEntries) {
+            this.maxEntries = maxEntries;
+        }
+
+        public @Nullable DataSize getNearBytes() {
             return nearBytes;
         }
 
-        public void setNearBytes(@Nullable Long nearBytes) {
+        public void setNearBytes(@Nullable DataSize nearBytes) {
             this.nearBytes = nearBytes;
         }
 

@@ -13,6 +13,7 @@ import io.murmur.client.MurmurException;
 import io.murmur.client.NearCache;
 import io.murmur.spring.MurmurProperties.CacheSettings;
 import io.murmur.spring.MurmurProperties.OnFailure;
+import io.murmur.spring.serializer.Serializers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -41,6 +42,8 @@ final class SpringCache extends AbstractValueAdaptingCache {
     private final String name;
     private final MurmurClient client;
     private final LoadingOptions options;
+    private final Codec<Object> values;
+    private final @Nullable CacheOptions sizeLimits;
     private final Cache<Object, Object> atomic;
     private final SpringThreads threads;
     private final AtomicBoolean isCreating = new AtomicBoolean();
@@ -53,7 +56,12 @@ final class SpringCache extends AbstractValueAdaptingCache {
     private final LongAdder hits = new LongAdder();
     private final LongAdder misses = new LongAdder();
 
-    SpringCache(String name, MurmurClient client, MurmurProperties properties, SpringThreads threads) {
+    SpringCache(
+            String name,
+            MurmurClient client,
+            MurmurProperties properties,
+            Serializers serializers,
+            SpringThreads threads) {
         super(true);
         CacheSettings settings = properties.of(name);
         this.name = name;
@@ -61,18 +69,14 @@ final class SpringCache extends AbstractValueAdaptingCache {
         this.threads = threads;
         this.treatsFailureAsMiss = properties.getOnFailure() == OnFailure.MISS;
         this.options = options(settings);
-        Cache<Object, Object> stored = client.cache(
-                MurmurClient.sanitizeCacheName(name), SpringKeys.CODEC, Codec.javaSerialization(classes()));
+        this.values = new NullValueCodec(serializers.get(settings.serializer()));
+        this.sizeLimits = settings.sizeLimits();
+        Cache<Object, Object> stored = client.cache(MurmurClient.sanitizeCacheName(name), SpringKeys.CODEC, values);
         this.atomic = stored;
         this.cache = stored.loading(options);
         this.near = settings.nearBytes() > 0 ? cache.near(settings.nearBytes(), settings.nearStaleness()) : null;
         this.failedEvictions =
                 new FailedEvictions(name, this::delete, this::deleteAll, this::onRejected, threads::retry);
-    }
-
-    private static ClassLoader classes() {
-        ClassLoader contextLoader = Thread.currentThread().getContextClassLoader();
-        return contextLoader == null ? SpringCache.class.getClassLoader() : contextLoader;
     }
 
     private LoadingOptions options(CacheSettings settings) {
@@ -90,19 +94,26 @@ final class SpringCache extends AbstractValueAdaptingCache {
     }
 
     /**
-     * Creates the cache in the cluster if it is absent. The future completes normally after the first attempt;
-     * transient failures are retried in the background.
+     * Creates the cache in the cluster if it is absent, and applies the configured size limits. The future completes
+     * normally after the first attempt; transient failures are retried in the background.
      */
     CompletableFuture<Void> create() {
-        return CompletableFuture.runAsync(
-                        () -> client.createCacheIfAbsent(atomic.name(), CacheOptions.defaults()), threads.calls())
-                .exceptionally(failure -> {
-                    warn("cannot create the cache '{}': {}", failure.getCause() == null ? failure : failure.getCause());
-                    if (failure.getCause() instanceof MurmurException cause && cause.isTransient()) {
-                        threads.retry(this::create);
-                    }
-                    return null;
-                });
+        return CompletableFuture.runAsync(this::createOrResize, threads.calls()).exceptionally(failure -> {
+            warn(
+                    "cannot create or resize the cache '{}': {}",
+                    failure.getCause() == null ? failure : failure.getCause());
+            if (failure.getCause() instanceof MurmurException cause && cause.isTransient()) {
+                threads.retry(this::create);
+            }
+            return null;
+        });
+    }
+
+    private void createOrResize() {
+        client.createCacheIfAbsent(atomic.name(), sizeLimits == null ? CacheOptions.defaults() : sizeLimits);
+        if (sizeLimits != null) {
+            client.alterCache(atomic.name(), sizeLimits);
+        }
     }
 
     /** Logs a rejected request, and recreates the cache if it no longer exists in the cluster. */
@@ -265,6 +276,8 @@ final class SpringCache extends AbstractValueAdaptingCache {
             // The read fails fast during an outage, and removes an undecodable value.
             Optional<Object> found = cache.getIfPresent(key);
             if (found.isEmpty()) {
+                // Throw a serialization error here, because the request would report it as a cluster failure.
+                values.encode(toStoreValue(value));
                 found = atomic.putIfAbsent(key, toStoreValue(value), options.writeOptions())
                         .currentValue();
             }

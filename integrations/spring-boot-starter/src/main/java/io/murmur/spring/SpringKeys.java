@@ -1,18 +1,15 @@
 package io.murmur.spring;
 
 import io.murmur.client.Codec;
-import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.SimpleKey;
-import org.springframework.util.ReflectionUtils;
 
 /**
- * Encodes {@code @Cacheable} keys. Simple types become text, which people and Redis clients can read; all other keys
- * are serialized.
+ * Encodes {@code @Cacheable} keys. Simple types become text, which people and Redis clients can read. Other keys are
+ * formatted by {@link CompositeKeys} if possible, and otherwise serialized.
  */
 final class SpringKeys {
 
@@ -22,8 +19,8 @@ final class SpringKeys {
     private static final Codec<Object> OBJECTS =
             Codec.javaSerialization(SpringKeys.class.getClassLoader()).canonical();
 
-    /** The arguments in a {@link SimpleKey}, which has no getter for them. */
-    private static final @Nullable Field ARGUMENTS = arguments();
+    /** The first byte of a composite key. It never occurs in UTF-8, so no string key can collide with one. */
+    private static final byte COMPOSITE = (byte) 0xFE;
 
     static final Codec<Object> CODEC = Codec.of(SpringKeys::encode, bytes -> {
         throw new UnsupportedOperationException("Spring cache keys cannot be decoded");
@@ -31,17 +28,16 @@ final class SpringKeys {
 
     private SpringKeys() {}
 
-    private static @Nullable Field arguments() {
-        Field field = ReflectionUtils.findField(SimpleKey.class, "params", Object[].class);
-        return field != null && field.trySetAccessible() ? field : null;
-    }
-
     private static byte[] encode(Object key) {
         if (TEXTS.contains(key.getClass())) {
             return key.toString().getBytes(StandardCharsets.UTF_8);
         }
         if (key instanceof Enum<?> constant) {
             return constant.name().getBytes(StandardCharsets.UTF_8);
+        }
+        String composite = CompositeKeys.format(key);
+        if (composite != null) {
+            return concat(new byte[] {COMPOSITE}, composite.getBytes(StandardCharsets.UTF_8));
         }
         try {
             return OBJECTS.encode(withObjectArray(key));
@@ -56,11 +52,13 @@ final class SpringKeys {
      * Equal keys with different array types, such as {@code String[]}, would otherwise serialize differently.
      */
     private static Object withObjectArray(Object key) {
-        if (ARGUMENTS != null
-                && key.getClass() == SimpleKey.class
-                && ReflectionUtils.getField(ARGUMENTS, key) instanceof Object[] arguments) {
-            return new SimpleKey(Arrays.copyOf(arguments, arguments.length, Object[].class));
-        }
-        return key;
+        Object[] arguments = CompositeKeys.arguments(key);
+        return arguments == null ? key : new SimpleKey(Arrays.copyOf(arguments, arguments.length, Object[].class));
+    }
+
+    private static byte[] concat(byte[] head, byte[] tail) {
+        byte[] both = Arrays.copyOf(head, head.length + tail.length);
+        System.arraycopy(tail, 0, both, head.length, tail.length);
+        return both;
     }
 }

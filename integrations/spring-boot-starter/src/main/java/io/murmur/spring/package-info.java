@@ -4,7 +4,7 @@
  * <ul>
  *   <li>{@link io.murmur.spring.MurmurProperties}: the configuration properties.
  *   <li>{@link io.murmur.spring.MurmurAutoConfiguration}: the auto-configured beans.
- *   <li>{@link io.murmur.spring.SpringCaches} and {@code SpringCache}: the cache manager and its caches.
+ *   <li>{@link io.murmur.spring.MurmurCacheManager} and {@code SpringCache}: the cache manager and its caches.
  *   <li>{@code FailedEvictions}: retries evictions that failed during an outage.
  * </ul>
  */

@@ -4,6 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
@@ -16,7 +19,7 @@ import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import java.io.IOException;
-import java.io.Serializable;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -25,19 +28,27 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.util.unit.DataSize;
 import reactor.core.publisher.Mono;
 
 /** Tests the auto-configured beans in an application that uses the starter. */
@@ -71,7 +82,7 @@ class MurmurAutoConfigurationTest {
                 .withPropertyValues(properties);
     }
 
-    record Person(String name) implements Serializable {}
+    record Person(String name) {}
 
     /** A service with cached methods. */
     static class People {
@@ -112,6 +123,7 @@ class MurmurAutoConfigurationTest {
 
     @Configuration(proxyBeanMethods = false)
     @EnableCaching
+    @AutoConfigurationPackage
     static class Application {
         @Bean
         People people() {
@@ -122,7 +134,7 @@ class MurmurAutoConfigurationTest {
     @Test
     void cachesResultUntilEvicted() {
         connected().run(context -> {
-            assertThat(context).hasSingleBean(SpringCaches.class);
+            assertThat(context).hasSingleBean(MurmurCacheManager.class);
             People people = context.getBean(People.class);
             people.changeAll();
 
@@ -359,20 +371,21 @@ class MurmurAutoConfigurationTest {
     void healthIsUpWhenProbedCacheIsMissing() {
         connected("spring.murmur.on-failure=fail").run(context -> {
             HealthIndicator indicator = context.getBean(HealthIndicator.class);
-            context.getBean(SpringCaches.class).getCache("dropped");
-            assertThat(requireNonNull(indicator.health()).getDetails()).containsEntry("cluster", "answers");
+            context.getBean(MurmurCacheManager.class).getCache("dropped");
+            assertThat(requireNonNull(indicator.health()).getDetails()).containsEntry("cluster", "available");
 
             context.getBean(MurmurClient.class).dropCache("dropped");
 
             Health health = requireNonNull(indicator.health());
-            assertThat(health.getDetails()).containsEntry("cluster", "is connected");
+            assertThat(health.getDetails()).containsEntry("cluster", "connected");
             assertThat(health.getStatus()).isEqualTo(Status.UP);
         });
     }
 
     @Test
     void backsOffWhenDisabledOrCacheTypeDiffers() {
-        connected("spring.cache.type=none").run(context -> assertThat(context).doesNotHaveBean(SpringCaches.class));
+        connected("spring.cache.type=none")
+                .run(context -> assertThat(context).doesNotHaveBean(MurmurCacheManager.class));
         connected("spring.murmur.enabled=false")
                 .run(context -> assertThat(context).doesNotHaveBean(MurmurClient.class));
     }
@@ -381,6 +394,127 @@ class MurmurAutoConfigurationTest {
     void backsOffForCustomCacheManager() {
         connected()
                 .withBean(CacheManager.class, ConcurrentMapCacheManager::new)
-                .run(context -> assertThat(context).doesNotHaveBean(SpringCaches.class));
+                .run(context -> assertThat(context).doesNotHaveBean(MurmurCacheManager.class));
+    }
+
+    private static Cache cache(ApplicationContext context, String name) {
+        return context.getBean(MurmurCacheManager.class).getCache(name);
+    }
+
+    private static io.murmur.client.Cache<String, String> stored(ApplicationContext context, String name) {
+        return context.getBean(MurmurClient.class).cache(name, Codec.string(), Codec.string());
+    }
+
+    @Test
+    void valueOfChangedClassIsALoggedMiss() {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.murmur.client");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            connected().run(context -> {
+                String outdated = "{\"@type\":\"" + Person.class.getName() + "#0\",\"name\":\"outdated\"}";
+                stored(context, "people").putAll(Map.of("20", outdated, "21", outdated));
+
+                assertThat(cache(context, "people").get(20)).isNull();
+                assertThat(context.getBean(People.class).find(21).name()).isEqualTo("person 21, call 1");
+                assertThat(stored(context, "people").get("21").orElseThrow())
+                        .endsWith("\"name\":\"person 21, call 1\"}");
+            });
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertThat(log.list).anyMatch(line -> line.getFormattedMessage().contains("Person have changed"));
+    }
+
+    @Test
+    void libraryClassMustBeAllowed() {
+        DataSize value = DataSize.ofBytes(1);
+        connected().run(context -> {
+            Cache cache = cache(context, "people");
+
+            assertThatThrownBy(() -> cache.put("size", value)).hasMessageContaining("spring.murmur.allowed-types");
+            assertThatThrownBy(() -> cache.putIfAbsent("size", value))
+                    .hasMessageContaining("spring.murmur.allowed-types");
+            assertThatThrownBy(() -> cache.get("size", () -> value))
+                    .hasStackTraceContaining("spring.murmur.allowed-types");
+        });
+        connected("spring.murmur.allowed-types=org.springframework.util").run(context -> {
+            cache(context, "people").put("size", List.of(value, new Person("Ada")));
+
+            assertThat(cache(context, "people").get("size", Object.class)).isEqualTo(List.of(value, new Person("Ada")));
+        });
+    }
+
+    @Test
+    void selectsSerializerPerCache() {
+        connected("spring.murmur.defaults.serializer=java", "spring.murmur.caches.people.serializer=plainText")
+                .withBean("plainText", Codec.class, Codec::string)
+                .run(context -> {
+                    cache(context, "default").put("format", 1L);
+                    cache(context, "people").put("format", "null");
+                    cache(context, "people").put("nothing", null);
+
+                    assertThat(stored(context, "default").get("format").orElseThrow())
+                            .contains("java.lang.Number");
+                    assertThat(stored(context, "people").get("format")).contains("null");
+                    assertThat(cache(context, "people").get("format", String.class))
+                            .isEqualTo("null");
+                    assertThat(requireNonNull(cache(context, "people").get("nothing"))
+                                    .get())
+                            .isNull();
+                });
+    }
+
+    @Test
+    void appliesSizeLimitsToNewAndExistingCaches() {
+        for (long megabytes : List.of(64L, 32L)) {
+            connected("spring.murmur.defaults.max-bytes=" + megabytes + "MB", "spring.murmur.defaults.max-entries=5000")
+                    .run(context -> {
+                        cache(context, "bounded");
+
+                        var description = context.getBean(MurmurClient.class)
+                                .describeCache("bounded")
+                                .orElseThrow();
+                        assertThat(description.maxBytes()).hasValue(megabytes << 20);
+                        assertThat(description.maxEntries()).hasValue(5000);
+                    });
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"typo=1", "defaults.typo=1", "caches.people.typo=1", "defaults.serializer=typo"})
+    void reportsMisspeltProperty(String property) {
+        connected("spring.murmur." + property)
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("typo"));
+    }
+
+    @Test
+    void ignoresUnknownEnvironmentVariables() {
+        Map<String, Object> variables = Map.of(
+                "MURMUR_PORT",
+                "tcp://10.0.0.1:7101",
+                "SPRING_MURMUR_PORT",
+                "tcp://10.0.0.1:7101",
+                "SPRING_MURMUR_ZONE",
+                "b");
+        connected("spring.murmur.enabled=true")
+                .withInitializer(context -> context.getEnvironment()
+                        .getPropertySources()
+                        .addFirst(new SystemEnvironmentPropertySource("systemEnvironment", variables)))
+                .run(context -> assertThat(
+                                context.getBean(MurmurProperties.class).getZone())
+                        .isEqualTo("b"));
+    }
+
+    @Test
+    void customizerOverridesProperties() {
+        runner.withPropertyValues("spring.murmur.seeds=127.0.0.1:1", "spring.murmur.timeout=1ms")
+                .withBean(
+                        MurmurClientBuilderCustomizer.class,
+                        () -> builder ->
+                                builder.seed(requireNonNull(murmur).address()).requestTimeout(Duration.ofSeconds(10)))
+                .run(context ->
+                        assertThat(stored(context, "default").get("absent")).isEmpty());
     }
 }

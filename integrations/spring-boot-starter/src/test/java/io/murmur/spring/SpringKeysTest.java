@@ -3,6 +3,7 @@ package io.murmur.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.Serializable;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.interceptor.SimpleKey;
 
@@ -102,5 +104,48 @@ class SpringKeysTest {
         assertThatThrownBy(() -> bytes(new Object()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("implement Serializable");
+    }
+
+    private record Search(Object first, @Nullable Object second) {}
+
+    @Test
+    void recordKeysNeedNotBeSerializable() {
+        assertThat(bytes(new SimpleKey(new Search(Set.of("b", "a"), 1L), null)))
+                .asString()
+                .endsWith("SpringKeysTest$Search(first=set(String'a',String'b'),second=Long'1'),null)");
+    }
+
+    @Test
+    void compositeKeysAreUnambiguous() {
+        assertThat(List.of(
+                        new SimpleKey("a", "b"),
+                        "(String'a',String'b')",
+                        new SimpleKey("a',String'b"),
+                        new Search(1, null),
+                        new Search(1, "null"),
+                        new Search(1L, null),
+                        new Search(1.0, null),
+                        new Search("1", null),
+                        List.of("?"),
+                        List.of("\ud83d")))
+                .extracting(SpringKeysTest::bytes)
+                .doesNotHaveDuplicates();
+    }
+
+    private record Traced(int id, String trace) implements Serializable {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Traced that && id == that.id;
+        }
+
+        @Override
+        public int hashCode() {
+            return id;
+        }
+    }
+
+    @Test
+    void rejectsRecordWhoseEqualsIgnoresAComponent() {
+        assertThatThrownBy(() -> bytes(new Traced(1, "t"))).hasMessageContaining("equals ignores its field 'trace'");
     }
 }

@@ -1,6 +1,4 @@
 package io.murmur.examples.shop;
 
-import java.io.Serializable;
-
-/** A product in the shop. It is {@link Serializable} so that it can be cached. */
-public record Product(long id, String name, int cents) implements Serializable {}
+/** A product in the shop. */
+public record Product(long id, String name, int cents) {}

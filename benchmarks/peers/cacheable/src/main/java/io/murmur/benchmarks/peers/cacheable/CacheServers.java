@@ -12,8 +12,8 @@ import io.murmur.client.CacheOptions;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.node.demo.LocalCluster;
+import io.murmur.spring.MurmurCacheManager;
 import io.murmur.spring.MurmurProperties;
-import io.murmur.spring.SpringCaches;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -30,6 +30,7 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.cache.support.SimpleCacheManager;
+import org.springframework.util.unit.DataSize;
 
 /** The local servers of one cache, and a Spring cache manager that is connected to them. */
 final class CacheServers implements Closeable {
@@ -76,10 +77,10 @@ final class CacheServers implements Closeable {
             client.createCache(CachedMethod.CACHE, CacheOptions.defaults().readConsistency(reads));
             MurmurProperties properties = new MurmurProperties();
             MurmurProperties.CacheProperties own = new MurmurProperties.CacheProperties();
-            own.setNearBytes(isNear ? NEAR_BYTES : 0);
+            own.setNearBytes(DataSize.ofBytes(isNear ? NEAR_BYTES : 0));
             own.setNearStaleness(Duration.ofSeconds(1));
             properties.setCaches(Map.of(CachedMethod.CACHE, own));
-            SpringCaches caches = new SpringCaches(client, properties);
+            MurmurCacheManager caches = new MurmurCacheManager(client, properties);
             parts.add(caches::destroy);
             return caches;
         });

@@ -30,10 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.Cache.ValueWrapper;
+import org.springframework.util.unit.DataSize;
 
 /** Tests the cache operations that plain {@code @Cacheable} methods do not use, and recovery from failures. */
 @Timeout(90)
-class SpringCachesTest {
+class MurmurCacheManagerTest {
 
     private static final EmbeddedMurmur MURMUR = EmbeddedMurmur.start(Map.of("limits.max-key-bytes", "100"));
 
@@ -50,11 +51,11 @@ class SpringCachesTest {
                 return failure -> {};
             })
             .build();
-    private final SpringCaches caches = new SpringCaches(client, properties());
+    private final MurmurCacheManager caches = new MurmurCacheManager(client, properties());
 
     private static MurmurProperties properties() {
         MurmurProperties.CacheProperties near = new MurmurProperties.CacheProperties();
-        near.setNearBytes(1_000_000L);
+        near.setNearBytes(DataSize.ofMegabytes(1));
         near.setNearStaleness(Duration.ofMinutes(10));
         MurmurProperties properties = new MurmurProperties();
         properties.setTimeout(Duration.ofSeconds(10));
@@ -137,8 +138,8 @@ class SpringCachesTest {
 
     @Test
     void putIfAbsentPreservesConcurrentWrite() {
-        io.murmur.client.Cache<String, Object> other = client.cache(
-                "default", Codec.string(), Codec.javaSerialization(getClass().getClassLoader()));
+        io.murmur.client.Cache<String, Object> other =
+                client.cache("default", Codec.string(), Codec.json(Object.class));
         beforeWrite = () -> {
             beforeWrite = () -> {};
             other.put("contested", "theirs");
@@ -180,7 +181,7 @@ class SpringCachesTest {
                 .connectInBackground()
                 .maxInFlight(1)
                 .build()) {
-            SpringCaches manager = new SpringCaches(early, properties);
+            MurmurCacheManager manager = new MurmurCacheManager(early, properties);
             manager.getCache("named");
 
             EmbeddedMurmur node = EmbeddedMurmur.start(Map.of("port", port, "seeds", address));
@@ -225,7 +226,7 @@ class SpringCachesTest {
                         .build()) {
             List<io.murmur.client.Cache<String, Object>> stored =
                     List.of(filled(patient, "busy"), filled(patient, "quiet"));
-            SpringCaches manager = new SpringCaches(brief, properties());
+            MurmurCacheManager manager = new MurmurCacheManager(brief, properties());
             Cache busy = manager.getCache("busy");
             Cache quiet = manager.getCache("quiet");
             node.close();
@@ -245,8 +246,7 @@ class SpringCachesTest {
 
     private io.murmur.client.Cache<String, Object> filled(MurmurClient by, String name) {
         by.createCache(name, CacheOptions.defaults());
-        io.murmur.client.Cache<String, Object> cache = by.cache(
-                name, Codec.string(), Codec.javaSerialization(getClass().getClassLoader()));
+        io.murmur.client.Cache<String, Object> cache = by.cache(name, Codec.string(), Codec.json(Object.class));
         cache.putAll(Map.of("changed", "former", "other", "former"));
         return cache;
     }
