@@ -51,7 +51,11 @@ public final class Transport {
     @SuppressWarnings("deprecation")
     public static EventLoopGroup loops(int threads, String name) {
         DefaultThreadFactory factory = new DefaultThreadFactory(name, true);
-        return EPOLL ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
+        // A conditional expression would make the bytecode verifier load the common superclass.
+        if (EPOLL) {
+            return new EpollEventLoopGroup(threads, factory);
+        }
+        return new NioEventLoopGroup(threads, factory);
     }
 
     public static Class<? extends Channel> channel() {

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +62,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private final ClientBuffers.Account buffers;
     private final OutputStall stall;
     private final Channel channel;
+    private final LongSupplier nanoTime;
     private final long openedNanos = System.nanoTime();
     private final ConnectionAuth auth;
     private final CommandResolver resolver;
@@ -73,7 +75,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     private boolean isAbandoned;
     private String lastCommand = "NULL";
-    /** The time at which input was last received or reading last resumed, on the event loop's clock. */
+    /** The time at which input was last received or reading last resumed, from {@link #nanoTime}. */
     private long quietSinceNanos;
 
     private boolean isPaused;
@@ -110,10 +112,11 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         }
     }
 
-    RespConnection(RespServer server, long id, Channel channel) {
+    RespConnection(RespServer server, long id, Channel channel, LongSupplier nanoTime) {
         this.server = server;
         this.channel = channel;
-        this.quietSinceNanos = loopNanos();
+        this.nanoTime = nanoTime;
+        this.quietSinceNanos = nanoTime.getAsLong();
         this.session = new ClientSession(id, channel.eventLoop(), server.host().cache(), this);
         this.requests = new RequestStream(
                 server.boundsOf(session), server.requestBytes(), channel.eventLoop(), new RequestListener());
@@ -225,7 +228,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
      * still complete. After a longer wait the client has presumably timed out, so the connection is closed.
      */
     private void onInputShutdown() {
-        if (replies.isDrained() || server.pauseDetector().exceedsThreshold(loopNanos() - quietSinceNanos)) {
+        if (replies.isDrained() || server.pauseDetector().exceedsThreshold(nanoTime.getAsLong() - quietSinceNanos)) {
             channel.close();
         } else {
             isDraining = true;
@@ -256,7 +259,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     public void channelRead(ChannelHandlerContext context, Object read) {
         ByteBuf bytes = (ByteBuf) read;
         server.statistics().read(bytes.readableBytes());
-        quietSinceNanos = loopNanos();
+        quietSinceNanos = nanoTime.getAsLong();
         if (isClosing) {
             bytes.release();
             return;
@@ -332,14 +335,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             channel.config().setAutoRead(!shouldStopReading);
             if (!shouldStopReading) {
                 // A half-close may have been waiting unread, so the time under backpressure does not make it late.
-                quietSinceNanos = loopNanos();
+                quietSinceNanos = nanoTime.getAsLong();
             }
         }
         closeIfDone();
-    }
-
-    private long loopNanos() {
-        return channel.eventLoop().ticker().nanoTime();
     }
 
     private long maxBacklogBytes() {

@@ -44,6 +44,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -215,7 +216,12 @@ public final class RespServer implements Clients {
 
     /** Creates the handler for a new connection. */
     RespConnection connection(Channel channel) {
-        return new RespConnection(this, lastId.incrementAndGet(), channel);
+        return connection(channel, System::nanoTime);
+    }
+
+    /** Creates a connection that measures the age of its input with the given monotonic clock. */
+    RespConnection connection(Channel channel, LongSupplier nanoTime) {
+        return new RespConnection(this, lastId.incrementAndGet(), channel, nanoTime);
     }
 
     /** Returns the listening channel, or null before the port is bound. */

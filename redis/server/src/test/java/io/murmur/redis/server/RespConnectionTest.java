@@ -103,7 +103,8 @@ class RespConnectionTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
 
     RespConnectionTest() {
-        channel.pipeline().addLast(server.connection(channel));
+        channel.pipeline()
+                .addLast(server.connection(channel, channel.eventLoop().ticker()::nanoTime));
         channel.pipeline().fireChannelActive();
     }
 
