@@ -44,6 +44,43 @@ public interface MurmurClient extends AutoCloseable {
      */
     <K, V> Cache<K, V> cache(String name, Codec<K> keyCodec, Codec<V> valueCodec);
 
+    /** Returns a lock like {@link #lock(String, LockOptions)}, with a lease of 30 s that is renewed automatically. */
+    default FencedLock lock(String name) {
+        return lock(name, LockOptions.defaults());
+    }
+
+    /**
+     * Returns a lightweight handle to a lock, without contacting the cluster. A thread can re-enter and release the
+     * lock through any handle of this client. Locks, semaphores and rate limiters have separate names. They need no
+     * set-up, and no cache setting affects them.
+     *
+     * @throws IllegalArgumentException if the name is empty, or too long for a key (64 KiB)
+     */
+    FencedLock lock(String name, LockOptions options);
+
+    /** Returns a semaphore like {@link #semaphore(String, int, LockOptions)}, with the default options. */
+    default LeasedSemaphore semaphore(String name, int permits) {
+        return semaphore(name, permits, LockOptions.defaults());
+    }
+
+    /**
+     * Returns a lightweight handle to a semaphore, without contacting the cluster.
+     *
+     * @param permits the total number of permits, from 1 to 1,000; all users of the name must agree on it
+     * @throws IllegalArgumentException if the name is empty or too long, or {@code permits} is out of range
+     */
+    LeasedSemaphore semaphore(String name, int permits, LockOptions options);
+
+    /**
+     * Returns a lightweight handle to a rate limiter, without contacting the cluster. All users of the name must agree
+     * on the other arguments.
+     *
+     * @param permits the size of the bucket, at least 1
+     * @param period the time in which an empty bucket refills, from 1 ms to 366 days
+     * @throws IllegalArgumentException if the name is empty or too long, or another argument is out of range
+     */
+    RateLimiter rateLimiter(String name, int permits, Duration period);
+
     /**
      * Creates a cache durably in the whole cluster. Blocks until every node that responds within 5 s knows the cache.
      * Does nothing if the cache exists with the same settings, and fails with {@link InvalidRequestException} if its

@@ -366,6 +366,7 @@ public final class FakeNode implements AutoCloseable {
         Cell.Live live = live(key);
         byte[] held = live == null ? null : live.value();
         return switch (operation) {
+            case AtomicOperation.PermitOperation it -> throw new UnsupportedOperationException(it.toString());
             case AtomicOperation.PutIfAbsent it ->
                 held == null ? changed(key, it.value(), it.timeToLiveMillis(), null) : unchanged(live);
             case AtomicOperation.Replace it ->

@@ -110,6 +110,7 @@ class BackupTest {
                 RespClient redis = new RespClient(cluster.node("b").respPort())) {
             assertThat(runCli(cluster.node("a"), "cache", "create", "orders", "--ttl", "1h"))
                     .isZero();
+            assertThat(client.lock("not restored").tryLock()).isTrue();
             redis.run("HSET hash a 1 b 2");
             redis.run("SET removed 1");
             redis.run("DEL removed");

@@ -21,6 +21,7 @@ import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.Origin;
 import io.murmur.protocol.Trace;
+import io.murmur.protocol.permit.Permits;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.transport.SystemClock;
@@ -67,6 +68,13 @@ final class FrameFuzzer {
                 new ClientRequest.PutAll(5, 1, deadline, List.of(entry, entry), 1000, Level.ANY),
                 new ClientRequest.GetRing(6, 1, deadline),
                 new ClientRequest.Change(22, 1, deadline, key, new AtomicOperation.Increment(-3, 1000)),
+                new ClientRequest.Change(
+                        60, 1, deadline, Permits.lockKey("a"), new AtomicOperation.AcquireLease(1, 1, 1, 1000, 0)),
+                new ClientRequest.Change(61, 1, deadline, Permits.lockKey("a"), new AtomicOperation.RenewLease(1)),
+                new ClientRequest.Change(
+                        62, 1, deadline, Permits.lockKey("a"), new AtomicOperation.ReleaseLease(1, true)),
+                new ClientRequest.Change(
+                        63, 1, deadline, Permits.limiterKey("a"), new AtomicOperation.TakePermits(1, 5, 1_000_000, 0)),
                 new ClientRequest.Change(
                         23,
                         1,

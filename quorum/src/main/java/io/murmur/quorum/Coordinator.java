@@ -2,12 +2,14 @@ package io.murmur.quorum;
 
 import io.murmur.model.Key;
 import io.murmur.model.ring.Ring;
+import io.murmur.protocol.AtomicOperation.PermitOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TraceRecorder.Caller;
 import io.murmur.quorum.paxos.CasCoordinator;
+import io.murmur.quorum.permit.PermitCoordinator;
 import io.murmur.quorum.read.ReadCoordinator;
 import io.murmur.quorum.write.WriteCoordinator;
 import java.util.List;
@@ -26,12 +28,14 @@ final class Coordinator {
     private final ReadCoordinator reads;
     private final WriteCoordinator writes;
     private final CasCoordinator atomics;
+    private final PermitCoordinator permits;
 
     Coordinator(CallContext context, ReadCoordinator reads, WriteCoordinator writes, CasCoordinator atomics) {
         this.context = context;
         this.reads = reads;
         this.writes = writes;
         this.atomics = atomics;
+        this.permits = new PermitCoordinator(context, atomics);
     }
 
     void coordinate(ClientRequest request, long sinceNanos, Consumer<ClientReply> reply) {
@@ -52,6 +56,9 @@ final class Coordinator {
             case ClientRequest.Delete delete -> writes.delete(delete, sinceNanos, caller(id, delete.traced(), reply));
             case ClientRequest.GetAll all -> getAll(all, reply);
             case ClientRequest.PutAll all -> putAll(all, sinceNanos, reply);
+            case ClientRequest.Change change
+            when change.operation() instanceof PermitOperation operation ->
+                permits.coordinate(change, operation, caller(id, change.traced(), reply));
             case ClientRequest.Change change -> atomics.change(change, caller(id, change.traced(), reply));
             case ClientRequest.Clear clear ->
                 writes.clear(

@@ -4,12 +4,17 @@ import io.murmur.client.Cache;
 import io.murmur.client.CacheDescription;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
+import io.murmur.client.FencedLock;
+import io.murmur.client.LeasedSemaphore;
+import io.murmur.client.LockOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.client.RateLimiter;
 import io.murmur.client.internal.cache.AdminOperations;
 import io.murmur.client.internal.cache.CacheNames;
 import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.connection.Router;
+import io.murmur.client.internal.permit.ClientPermits;
 import io.murmur.model.Clock;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -31,6 +36,7 @@ public final class DefaultMurmurClient implements MurmurClient {
     private final AtomicBoolean closing = new AtomicBoolean();
     private final Router router;
     private final AdminOperations admin;
+    private final ClientPermits clientPermits;
     private final Clock clock;
     private final Duration requestTimeout;
 
@@ -38,6 +44,7 @@ public final class DefaultMurmurClient implements MurmurClient {
         this.group = group;
         this.router = router;
         this.admin = new AdminOperations(router, clock, requestTimeout);
+        this.clientPermits = new ClientPermits(router, clock, requestTimeout);
         this.clock = clock;
         this.requestTimeout = requestTimeout;
     }
@@ -48,6 +55,21 @@ public final class DefaultMurmurClient implements MurmurClient {
         Objects.requireNonNull(valueCodec, "valueCodec");
         CacheRequests requests = new CacheRequests(CacheNames.check(name), router, clock, requestTimeout);
         return new DefaultAsyncCache<>(requests, keyCodec.canonical(), valueCodec, false).synchronous();
+    }
+
+    @Override
+    public FencedLock lock(String name, LockOptions options) {
+        return clientPermits.lock(name, options);
+    }
+
+    @Override
+    public LeasedSemaphore semaphore(String name, int permits, LockOptions options) {
+        return clientPermits.semaphore(name, permits, options);
+    }
+
+    @Override
+    public RateLimiter rateLimiter(String name, int permits, Duration period) {
+        return clientPermits.rateLimiter(name, permits, period);
     }
 
     @Override
@@ -119,6 +141,7 @@ public final class DefaultMurmurClient implements MurmurClient {
     @Override
     public void close() {
         if (closing.compareAndSet(false, true)) {
+            clientPermits.close();
             group.next().execute(router::close);
             group.shutdownGracefully(0, 2, TimeUnit.SECONDS);
         }

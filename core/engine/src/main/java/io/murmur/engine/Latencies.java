@@ -1,5 +1,6 @@
 package io.murmur.engine;
 
+import io.murmur.protocol.AtomicOperation.AcquireLease;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -104,7 +105,9 @@ public final class Latencies {
 
     /** Records the duration of a request, and its failure if it failed. */
     public void recordRequest(ClientRequest request, ClientReply reply, long nanos) {
-        record(operation(request), nanos);
+        if (!isLongPoll(request, reply)) {
+            record(operation(request), nanos);
+        }
         if (reply instanceof ClientReply.One one && one.result() instanceof ClientReply.Failed failed) {
             recordFailure(failed.failure());
         } else if (reply instanceof ClientReply.Many many) {
@@ -115,6 +118,16 @@ public final class Latencies {
                 }
             }
         }
+    }
+
+    /** Returns whether the reply was delayed on purpose, because the client is waiting for a lock. */
+    private static boolean isLongPoll(ClientRequest request, ClientReply reply) {
+        return request instanceof ClientRequest.Change change
+                && change.operation() instanceof AcquireLease acquire
+                && acquire.waitMillis() > 0
+                && reply instanceof ClientReply.One one
+                && one.result() instanceof ClientReply.Changed changed
+                && !changed.applied();
     }
 
     /** Counts one failed request. */

@@ -6,6 +6,39 @@ package io.murmur.protocol;
  */
 public sealed interface AtomicOperation {
 
+    /**
+     * An operation on a lock, a semaphore or a rate limiter. A lock is a semaphore with one permit. The package
+     * {@code io.murmur.protocol.permit} defines the keys, the valid ranges and the result.
+     */
+    sealed interface PermitOperation extends AtomicOperation {}
+
+    /**
+     * Leases permits of a semaphore, and returns the fencing token. Idempotent.
+     *
+     * @param claim a random id that all requests of one acquisition share
+     * @param limit the semaphore's total number of permits
+     * @param waitMillis if positive, a rejected claim is queued, and the reply is delayed for this long or until a
+     *     retry can succeed. If 0, a rejected claim leaves the queue
+     */
+    record AcquireLease(long claim, int permits, int limit, int leaseMillis, int waitMillis)
+            implements PermitOperation {}
+
+    /** Restarts a claim's lease, if the claim still holds its permits. */
+    record RenewLease(long claim) implements PermitOperation {}
+
+    /**
+     * Returns a claim's permits, or removes the claim from the queue. Idempotent.
+     *
+     * @param isAcquireInFlight whether an {@link AcquireLease} of this claim may still arrive, and must be rejected
+     */
+    record ReleaseLease(long claim, boolean isAcquireInFlight) implements PermitOperation {}
+
+    /**
+     * Takes permits from a token bucket that holds {@code limit} permits and refills in {@code periodNanos}. Returns
+     * the nanoseconds until the permits are available, and takes them only if that is at most {@code maxWaitNanos}.
+     */
+    record TakePermits(int permits, int limit, long periodNanos, long maxWaitNanos) implements PermitOperation {}
+
     /** Stores the value if the key is absent. Otherwise returns the current value. */
     record PutIfAbsent(byte[] value, long timeToLiveMillis) implements AtomicOperation {}
 

@@ -33,9 +33,8 @@ public final class CacheSettingsParser {
      * @throws IllegalArgumentException if the name or a setting is invalid
      */
     public static CacheSettings parse(String name, List<String> assignments, int ringReplicas) {
-        if (name.equals(Caches.FUNCTIONS)) {
-            throw new IllegalArgumentException(
-                    "the name '" + name + "' is reserved for Redis' functions; choose another");
+        if (Caches.isInternal(name)) {
+            throw new IllegalArgumentException("the name '" + name + "' is reserved for internal use; choose another");
         }
         CacheSettings defaults =
                 new CacheSettings(name, ringReplicas, Level.LOCAL_QUORUM, Level.LOCAL_QUORUM, Durability.FSYNC, null);

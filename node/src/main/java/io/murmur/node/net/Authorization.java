@@ -78,6 +78,7 @@ sealed interface Authorization {
      */
     private static List<Permission> requiredPermissions(AtomicOperation operation) {
         return switch (operation) {
+            case AtomicOperation.PermitOperation ignored -> List.of(Permission.WRITE);
             case AtomicOperation.Replace ignored -> List.of(Permission.WRITE);
             case AtomicOperation.PutIfAbsent ignored -> READ_AND_WRITE;
             case AtomicOperation.CompareAndSet ignored -> READ_AND_WRITE;

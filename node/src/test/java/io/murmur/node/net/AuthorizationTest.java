@@ -10,6 +10,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Origin;
+import io.murmur.protocol.permit.Permits;
 import io.murmur.security.Permission;
 import io.murmur.security.SecretHash;
 import io.murmur.security.User;
@@ -161,5 +162,15 @@ class AuthorizationTest {
         assertThat(Authorization.of(new ClientRequest.GetAll(7, 3, 9, List.of(), null), USER))
                 .as("an empty batch is allowed")
                 .isEqualTo(Authorization.ALLOWED);
+    }
+
+    @Test
+    void locksRequireWritePermissionOnTheirInternalCache() {
+        ClientRequest request =
+                new ClientRequest.Change(1, 1, 0, Permits.lockKey("own"), new AtomicOperation.RenewLease(1));
+        User locker = new User("bob", USER.secret(), Map.of("murmur.locks", Set.of(Permission.WRITE)));
+
+        assertThat(Authorization.of(request, USER)).isInstanceOf(Authorization.Denied.class);
+        assertThat(Authorization.of(request, locker)).isEqualTo(Authorization.ALLOWED);
     }
 }

@@ -44,6 +44,7 @@ public final class CallLimits {
     public @Nullable Failure rejection(AtomicOperation operation) {
         // Whether the cache has capacity is checked when the operation is applied.
         return switch (operation) {
+            case AtomicOperation.PermitOperation ignored -> null;
             case AtomicOperation.PutIfAbsent it -> rejection(it.value(), it.timeToLiveMillis());
             case AtomicOperation.Replace it -> rejection(it.value(), it.timeToLiveMillis());
             case AtomicOperation.CompareAndSet it -> rejection(it.value(), it.timeToLiveMillis());

@@ -58,6 +58,8 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl)
     public Step<Outcome> apply(Cell.@Nullable Live current, long wallMillis) {
         byte[] currentValue = current == null ? null : current.value();
         return switch (operation) {
+            case AtomicOperation.PermitOperation it ->
+                throw new IllegalStateException("not an operation on a value: " + it);
             case AtomicOperation.PutIfAbsent it ->
                 currentValue == null
                         ? put(it.value(), it.timeToLiveMillis(), wallMillis, APPLIED)

@@ -21,6 +21,7 @@ import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.Transition;
 import io.murmur.protocol.Failure;
@@ -115,6 +116,8 @@ public final class Replica {
         CacheSettings cache = settings.caches().getOrUnusedDatabase(name);
         if (ClearMark.isKey(request.key()) && cache == null) {
             cache = settings.caches().getIncludingClosed(name);
+        } else if (cache == null && name.equals(Caches.LOCKS)) {
+            cache = Caches.locks(currentRing);
         }
         long partitionEpoch =
                 currentRing.ownershipEpoch(currentRing.partitionOf(request.key().slot()));

@@ -35,9 +35,15 @@ import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.ClusterId;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.Transition;
+import io.murmur.protocol.AtomicOperation.AcquireLease;
+import io.murmur.protocol.AtomicOperation.PermitOperation;
+import io.murmur.protocol.AtomicOperation.ReleaseLease;
+import io.murmur.protocol.AtomicOperation.RenewLease;
+import io.murmur.protocol.AtomicOperation.TakePermits;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Origin;
+import io.murmur.protocol.permit.Permits;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.SeedRunner;
@@ -57,6 +63,7 @@ import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -232,6 +239,128 @@ enum Mutant {
                     }
                 }
             };
+        }
+    },
+
+    /** A renewal is acknowledged without restarting the lease. */
+    IGNORE_LEASE_RENEWAL(Scenario.LOCKS) {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.Change change && change.operation() instanceof RenewLease
+                    ? rewritten(change, change.key(), new ReleaseLease(0, false))
+                    : request;
+        }
+    },
+
+    /** Nodes end a lease before its holder does. */
+    END_LEASE_EARLY(Scenario.LOCKS) {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.Change change && change.operation() instanceof AcquireLease it
+                    ? rewritten(
+                            change,
+                            change.key(),
+                            new AcquireLease(
+                                    it.claim(), it.permits(), it.limit(), it.leaseMillis() * 2 / 3, it.waitMillis()))
+                    : request;
+        }
+    },
+
+    /** A claim for several permits of a semaphore counts as one permit. */
+    COUNT_HOLDERS_NOT_PERMITS(Scenario.LOCKS) {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.Change change && change.operation() instanceof AcquireLease it
+                    ? rewritten(
+                            change,
+                            change.key(),
+                            new AcquireLease(it.claim(), 1, it.limit(), it.leaseMillis(), it.waitMillis()))
+                    : request;
+        }
+    },
+
+    /** Waiting claims are not queued, so a newcomer can overtake them. */
+    SKIP_LOCK_QUEUE(Scenario.LOCKS) {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.Change change && change.operation() instanceof AcquireLease it
+                    ? rewritten(
+                            change,
+                            change.key(),
+                            new AcquireLease(it.claim(), it.permits(), it.limit(), it.leaseMillis(), 0))
+                    : request;
+        }
+    },
+
+    /** A cancelled claim is forgotten, so its delayed acquire request takes the lock. */
+    FORGET_CANCELLED_CLAIM(Scenario.LOCKS) {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.Change change && change.operation() instanceof ReleaseLease it
+                    ? rewritten(change, change.key(), new ReleaseLease(it.claim(), false))
+                    : request;
+        }
+    },
+
+    /** A coordinator ignores the permits that other coordinators of a rate limiter have granted. */
+    LIMIT_PER_COORDINATOR(Scenario.LOCKS) {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.Change change && change.operation() instanceof TakePermits it
+                    ? rewritten(change, Permits.limiterKey(environment.id().toString()), it)
+                    : request;
+        }
+    },
+
+    /** All monotonic clocks have the same id, so a node measures a lease from another node's reading. */
+    COMPARE_MONOTONIC_CLOCKS(Scenario.LOCKS) {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withRandom(new RandomGenerator() {
+                @Override
+                public long nextLong() {
+                    return 1;
+                }
+
+                @Override
+                public int nextInt() {
+                    return environment.random().nextInt();
+                }
+            });
+        }
+    },
+
+    /** Locks and rate limiters have a TTL of a minute, which a jump of the cluster time ends early. */
+    EXPIRE_PERMITS_BY_CLUSTER_TIME(Scenario.LOCKS) {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            long[] lastBallot = {0};
+            Storage expiring = hidingCells(
+                    storage, (key, cell) -> cell.version().later(60_000).timestamp() < lastBallot[0]);
+            return new AlteredStorage(expiring) {
+                @Override
+                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                    storage.write(key, cell, durability, callback);
+                }
+
+                @Override
+                public void promise(long timestamp, Consumer<PromiseOutcome> callback) {
+                    lastBallot[0] = timestamp;
+                    storage.promise(timestamp, callback);
+                }
+            };
+        }
+    },
+
+    /** A released lock is deleted immediately, together with its last fencing token. */
+    FORGET_LAST_TOKEN(Scenario.LOCKS) {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            return hidingCells(
+                    storage,
+                    (key, cell) -> cell instanceof Cell.Live live
+                            && live.expiresAtMillis() - live.version().wallMillis()
+                                    < Duration.ofHours(1).toMillis());
         }
     },
 
@@ -1021,6 +1150,8 @@ enum Mutant {
         ATOMIC_BOUNDED,
         /** {@link #ATOMIC} with ring changes. */
         ATOMIC_CHANGES,
+        /** {@link io.murmur.simulation.PermitScenario}. */
+        LOCKS,
         /** {@link io.murmur.simulation.CutsScenario}. */
         CUTS,
         /** {@link IdentityScenario}. */
@@ -1039,6 +1170,7 @@ enum Mutant {
                 case HEALING -> SimulationProfile.HINTS_ALONE.healing(mutant);
                 case ATOMIC -> SimulationProfile.atomic(mutant);
                 case ATOMIC_CHANGES -> SimulationProfile.atomicChanges(mutant);
+                case LOCKS -> SimulationProfile.locks(mutant);
                 case CUTS -> SimulationProfile.cuts(mutant);
                 case BOUNDED -> SimulationProfile.bounded(mutant);
                 case ATOMIC_BOUNDED -> SimulationProfile.atomicBounded(mutant);
@@ -1193,6 +1325,11 @@ enum Mutant {
     /** Returns whether the mutant has handled a peer's request, so that the replica must not receive it. */
     boolean intercepts(PeerRequest request, Storage storage) {
         return false;
+    }
+
+    private static ClientRequest rewritten(ClientRequest.Change change, Key key, PermitOperation operation) {
+        return new ClientRequest.Change(
+                change.id(), change.epoch(), change.deadlineNanos(), key, operation, change.traced(), change.origin());
     }
 
     private static boolean isEvictedByAge(Cell cell) {

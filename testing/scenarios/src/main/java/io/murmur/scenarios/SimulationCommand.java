@@ -27,6 +27,7 @@ import picocli.CommandLine.Parameters;
             "",
             "With --healing replicas must converge through hinted handoff only, or anti-entropy only.",
             "With --atomic histories must be linearizable. The ring changes in every fifth seed (--changes: in all).",
+            "With --locks leases must not overlap, fencing tokens must increase, and limiters must keep their limit.",
             "With --cuts one node is isolated repeatedly. All nodes must serve one second after each cut ends.",
             "With --identity nodes must reject another cluster with the same name, and a copied data directory.",
             "With --bounded caches hold only a few entries and evict the rest. Combines with --atomic.",
@@ -54,6 +55,11 @@ final class SimulationCommand implements Callable<Integer> {
 
     @Option(names = "--atomic", description = "Run atomic operations on a few contended keys.")
     private boolean atomic;
+
+    @Option(
+            names = "--locks",
+            description = "Use locks, semaphores and rate limiters; the ring changes in every third seed.")
+    private boolean locks;
 
     @Option(names = "--cuts", description = "Isolate one node repeatedly and check the recovery time.")
     private boolean cuts;
@@ -90,6 +96,7 @@ final class SimulationCommand implements Callable<Integer> {
     private SeedRunner seeds() {
         String command = "./murmur simulate" + (changes ? " --changes" : "")
                 + (atomic ? " --atomic" : "")
+                + (locks ? " --locks" : "")
                 + (cuts ? " --cuts" : "")
                 + (identity ? " --identity" : "")
                 + (bounded ? " --bounded" : "")
@@ -99,6 +106,9 @@ final class SimulationCommand implements Callable<Integer> {
                 + (mutant == Mutant.NONE ? "" : " --bug " + mutant);
         if (identity) {
             return new SeedRunner(command, Mutant.Scenario.IDENTITY.with(mutant), System.out);
+        }
+        if (locks) {
+            return new SeedRunner(command, SimulationProfile.locks(mutant), System.out);
         }
         if (healing != null) {
             return new SeedRunner(command, healing.healing(mutant, changeFeed), System.out);

@@ -8,6 +8,7 @@ import io.murmur.simulation.ChangeScenario;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.CutsScenario;
 import io.murmur.simulation.HealingScenario;
+import io.murmur.simulation.PermitScenario;
 import io.murmur.simulation.ScenarioSettings;
 import io.murmur.simulation.SeedRunner;
 import java.time.Duration;
@@ -219,6 +220,13 @@ enum SimulationProfile {
         return (seed, transcript) -> seed % 5 == 0
                 ? atomicChanges(mutant).run(seed, transcript)
                 : AtomicScenario.run(seed, of(seed).scenario(), MurmurProcess.with(mutant, of(seed)), transcript);
+    }
+
+    /** Returns the scenario with locks, semaphores and rate limiters. The ring changes in every third seed. */
+    static SeedRunner.Scenario locks(Mutant mutant) {
+        return (seed, transcript) -> seed % 3 == 0
+                ? PermitScenario.run(seed, BRIEF.scenario(), MurmurProcess.changing(mutant, BRIEF), transcript)
+                : PermitScenario.run(seed, BRIEF.scenario(), MurmurProcess.with(mutant, BRIEF), transcript);
     }
 
     static SeedRunner.Scenario atomicChanges(Mutant mutant) {

@@ -47,6 +47,12 @@ class MutantsTest {
                 // Killed by ConflictingSettingsTest.
                 Mutant.USE_CONFIGURED_CACHES,
                 Mutant.OMIT_FIXED_SETTINGS,
+                // Killed by LockRulesTest.
+                Mutant.SKIP_LOCK_QUEUE,
+                Mutant.FORGET_CANCELLED_CLAIM,
+                Mutant.COMPARE_MONOTONIC_CLOCKS,
+                Mutant.EXPIRE_PERMITS_BY_CLUSTER_TIME,
+                Mutant.FORGET_LAST_TOKEN,
                 // Killed by WatchTest.
                 Mutant.WATCH_COMPARES_VALUES,
                 Mutant.REWRITE_COUNTS_AS_CHANGE,

@@ -9,6 +9,7 @@ import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -111,8 +112,10 @@ final class ConvergenceCheck {
     }
 
     private @Nullable String difference(Ring ring, Map<NodeId, ReplicaContents> all) {
+        List<CacheSettings> caches = new ArrayList<>(ClusterScenario.CACHES.values());
+        caches.add(Caches.locks(ring));
         for (int partition = 0; partition < ring.partitions(); partition++) {
-            for (CacheSettings cache : ClusterScenario.CACHES.values()) {
+            for (CacheSettings cache : caches) {
                 String difference = difference(ring, partition, cache, all);
                 if (difference != null) {
                     return difference;

@@ -66,4 +66,10 @@ public record NodeEnvironment(
         return new NodeEnvironment(
                 id, clock, replacement, disk, shards, control, log, background, random, fatal, liveness, ring);
     }
+
+    /** Returns a copy with a different random generator, for injecting a mutant. */
+    public NodeEnvironment withRandom(RandomGenerator replacement) {
+        return new NodeEnvironment(
+                id, clock, network, disk, shards, control, log, background, replacement, fatal, liveness, ring);
+    }
 }

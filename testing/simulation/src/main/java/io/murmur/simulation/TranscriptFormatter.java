@@ -104,6 +104,7 @@ final class TranscriptFormatter {
 
     private static String of(AtomicOperation operation) {
         return switch (operation) {
+            case AtomicOperation.PermitOperation it -> it.toString();
             case AtomicOperation.PutIfAbsent it ->
                 "PutIfAbsent " + text(it.value()) + timeToLive(it.timeToLiveMillis());
             case AtomicOperation.Replace it -> "Replace " + text(it.value()) + timeToLive(it.timeToLiveMillis());

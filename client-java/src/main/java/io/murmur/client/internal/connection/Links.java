@@ -105,7 +105,8 @@ public final class Links {
                 Member owner = ring.member(owners.get(Math.floorMod(start + i, owners.size())));
                 Link link = owner == null ? null : byAddress.get(owner.address());
                 if (owner != null && link != null && link.isReady() && !link.isRetired()) {
-                    int rank = rank(link, call) + (zone == null || zone.equals(owner.zone()) ? 0 : 1);
+                    int rank = rank(link, call)
+                            + (zone == null || call.isPermitRequest() || zone.equals(owner.zone()) ? 0 : 1);
                     if (rank < bestRank || (rank == bestRank && link.equals(sticky))) {
                         best = link;
                         bestRank = rank;

@@ -71,6 +71,8 @@ public final class PendingCall {
      */
     private boolean isAtomic;
 
+    private boolean isPermitRequest;
+
     /** The link for the first attempt. It is used whenever it is connected, even if the node is suspect. */
     private @Nullable Link preferred;
 
@@ -130,6 +132,18 @@ public final class PendingCall {
 
     public void markAtomic() {
         isAtomic = true;
+    }
+
+    /**
+     * Marks a request of a lock, semaphore or rate limiter. It ignores the client's zone, so that all clients use the
+     * same coordinator. Its latency is not sampled, because the node may delay the reply on purpose.
+     */
+    public void markPermitRequest() {
+        isPermitRequest = true;
+    }
+
+    boolean isPermitRequest() {
+        return isPermitRequest;
     }
 
     boolean isAtomic() {

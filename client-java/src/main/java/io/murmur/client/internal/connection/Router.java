@@ -131,7 +131,7 @@ public final class Router implements Link.Listener {
         return links;
     }
 
-    EventLoop loop() {
+    public EventLoop loop() {
         return loop;
     }
 
@@ -313,7 +313,7 @@ public final class Router implements Link.Listener {
         if (call.isDone()) {
             return;
         }
-        if (call.id() % SAMPLE_ONE_IN == 0) {
+        if (call.id() % SAMPLE_ONE_IN == 0 && !call.isPermitRequest()) {
             latencies.record(call.nanosSinceSent(clock.monotonicNanos()));
         }
         if (reply instanceof ClientReply.One one && one.result() instanceof Failed failed) {

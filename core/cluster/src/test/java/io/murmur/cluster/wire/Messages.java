@@ -406,6 +406,17 @@ final class Messages {
     static Map<Class<? extends AtomicOperation>, Arbitrary<? extends AtomicOperation>> operationsByKind() {
         Map<Class<? extends AtomicOperation>, Arbitrary<? extends AtomicOperation>> kinds =
                 new TreeMap<>(Comparator.comparing(Class::getName));
+        Arbitrary<Integer> ints = Arbitraries.integers();
+        kinds.put(
+                AtomicOperation.AcquireLease.class,
+                Combinators.combine(longs(), ints, ints, ints, ints).as(AtomicOperation.AcquireLease::new));
+        kinds.put(AtomicOperation.RenewLease.class, longs().map(AtomicOperation.RenewLease::new));
+        kinds.put(
+                AtomicOperation.ReleaseLease.class,
+                Combinators.combine(longs(), Arbitraries.of(true, false)).as(AtomicOperation.ReleaseLease::new));
+        kinds.put(
+                AtomicOperation.TakePermits.class,
+                Combinators.combine(ints, ints, longs(), longs()).as(AtomicOperation.TakePermits::new));
         kinds.put(
                 AtomicOperation.PutIfAbsent.class,
                 Combinators.combine(values(), timesToLive()).as(AtomicOperation.PutIfAbsent::new));

@@ -35,7 +35,7 @@ public final class CacheSteps {
                     "cache '" + name + "' is being dropped; if the drop was interrupted, run it again");
         }
         if (change instanceof CacheChange.Create create) {
-            if (previous != null || name.equals(Caches.FUNCTIONS)) {
+            if (previous != null || Caches.isInternal(name)) {
                 throw new RingSteps.Refused("cache '" + name + "' already exists");
             }
             if (caches.size() >= MAX_CACHES) {

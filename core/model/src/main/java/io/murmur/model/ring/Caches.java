@@ -29,6 +29,12 @@ public final class Caches {
      */
     public static final String FUNCTIONS = "murmur.functions";
 
+    /**
+     * The name of the internal cache that stores locks, semaphores and rate limiters. {@link #get} does not return it,
+     * so reads, writes, clears and eviction cannot reach it.
+     */
+    public static final String LOCKS = "murmur.locks";
+
     private final Map<String, CacheSettings> configured;
     private final long maxBytes;
     private final List<Runnable> listeners = new ArrayList<>();
@@ -99,6 +105,16 @@ public final class Caches {
      */
     public void onChanged(Runnable listener) {
         listeners.add(listener);
+    }
+
+    /** Returns whether the name is reserved for an internal cache. */
+    public static boolean isInternal(String name) {
+        return name.equals(FUNCTIONS) || name.equals(LOCKS);
+    }
+
+    /** Returns the settings of {@link #LOCKS}, which has as many replicas as the ring allows. */
+    public static CacheSettings locks(Ring ring) {
+        return new CacheSettings(LOCKS, ring.replicas(), Level.SERIAL, Level.SERIAL, Durability.FSYNC, null);
     }
 
     /** Returns a cache's settings, or null if no such cache is open. */
@@ -174,6 +190,7 @@ public final class Caches {
         CacheSettings functionsCache = functions;
         if (functionsCache != null) {
             replicas.put(FUNCTIONS, functionsCache.replicas());
+            replicas.put(LOCKS, functionsCache.replicas());
         }
         current.closed.forEach((name, cache) -> replicas.put(name, cache.replicas()));
         current.open.forEach((name, cache) -> replicas.put(name, cache.replicas()));

@@ -13,6 +13,10 @@ final class OperationCodec {
     private static final int GET_AND_PUT = 5;
     private static final int GET_AND_REMOVE = 6;
     private static final int INCREMENT = 7;
+    private static final int ACQUIRE_LEASE = 13;
+    private static final int RENEW_LEASE = 14;
+    private static final int RELEASE_LEASE = 15;
+    private static final int TAKE_PERMITS = 16;
 
     private OperationCodec() {}
 
@@ -43,6 +47,26 @@ final class OperationCodec {
             out.writeByte(INCREMENT);
             out.writeLong(m.delta());
             out.writeVarint(m.timeToLiveMillis());
+        } else if (operation instanceof AtomicOperation.AcquireLease m) {
+            out.writeByte(ACQUIRE_LEASE);
+            out.writeLong(m.claim());
+            out.writeInt(m.permits());
+            out.writeInt(m.limit());
+            out.writeInt(m.leaseMillis());
+            out.writeInt(m.waitMillis());
+        } else if (operation instanceof AtomicOperation.RenewLease m) {
+            out.writeByte(RENEW_LEASE);
+            out.writeLong(m.claim());
+        } else if (operation instanceof AtomicOperation.ReleaseLease m) {
+            out.writeByte(RELEASE_LEASE);
+            out.writeLong(m.claim());
+            FieldCodec.writeBoolean(out, m.isAcquireInFlight());
+        } else if (operation instanceof AtomicOperation.TakePermits m) {
+            out.writeByte(TAKE_PERMITS);
+            out.writeInt(m.permits());
+            out.writeInt(m.limit());
+            out.writeVarint(m.periodNanos());
+            out.writeVarint(m.maxWaitNanos());
         } else {
             throw new IllegalStateException("unknown operation type: " + operation);
         }
@@ -59,6 +83,12 @@ final class OperationCodec {
             case GET_AND_PUT -> new AtomicOperation.GetAndPut(FieldCodec.readValue(in), in.readVarint());
             case GET_AND_REMOVE -> new AtomicOperation.GetAndRemove();
             case INCREMENT -> new AtomicOperation.Increment(in.readLong(), in.readVarint());
+            case ACQUIRE_LEASE ->
+                new AtomicOperation.AcquireLease(in.readLong(), in.readInt(), in.readInt(), in.readInt(), in.readInt());
+            case RENEW_LEASE -> new AtomicOperation.RenewLease(in.readLong());
+            case RELEASE_LEASE -> new AtomicOperation.ReleaseLease(in.readLong(), in.readBoolean());
+            case TAKE_PERMITS ->
+                new AtomicOperation.TakePermits(in.readInt(), in.readInt(), in.readVarint(), in.readVarint());
             default -> throw new MalformedException("unknown kind of operation: " + kind);
         };
     }

@@ -7,6 +7,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.ReservedKey;
+import io.murmur.model.ring.Caches;
 import io.murmur.node.backup.Backup;
 import io.murmur.node.backup.BackupRepository;
 import io.murmur.node.backup.BulkEntryWriter;
@@ -135,12 +136,13 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
     /**
      * Returns whether to restore a key. Change-feed positions are skipped, because restoring them would rewind
-     * consumers to the time of the backup.
+     * consumers to the time of the backup. So are locks, whose holders and tokens are outdated.
      *
      * @param startedOver caches whose entries all come from the change archive, which contains no scripts
      */
     private boolean isRestored(Key key, Set<String> startedOver) {
         return isWanted(key.cache())
+                && !key.cache().equals(Caches.LOCKS)
                 && (ReservedKey.isReserved(key) ? !ConsumerStateEntry.isKey(key) : !startedOver.contains(key.cache()));
     }
 

@@ -56,6 +56,7 @@ public final class NonRedisWrites {
      */
     private static void changed(Key key, AtomicOperation operation, boolean hasValue, Listener listener) {
         switch (operation) {
+            case AtomicOperation.PermitOperation ignored -> {}
             case AtomicOperation.PutIfAbsent put ->
                 listener.written(key, "set", KeyChange.stored(false, put.timeToLiveMillis()));
             case AtomicOperation.Replace put ->

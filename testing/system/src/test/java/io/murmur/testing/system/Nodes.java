@@ -47,13 +47,19 @@ final class Nodes implements AutoCloseable {
 
     /** Returns a ready cluster. Each setting has the form {@code key=value}. */
     static Nodes start(String name, int basePort, String... settings) throws IOException, InterruptedException {
+        return start(name, basePort, node -> "127.0.0.1", settings);
+    }
+
+    /** Returns a ready cluster on the given hosts. */
+    static Nodes start(String name, int basePort, LocalCluster.Hosts hosts, String... settings)
+            throws IOException, InterruptedException {
         List<String> flags = new ArrayList<>(List.of("--set", "shards=1", "--set", "storage.free-disk-floor=0"));
         for (String setting : settings) {
             flags.addAll(List.of("--set", setting));
         }
         List<String> jvmFlags = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
         Path folder = Path.of("target", name);
-        LocalCluster cluster = new LocalCluster(folder, basePort, FOUNDERS, FOUNDERS + 1, flags, jvmFlags);
+        LocalCluster cluster = new LocalCluster(folder, basePort, FOUNDERS, FOUNDERS + 1, flags, jvmFlags, hosts);
         try {
             cluster.checkPorts();
             cluster.prepareFolder();
@@ -115,11 +121,16 @@ final class Nodes implements AutoCloseable {
 
     /** Pauses a node with SIGSTOP while the action runs. Its connections stay open, as in a network partition. */
     void whilePaused(int node, Action action) throws Exception {
-        signal("-STOP", node);
+        whilePaused(cluster.process(node), action);
+    }
+
+    /** Pauses any process with SIGSTOP while the action runs. */
+    static void whilePaused(Process process, Action action) throws Exception {
+        signal("-STOP", process);
         try {
             action.run();
         } finally {
-            signal("-CONT", node);
+            signal("-CONT", process);
         }
     }
 
@@ -130,8 +141,12 @@ final class Nodes implements AutoCloseable {
         }
     }
 
-    private void signal(String signal, int node) throws IOException, InterruptedException {
-        String pid = String.valueOf(cluster.process(node).pid());
+    boolean isReady(int node) throws IOException, InterruptedException {
+        return cluster.isReady(node);
+    }
+
+    private static void signal(String signal, Process process) throws IOException, InterruptedException {
+        String pid = String.valueOf(process.pid());
         assertThat(new ProcessBuilder("kill", signal, pid).start().waitFor()).isZero();
     }
 

@@ -1,0 +1,67 @@
+package io.murmur.client;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A cluster-wide counting semaphore. Permits are leased like a {@link FencedLock}, so those of a dead process return
+ * automatically. Waiting processes are served in order of arrival. Not reentrant. Thread-safe, but must not be used on
+ * the client's event loop.
+ *
+ * <p>All methods throw {@link InvalidRequestException} while the name is held with a different number of permits.
+ */
+public interface LeasedSemaphore {
+    /**
+     * Acquires one permit like {@link #acquire(int)}.
+     *
+     * @throws InterruptedException if the thread is interrupted
+     */
+    default Permit acquire() throws InterruptedException {
+        return acquire(1);
+    }
+
+    /**
+     * Acquires permits atomically. Waits for as long as too few are free or the cluster is unavailable.
+     *
+     * @throws IllegalArgumentException if {@code permits} is not from 1 to the semaphore's number of permits
+     * @throws MurmurException if the client is closed, or the failure is permanent, such as a missing permission
+     * @throws InterruptedException if the thread is interrupted
+     */
+    Permit acquire(int permits) throws InterruptedException;
+
+    /** Acquires one permit like {@link #tryAcquire(int)}. */
+    default Optional<Permit> tryAcquire() {
+        return tryAcquire(1);
+    }
+
+    /**
+     * Acquires permits without waiting; empty if too few are free.
+     *
+     * @throws IllegalArgumentException if {@code permits} is not from 1 to the semaphore's number of permits
+     * @throws MurmurException if the request fails
+     */
+    Optional<Permit> tryAcquire(int permits);
+
+    /**
+     * Waits up to {@code timeout} for permits; empty if too few became free. A slow cluster can extend the wait by the
+     * request timeout.
+     *
+     * @throws IllegalArgumentException if {@code permits} is not from 1 to the semaphore's number of permits
+     * @throws MurmurException if the last request fails
+     * @throws InterruptedException if the thread is interrupted
+     */
+    Optional<Permit> tryAcquire(int permits, Duration timeout) throws InterruptedException;
+
+    /** The permits of one acquisition. Thread-safe: any thread may release them. */
+    interface Permit extends AutoCloseable {
+        /** Returns whether the permits are neither released nor lost. Does not contact the cluster. */
+        boolean isLeaseValid();
+
+        /**
+         * Releases the permits, and waits for the reply unless it is called on the client's event loop. If the request
+         * fails, the client retries in the background. Idempotent.
+         */
+        @Override
+        void close();
+    }
+}

@@ -1,0 +1,228 @@
+package io.murmur.testing.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.testing.system.LockWorker.Kind;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.StringTokenizer;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Four JVMs use the Java client's locks, semaphore and rate limiter while nodes are killed, frozen and cut off, and
+ * while the JVMs are paused beyond their leases. On Linux all processes share {@link System#nanoTime}, so their
+ * intervals are comparable.
+ */
+class LockFaultsTest {
+    private static final int BASE_PORT = 26_160;
+    private static final int WORKERS = 4;
+    private static final long SECOND = 1_000_000_000;
+
+    private final List<Worker> workers = new ArrayList<>();
+    private final Queue<Event> events = new ConcurrentLinkedQueue<>();
+
+    private record Event(Kind kind, int name, long token, long fromNanos, long toNanos) {}
+
+    @AfterEach
+    void killWorkers() {
+        workers.forEach(worker -> worker.process.destroyForcibly());
+    }
+
+    @Test
+    @Tag("slow")
+    void limitsHoldDuringEachKindOfFault(@TempDir Path folder) throws Exception {
+        run(folder, 16, 3, 20, 1);
+    }
+
+    @Test
+    @Tag("soak")
+    void limitsHoldForAMillionAcquisitions(@TempDir Path folder) throws Exception {
+        run(folder, 2048, 128, 5000, 1_000_000);
+    }
+
+    /** Repeats all faults until {@code total} acquisitions, with at least {@code step} per worker during each. */
+    private void run(Path folder, int locks, int threads, int step, int total) throws Exception {
+        int round = 0;
+        try (PeerRelays relays = new PeerRelays(folder, BASE_PORT);
+                Nodes nodes = Nodes.start("lock-faults", BASE_PORT, relays)) {
+            for (int i = 0; i < WORKERS; i++) {
+                workers.add(new Worker(locks, threads));
+            }
+            for (; count(Kind.LOCK) < total || round == 0; round++) {
+                awaitProgress(step);
+                pauseLeader();
+                int isolated = round % Nodes.FOUNDERS;
+                relays.whileCutOff(isolated, () -> {
+                    await("the node loses its peers", () -> !nodes.isReady(isolated));
+                    awaitProgress(step);
+                });
+                nodes.awaitReady();
+                nodes.whilePaused((round + 1) % Nodes.FOUNDERS, () -> awaitProgress(step));
+                nodes.whileKilled((round + 2) % Nodes.FOUNDERS, () -> awaitProgress(step));
+            }
+            await("the limiter rejects a request", () -> count(Kind.LIMITER_REJECTION) > 0);
+            stopWorkers();
+        }
+        System.out.println(round + " rounds of faults: "
+                + Stream.of(Kind.values()).map(kind -> kind + "=" + count(kind)).toList());
+        events(Kind.LOCK).stream()
+                .collect(Collectors.groupingBy(Event::name))
+                .values()
+                .forEach(LockFaultsTest::checkLock);
+        checkLock(events(Kind.LEADERSHIP));
+        checkHolders(events(Kind.SEMAPHORE), LockWorker.SEMAPHORE_PERMITS);
+        checkLimiter(events(Kind.LIMITER_GRANT));
+    }
+
+    /** Waits until every worker has acquired locks and the semaphore, which also shows that none starves. */
+    private void awaitProgress(int acquisitions) {
+        List<BooleanSupplier> goals = new ArrayList<>();
+        for (Worker worker : workers) {
+            int locks = worker.count(Kind.LOCK) + acquisitions;
+            int permits = worker.count(Kind.SEMAPHORE);
+            goals.add(() -> worker.count(Kind.LOCK) >= locks && worker.count(Kind.SEMAPHORE) > permits);
+        }
+        long grants = count(Kind.LIMITER_GRANT);
+        goals.add(() -> count(Kind.LIMITER_GRANT) > grants);
+        await("all workers make progress", () -> goals.stream().allMatch(BooleanSupplier::getAsBoolean));
+    }
+
+    /** Pauses the holder of the leader lock until another worker holds it, and expects the loss to be reported. */
+    private void pauseLeader() throws Exception {
+        await("a leader is elected", () -> count(Kind.ELECTED) > 0);
+        Worker leader = leader();
+        int elections = leader.count(Kind.ELECTED);
+        Nodes.whilePaused(leader.process, () -> await("another worker takes over", () -> !leader().equals(leader)));
+        await("the paused worker's listener is called", () -> leader.count(Kind.DEPOSED) >= elections);
+    }
+
+    private Worker leader() {
+        return workers.stream()
+                .max(Comparator.comparingLong(worker -> worker.leaderToken))
+                .orElseThrow();
+    }
+
+    private void await(String description, Callable<Boolean> condition) {
+        Nodes.await(description, () -> {
+            assertThat(workers).allMatch(worker -> worker.reader.isAlive(), "is running");
+            return condition.call();
+        });
+    }
+
+    private void stopWorkers() throws Exception {
+        for (Worker worker : workers) {
+            worker.process.getOutputStream().close();
+        }
+        for (Worker worker : workers) {
+            worker.reader.join();
+            assertThat(worker.process.waitFor()).isZero();
+        }
+    }
+
+    private long count(Kind kind) {
+        return workers.stream().mapToLong(worker -> worker.count(kind)).sum();
+    }
+
+    private List<Event> events(Kind kind) {
+        return events.stream()
+                .filter(event -> event.kind() == kind)
+                .sorted(Comparator.comparingLong(Event::fromNanos))
+                .toList();
+    }
+
+    private static void checkLock(List<Event> leases) {
+        checkHolders(leases, 1);
+        for (int i = 1; i < leases.size(); i++) {
+            assertThat(leases.get(i).token())
+                    .as("token of %s", leases.get(i))
+                    .isGreaterThan(leases.get(i - 1).token());
+        }
+    }
+
+    private static void checkHolders(List<Event> leases, int limit) {
+        List<Event> valid = new ArrayList<>();
+        for (Event lease : leases) {
+            valid.removeIf(earlier -> earlier.toNanos() < lease.fromNanos());
+            valid.add(lease);
+            assertThat(valid).as("overlapping leases").hasSizeLessThanOrEqualTo(limit);
+        }
+    }
+
+    /** Checks the number of grants that lie entirely within each interval. */
+    private static void checkLimiter(List<Event> grants) {
+        List<Event> byEnd =
+                grants.stream().sorted(Comparator.comparingLong(Event::toNanos)).toList();
+        for (Event first : grants) {
+            long permits = 0;
+            for (Event last : byEnd) {
+                if (last.fromNanos() >= first.fromNanos()
+                        && ++permits * SECOND
+                                > LockWorker.PERMITS_PER_SECOND * (SECOND + last.toNanos() - first.fromNanos())) {
+                    throw new AssertionError(permits + " permits from " + first + " to " + last);
+                }
+            }
+        }
+    }
+
+    /** A {@link LockWorker} process, and the thread that collects its events. */
+    private final class Worker {
+        private final Map<Kind, Integer> counts = new ConcurrentHashMap<>();
+        private final Process process;
+        private final Thread reader;
+        private volatile long leaderToken;
+
+        Worker(int locks, int threads) throws IOException {
+            process = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-Xmx128m",
+                            "-XX:TieredStopAtLevel=1",
+                            "-XX:+UseSerialGC",
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            LockWorker.class.getName(),
+                            "localhost:" + BASE_PORT,
+                            String.valueOf(locks),
+                            String.valueOf(threads))
+                    .redirectError(Path.of("target", "lock-faults", "worker-" + workers.size() + ".log")
+                            .toFile())
+                    .start();
+            reader = Thread.ofPlatform()
+                    .daemon()
+                    .start(() -> process.inputReader().lines().forEach(this::read));
+        }
+
+        private void read(String line) {
+            StringTokenizer words = new StringTokenizer(line);
+            Event event = new Event(
+                    Kind.valueOf(words.nextToken()),
+                    Integer.parseInt(words.nextToken()),
+                    Long.parseLong(words.nextToken()),
+                    Long.parseLong(words.nextToken()),
+                    Long.parseLong(words.nextToken()));
+            events.add(event);
+            if (event.kind() == Kind.ELECTED) {
+                leaderToken = event.token();
+            }
+            counts.merge(event.kind(), 1, Integer::sum);
+        }
+
+        int count(Kind kind) {
+            return counts.getOrDefault(kind, 0);
+        }
+    }
+}
