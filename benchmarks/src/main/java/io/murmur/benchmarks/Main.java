@@ -5,6 +5,7 @@ import io.murmur.benchmarks.failover.FailoverCommand;
 import io.murmur.benchmarks.hitratio.HitRatioCommand;
 import io.murmur.benchmarks.jmh.JmhCommand;
 import io.murmur.benchmarks.memory.MemoryCommand;
+import io.murmur.benchmarks.near.NearCommand;
 import io.murmur.benchmarks.peers.CacheableCommand;
 import io.murmur.benchmarks.peers.PeersCommand;
 import picocli.CommandLine;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Command;
             CostCommand.class,
             PeersCommand.class,
             CacheableCommand.class,
+            NearCommand.class,
             FailoverCommand.class,
             MemoryCommand.class,
             HitRatioCommand.class,

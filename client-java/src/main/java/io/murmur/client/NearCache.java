@@ -6,10 +6,12 @@ import java.util.Optional;
  * An in-process cache of recently read values, in front of a cluster cache. A hit needs no network request. Callers
  * share the cached object, and must not modify it. Thread-safe.
  *
- * <p>No result is older than {@linkplain Cache#near the staleness bound}. The bound does not depend on invalidation
- * messages, which could be lost: each local value expires that long after its read <em>started</em>. Values in use are
- * refreshed in the background before then. Writes through this instance are visible to it immediately. The bound
- * requires overlapping read and write levels, such as QUORUM for both.
+ * <p>The cluster pushes changes, so other writers' updates usually appear within milliseconds. Even if these messages
+ * are lost, no result is older than {@linkplain Cache#near the staleness bound}: a local copy expires that long after
+ * its read started, or after the cluster last confirmed that it was unchanged. Writes through this instance are visible
+ * to it immediately. The bound requires overlapping read and write levels, such as QUORUM for both.
+ *
+ * <p>A near cache needs no closing. It stops contacting the cluster when it is no longer used.
  */
 public interface NearCache<K, V> {
 
@@ -55,4 +57,7 @@ public interface NearCache<K, V> {
      * @throws MurmurException if the request fails
      */
     void clear();
+
+    /** Returns a snapshot of this instance's statistics. Never blocks. */
+    NearCacheStats stats();
 }

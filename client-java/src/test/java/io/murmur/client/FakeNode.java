@@ -303,6 +303,8 @@ public final class FakeNode implements AutoCloseable {
                     case ClientRequest.Clear clear -> one(clear, clear(clear.cache()));
                     case ClientRequest.ManageCache manage -> one(manage, new ClientReply.Changed(true, null, null));
                     case ClientRequest.GetKeys keys -> one(keys, keys());
+                    case ClientRequest.GetInvalidations poll ->
+                        one(poll, new ClientReply.Failed(new Failure.BadRequest("this node sends no invalidations")));
                     case ClientRequest.GetChanges changes ->
                         one(changes, new ClientReply.Failed(new Failure.BadRequest("nothing is followed here")));
                     case ClientRequest.GetRing get -> ringReply(get);
@@ -333,6 +335,7 @@ public final class FakeNode implements AutoCloseable {
             case ClientRequest.ManageCache ignored -> null;
             case ClientRequest.GetKeys ignored -> null;
             case ClientRequest.GetChanges ignored -> null;
+            case ClientRequest.GetInvalidations ignored -> null;
             case ClientRequest.GetRing ignored -> null;
         };
     }

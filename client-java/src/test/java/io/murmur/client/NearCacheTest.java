@@ -8,6 +8,7 @@ import io.murmur.client.internal.near.NearCacheSource;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.near.PlainNearCacheSource;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,13 @@ class NearCacheTest {
         }
 
         assertThat(reads()).isEqualTo(2);
+        assertThat(near.stats())
+                .extracting(
+                        NearCacheStats::hitCount,
+                        NearCacheStats::missCount,
+                        NearCacheStats::hitRate,
+                        NearCacheStats::estimatedSize)
+                .containsExactly(198L, 2L, 0.99, 2L);
     }
 
     @Test
@@ -145,9 +153,9 @@ class NearCacheTest {
 
         Map<String, Found<String>> second = source.revalidate(first);
 
-        assertThat(second.get("same")).isSameAs(first.get("same"));
+        assertThat(second.get("same")).isEqualTo(first.get("same"));
         assertThat(second.get("changed")).extracting(Found::value).isEqualTo(Optional.of("two"));
-        assertThat(second.get("deleted")).isEqualTo(Found.nothing());
+        assertThat(second.get("deleted")).extracting(Found::value).isEqualTo(Optional.empty());
         assertThat(decoded).hasValue(4);
     }
 
@@ -190,6 +198,50 @@ class NearCacheTest {
 
             assertThat(front.get(key, missing -> Optional.of("loaded"))).isPresent();
         }
+    }
+
+    @Test
+    void failedWriteDiscardsLocalCopy() {
+        List<Runnable> writes = List.of(() -> near.put("k", "two"), () -> near.delete("k"), near::clear);
+        for (Runnable write : writes) {
+            cluster.node(1).clearRules();
+            near.put("k", "one");
+            cluster.node(1).when(ClientRequest.class, cluster.node(1).failure(new Failure.BadRequest("rejected")));
+
+            assertThatThrownBy(write::run).isInstanceOf(MurmurException.class);
+            assertThat(near.getIfPresent("k")).isEmpty();
+        }
+    }
+
+    @Test
+    void comparesByteArrayKeysByContent() {
+        NearCache<byte[], String> bytes =
+                cluster.client().cache("texts", Codec.bytes(), Codec.string()).near(1 << 20, Duration.ofMinutes(1));
+        byte[] reused = {1};
+        bytes.put(reused, "one");
+        reused[0] = 2;
+
+        assertThat(bytes.getIfPresent(new byte[] {1})).contains("one");
+        assertThat(bytes.getIfPresent(reused)).isEmpty();
+    }
+
+    @Test
+    void writeDiscardsCopiesOfAllKeysWithSameEncoding() {
+        Codec<Object> text = Codec.of(key -> Codec.string().encode(key.toString()), Codec.string()::decode);
+        NearCache<Object, String> mixed =
+                cluster.client().cache("texts", text, Codec.string()).near(1 << 20, Duration.ofMinutes(1));
+        mixed.put(42, "one");
+        mixed.put("42", "two");
+
+        assertThat(mixed.get(42)).contains("two");
+    }
+
+    @Test
+    void countsEvictions() {
+        NearCache<String, String> tiny = cache.near(1, Duration.ofMinutes(1));
+        tiny.put("k", "one");
+
+        FakeCluster.await(() -> tiny.stats().evictionCount() == 1);
     }
 
     @Test

@@ -68,6 +68,7 @@ public final class Requests {
             case ClientReply.Changed changed -> changed.applied() ? "changed" : "unchanged";
             case ClientReply.Keys keys -> keys.live().size() + " keys";
             case ClientReply.ChangedKeys changed -> changed.keys().size() + " changed keys";
+            case ClientReply.Invalidations changed -> changed.versions().size() + " invalidations";
             case ClientReply.Failed failed -> failed.failure().name();
         };
     }

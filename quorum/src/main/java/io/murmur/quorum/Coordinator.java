@@ -71,6 +71,8 @@ final class Coordinator {
             case ClientRequest.GetKeys keys -> throw new IllegalStateException("not a shard-level request: " + keys);
             case ClientRequest.GetChanges changes ->
                 throw new IllegalStateException("not a shard-level request: " + changes);
+            case ClientRequest.GetInvalidations poll ->
+                throw new IllegalStateException("not a shard-level request: " + poll);
             case ClientRequest.GetRing ignored -> {
                 Ring ring = context.environment().ring().current();
                 reply.accept(new ClientReply.RingReply(

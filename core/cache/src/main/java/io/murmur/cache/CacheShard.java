@@ -6,10 +6,12 @@ import io.murmur.cache.eviction.SizeLimitShares;
 import io.murmur.cache.expiry.ExpiryNotifier;
 import io.murmur.cache.feed.ChangeReporter;
 import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.TrackingMessage.Purpose;
 import io.murmur.model.NodeId;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
+import java.util.List;
 import java.util.Map;
 
 /** Adds eviction, expiry and change reporting to a {@link QuorumShard}. Use it only on the shard's thread. */
@@ -40,9 +42,9 @@ public final class CacheShard {
         expiries.cachesChanged();
     }
 
-    /** Starts or renews a node's subscription to the changes of this shard's replica. */
-    public void track(NodeId from, TrackingMessage.Track request) {
-        if (changeReporter.receive(from, request) && request.isForChangeFeed()) {
+    /** Starts or renews a node's subscription to this shard's changes; see {@link ChangeReporter#receive}. */
+    public void track(NodeId from, TrackingMessage.Track request, List<Long> silences) {
+        if (changeReporter.receive(from, request, silences) && request.purpose() == Purpose.CHANGE_FEED) {
             expiries.cachesChanged();
         }
     }

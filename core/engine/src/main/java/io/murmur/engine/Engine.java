@@ -4,6 +4,7 @@ import io.murmur.antientropy.BootstrapTask;
 import io.murmur.cache.eviction.SizeLimitShares;
 import io.murmur.cache.feed.ChangeJournals;
 import io.murmur.cache.feed.ChangeTracker;
+import io.murmur.cache.feed.InvalidationFeeds;
 import io.murmur.cluster.ClockStatus;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Loop;
@@ -88,6 +89,8 @@ public final class Engine implements Receiver {
     private final RingSource rings;
     private final ChangeTracker changes;
     private final ChangeJournals journals;
+    private final InvalidationFeeds invalidations;
+    private final SilentPeers silentPeers = new SilentPeers();
     private volatile @Nullable Ring ring;
     private volatile BiConsumer<NodeId, PubSubMessage> pubSubListener = (from, message) -> {};
 
@@ -130,6 +133,13 @@ public final class Engine implements Receiver {
                 settings.membership().caches(),
                 () -> tracker(environment, true),
                 settings.minKeysPerReport());
+        this.invalidations = new InvalidationFeeds(
+                clock,
+                control.timers(),
+                environment.control().network(),
+                environment.control().random(),
+                this::ring,
+                settings.membership().caches());
         this.keyCountEstimator = new KeyCountEstimator(settings.self().id(), clock, shards, this::ring);
         SizeLimitShares shares = new SizeLimitShares();
         for (int index = 0; index < environment.shards().size(); index++) {
@@ -445,6 +455,7 @@ public final class Engine implements Receiver {
 
     @Override
     public void receive(NodeId from, Message message) {
+        silentPeers.receivedFrom(from);
         switch (message) {
             case PeerRequest request -> {
                 if (ring() != null) {
@@ -474,13 +485,15 @@ public final class Engine implements Receiver {
             case SyncReply reply -> routeReply(from, reply);
             case TrackingMessage.Track track -> {
                 if (ring() != null) {
-                    shards.forEach(shard -> shard.loop().run(() -> shard.cache().track(from, track)));
+                    List<Long> silences = silentPeers.periodsOf(track.silent());
+                    shards.forEach(shard -> shard.loop().run(() -> shard.cache().track(from, track, silences)));
                 }
             }
             case TrackingMessage.Changes report ->
                 control.run(() -> {
                     changes.receive(from, report);
                     journals.receive(from, report);
+                    invalidations.receive(from, report);
                 });
             case GossipMessage gossip -> control.run(() -> membership().receive(from, gossip));
             case ClockMessage time -> control.run(() -> clocks.receive(from, time));
@@ -505,14 +518,21 @@ public final class Engine implements Receiver {
     @Override
     public void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
         if (request instanceof ClientRequest.GetChanges getChanges) {
-            control.run(() -> journals.poll(getChanges, result -> {
-                Ring now = ring();
-                ClientReply response = new ClientReply.One(getChanges.id(), now == null ? 0 : now.epoch(), result);
-                callerLoop.execute(() -> reply.accept(response));
-            }));
+            control.run(() -> journals.poll(getChanges, replyTo(request, callerLoop, reply)));
+        } else if (request instanceof ClientRequest.GetInvalidations getInvalidations) {
+            control.run(() -> invalidations.poll(getInvalidations, replyTo(request, callerLoop, reply)));
         } else {
             router.call(request, sinceNanos, callerLoop, reply);
         }
+    }
+
+    private Consumer<ClientReply.Result> replyTo(
+            ClientRequest request, Executor callerLoop, Consumer<ClientReply> reply) {
+        return result -> {
+            Ring now = ring();
+            ClientReply response = new ClientReply.One(request.id(), now == null ? 0 : now.epoch(), result);
+            callerLoop.execute(() -> reply.accept(response));
+        };
     }
 
     @Override

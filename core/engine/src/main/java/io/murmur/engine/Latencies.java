@@ -154,6 +154,8 @@ public final class Latencies {
                 throw new IllegalStateException("request type has no latency histogram");
             case ClientRequest.GetChanges ignored ->
                 throw new IllegalStateException("request type has no latency histogram");
+            case ClientRequest.GetInvalidations ignored ->
+                throw new IllegalStateException("request type has no latency histogram");
             case ClientRequest.GetRing ignored -> Operation.GET_RING;
         };
     }

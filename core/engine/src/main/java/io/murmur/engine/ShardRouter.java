@@ -66,6 +66,8 @@ final class ShardRouter {
             case ClientRequest.GetKeys keys -> keys(keys, callerLoop, reply);
             case ClientRequest.GetChanges changes ->
                 throw new IllegalStateException("request cannot be routed to a shard: " + changes);
+            case ClientRequest.GetInvalidations poll ->
+                throw new IllegalStateException("request cannot be routed to a shard: " + poll);
             case ClientRequest.GetRing getRing -> toShard(shards.get(0), getRing, sinceNanos, callerLoop, reply);
             case ClientRequest.GetAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);
             case ClientRequest.PutAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);

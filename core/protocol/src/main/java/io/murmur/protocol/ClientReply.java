@@ -7,6 +7,7 @@ import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ClientReply extends Message.Reply {
 
     /** The result of a request, or of one key in a batch. */
-    sealed interface Result permits Value, Written, Changed, Keys, ChangedKeys, Failed {}
+    sealed interface Result permits Value, Written, Changed, Keys, ChangedKeys, Invalidations, Failed {}
 
     /**
      * A reply with a single result.
@@ -126,6 +127,28 @@ public sealed interface ClientReply extends Message.Reply {
                     Collections.nCopies(keys.size(), Optional.empty()));
         }
     }
+
+    /**
+     * The result of {@link ClientRequest.GetInvalidations}.
+     *
+     * @param log the log id for the next request
+     * @param position the position for the next request
+     * @param isContiguous false if changes since the requested position may be missing
+     * @param nextPoll the number of the node's first poll of the replicas after the request arrived
+     * @param confirmedPoll all changes stored before the node sent this poll have now been delivered; 0 if unknown
+     * @param wallMillis the cluster time in milliseconds since the Unix epoch
+     * @param versions at most {@link ClientRequest#MAX_BATCH} keys, each with a version that some replica has stored;
+     *     includes reserved keys and {@link io.murmur.model.ClearMark} keys
+     */
+    record Invalidations(
+            long log,
+            long position,
+            boolean isContiguous,
+            long nextPoll,
+            long confirmedPoll,
+            long wallMillis,
+            Map<Key, Version> versions)
+            implements Result {}
 
     /** The result of a failed request. */
     record Failed(Failure failure) implements Result {

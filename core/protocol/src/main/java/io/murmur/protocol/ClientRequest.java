@@ -317,6 +317,22 @@ public sealed interface ClientRequest extends Message.Request {
         public static final int ALL_SHARES = -1;
     }
 
+    /**
+     * Waits for changes to a cache on behalf of a near cache. The result is a {@link ClientReply.Invalidations} or a
+     * failure.
+     *
+     * @param log the log id from the previous reply, initially 0
+     * @param position the position from the previous reply, initially 0
+     * @param waitMillis how long the node waits if nothing has changed, 0 to {@link #MAX_WAIT_MILLIS}
+     */
+    record GetInvalidations(
+            long id, long epoch, long deadlineNanos, String cache, long log, long position, int waitMillis)
+            implements ClientRequest {
+
+        /** The longest wait. It is short, because a node that shuts down first answers all requests. */
+        public static final int MAX_WAIT_MILLIS = 250;
+    }
+
     /** Maximum number of settings in one {@link ManageCache} request. */
     int MAX_SETTINGS = 32;
 

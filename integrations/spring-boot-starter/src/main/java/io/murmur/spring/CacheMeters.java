@@ -3,8 +3,11 @@ package io.murmur.spring;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.NearCache;
+import io.murmur.client.NearCacheStats;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +46,38 @@ final class CacheMeters implements MeterBinder {
         counter(cache, "cache.puts", SpringCache::puts)
                 .description("Values that were put into the cache")
                 .register(registry);
+        NearCache<?, ?> near = cache.near();
+        if (near != null) {
+            bind(near, Tags.of("cache", cache.getName()), registry);
+        }
+    }
+
+    private static void bind(NearCache<?, ?> near, Tags tags, MeterRegistry registry) {
+        nearCounter(near, "gets", "Near-cache lookups", NearCacheStats::hitCount)
+                .tags(tags.and("result", "hit"))
+                .register(registry);
+        nearCounter(near, "gets", "Near-cache lookups", NearCacheStats::missCount)
+                .tags(tags.and("result", "miss"))
+                .register(registry);
+        nearCounter(near, "invalidations", "Copies discarded after a change", NearCacheStats::invalidationCount)
+                .tags(tags)
+                .register(registry);
+        nearCounter(near, "refreshes", "Keys read again in the background", NearCacheStats::refreshCount)
+                .tags(tags)
+                .register(registry);
+        nearCounter(near, "evictions", "Copies evicted by the size limit", NearCacheStats::evictionCount)
+                .tags(tags)
+                .register(registry);
+        Gauge.builder("murmur.near.size", near, cache -> cache.stats().estimatedSize())
+                .description("Approximate number of local copies")
+                .tags(tags)
+                .register(registry);
+    }
+
+    private static FunctionCounter.Builder<?> nearCounter(
+            NearCache<?, ?> near, String name, String description, ToLongFunction<NearCacheStats> number) {
+        return FunctionCounter.builder("murmur.near." + name, near, cache -> number.applyAsLong(cache.stats()))
+                .description(description);
     }
 
     private static void gets(

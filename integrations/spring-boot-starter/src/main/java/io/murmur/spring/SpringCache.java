@@ -147,6 +147,12 @@ final class SpringCache extends AbstractValueAdaptingCache {
         return cache;
     }
 
+    /** Returns the near cache, or null if it is disabled. */
+    @Nullable
+    NearCache<?, ?> near() {
+        return near;
+    }
+
     /** Returns the number of hits, including near-cache hits. */
     long hits() {
         return hits.sum();

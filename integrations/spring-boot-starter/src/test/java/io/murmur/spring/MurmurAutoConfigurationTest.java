@@ -212,17 +212,21 @@ class MurmurAutoConfigurationTest {
     @Test
     void usesNearCacheWhenConfigured() {
         connected("spring.murmur.caches.people.near-bytes=1000000", "spring.murmur.caches.people.near-staleness=1m")
+                .withBean(SimpleMeterRegistry.class)
                 .run(context -> {
                     People people = context.getBean(People.class);
                     people.changeAll();
                     Person first = people.find(1);
 
                     assertThat(people.find(1)).isEqualTo(first);
-                    // This delete bypasses the near cache.
-                    context.getBean(MurmurClient.class)
-                            .cache("people", Codec.string(), Codec.bytes())
-                            .delete("1");
+                    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+                    context.getBean(CacheMeters.class).bindTo(registry);
                     assertThat(people.find(1)).isEqualTo(first);
+                    assertThat(registry.get("murmur.near.gets")
+                                    .tags("cache", "people", "result", "hit")
+                                    .functionCounter()
+                                    .count())
+                            .isPositive();
                     people.change(1);
                     assertThat(people.find(1)).isNotEqualTo(first);
                 });

@@ -62,6 +62,8 @@ sealed interface Authorization {
             case ClientRequest.GetKeys keys -> single(keys, Key.of(keys.cache(), ""), List.of(Permission.READ), user);
             case ClientRequest.GetChanges changes ->
                 single(changes, Key.of(changes.cache(), ""), List.of(Permission.READ), user);
+            case ClientRequest.GetInvalidations poll ->
+                single(poll, Key.of(poll.cache(), ""), List.of(Permission.READ), user);
             // Cache settings are not secret: every user receives the ring, which contains them.
             case ClientRequest.ManageCache list when list.action() == ClientRequest.ManageCache.Action.LIST -> ALLOWED;
             case ClientRequest.ManageCache manage ->

@@ -41,6 +41,7 @@ import io.murmur.protocol.AtomicOperation.ReleaseLease;
 import io.murmur.protocol.AtomicOperation.RenewLease;
 import io.murmur.protocol.AtomicOperation.TakePermits;
 import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Invalidations;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Origin;
 import io.murmur.protocol.permit.Permits;
@@ -140,6 +141,47 @@ enum Mutant {
                 TrackingMessage.@Nullable Changes previous, TrackingMessage.Changes report) {
             boolean isLost = previous != null && previous.number() % 3 != 0;
             return renumbered(previous, report, isLost ? List.of() : report.changes());
+        }
+    },
+
+    /** A node hides from near caches that change reports were lost. */
+    HIDE_INVALIDATION_GAPS {
+        @Override
+        Invalidations mutateInvalidations(Invalidations reply) {
+            return altered(reply, true, reply.confirmedPoll(), reply.versions());
+        }
+    },
+
+    /** A node confirms to near caches that nothing else has changed, without waiting for the replicas. */
+    CONFIRM_WITHOUT_REPLICAS {
+        @Override
+        Invalidations mutateInvalidations(Invalidations reply) {
+            return altered(reply, reply.isContiguous(), reply.nextPoll(), reply.versions());
+        }
+    },
+
+    /** Near caches are not notified of clear marks and eviction marks. */
+    OMIT_MARKS_FROM_INVALIDATIONS {
+        @Override
+        Invalidations mutateInvalidations(Invalidations reply) {
+            Map<Key, Version> versions = new HashMap<>(reply.versions());
+            versions.keySet().removeIf(ClearMark::isKey);
+            return altered(reply, reply.isContiguous(), reply.confirmedPoll(), versions);
+        }
+    },
+
+    /** A node that sends no change reports counts as down, although it still serves reads with other nodes. */
+    IGNORE_MESSAGES_OF_SILENT_NODES {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> environment
+                    .network()
+                    .send(
+                            to,
+                            message instanceof TrackingMessage.Track track
+                                    ? new TrackingMessage.Track(
+                                            track.id(), track.caches(), track.purpose(), track.sequence(), List.of())
+                                    : message));
         }
     },
 
@@ -1497,7 +1539,26 @@ enum Mutant {
 
     /** Returns the reply to send to a client. */
     ClientReply mutateClientReply(ClientReply reply) {
+        return reply instanceof ClientReply.One one && one.result() instanceof Invalidations invalidations
+                ? new ClientReply.One(one.id(), one.epoch(), mutateInvalidations(invalidations))
+                : reply;
+    }
+
+    /** Returns the reply to send to a near cache. */
+    Invalidations mutateInvalidations(Invalidations reply) {
         return reply;
+    }
+
+    private static Invalidations altered(
+            Invalidations reply, boolean isContiguous, long confirmedPoll, Map<Key, Version> versions) {
+        return new Invalidations(
+                reply.log(),
+                reply.position(),
+                isContiguous,
+                reply.nextPoll(),
+                confirmedPoll,
+                reply.wallMillis(),
+                versions);
     }
 
     /** Intercepts a replica's reply to a coordinator, and passes the reply to send to {@code callback}. */

@@ -60,6 +60,11 @@ class MutantsTest {
                 Mutant.USE_THE_SYSTEM_CLOCK,
                 Mutant.AGREE_WITH_EVERY_CLOCK,
                 Mutant.IGNORE_HIGH_WATER_MARKS,
+                // Killed by NearCacheBoundTest.
+                Mutant.HIDE_INVALIDATION_GAPS,
+                Mutant.CONFIRM_WITHOUT_REPLICAS,
+                Mutant.OMIT_MARKS_FROM_INVALIDATIONS,
+                Mutant.IGNORE_MESSAGES_OF_SILENT_NODES,
                 // Killed by HotKeysTest.
                 Mutant.SKIP_RENEWALS_WHEN_BEHIND,
                 // Killed by LockedKeyListingTest.

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,9 @@ final class PlainLoad implements Load {
     /** Rarely written keys for runs with client-side caching. Frequent writes would mask a missed invalidation. */
     private static final int QUIET_KEYS = 20;
 
+    /** One in this many seeds with client-side caching also has a near cache. */
+    private static final int NEAR_SEED_INTERVAL = 2;
+
     private final Context context;
     private final Workload workload;
     private final History history = new History();
@@ -35,6 +40,7 @@ final class PlainLoad implements Load {
     private final KeyListingClient lister;
     private final List<SimulatedFeedConsumer> consumers = new ArrayList<>();
     private @Nullable CachingClients cachingClients;
+    private @Nullable SimulatedNearCache nearCache;
 
     PlainLoad(Context context) {
         this.context = context;
@@ -70,8 +76,25 @@ final class PlainLoad implements Load {
             cachingClients =
                     new CachingClients(world, workload.keys(), context.coordinators(), history, world.newRandom());
             cachingClients.start();
+            if (context.seed() % NEAR_SEED_INTERVAL == 0) {
+                startNearCache();
+            }
         }
         consumers.addAll(SimulatedFeedConsumer.startAll(context, workload.keys(), history::add));
+    }
+
+    private void startNearCache() {
+        RandomGenerator random = context.world().newRandom();
+        Supplier<NodeId> anyNode = () -> {
+            List<NodeId> nodes = context.coordinators().get();
+            return nodes.get(random.nextInt(nodes.size()));
+        };
+        String cache =
+                workload.keys().get(random.nextInt(workload.keys().size())).cache();
+        List<Key> keys = workload.keys().stream()
+                .filter(key -> key.cache().equals(cache))
+                .toList();
+        nearCache = new SimulatedNearCache(context.world(), keys, anyNode, anyNode);
     }
 
     private void startBurstClients() {
@@ -121,6 +144,9 @@ final class PlainLoad implements Load {
     public List<Violation> check(long healedNanos) {
         if (cachingClients != null) {
             cachingClients.end();
+        }
+        if (nearCache != null) {
+            nearCache.hits().forEach(history::add);
         }
         Function<Operation, String> formatter = context.world().formatter()::of;
         Duration purgeAfter = context.settings().purgeAfter();

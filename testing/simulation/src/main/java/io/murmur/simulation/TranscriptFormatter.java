@@ -97,6 +97,8 @@ final class TranscriptFormatter {
             case ClientRequest.Clear clear -> "Clear " + clear.cache();
             case ClientRequest.ManageCache ignored -> "ManageCache";
             case ClientRequest.GetKeys keys -> "GetKeys " + keys.cache() + " from slot " + keys.slot();
+            case ClientRequest.GetInvalidations poll ->
+                "GetInvalidations " + poll.cache() + " since " + poll.position();
             case ClientRequest.GetChanges changes -> "GetChanges " + changes.cache() + " since " + changes.number();
             case ClientRequest.GetRing ignored -> "GetRing";
         };
@@ -141,6 +143,7 @@ final class TranscriptFormatter {
                         + (changed.value() == null ? "" : " " + text(changed.value()))
                         + (changed.version() == null ? "" : " " + of(changed.version()));
             case ClientReply.Keys keys -> "Keys " + keys.live().size();
+            case ClientReply.Invalidations changed -> changed.toString();
             case ClientReply.ChangedKeys changed ->
                 "ChangedKeys " + changed.keys().size() + " until " + changed.number();
             case ClientReply.Failed failed -> "Failed " + of(failed.failure());

@@ -172,6 +172,8 @@ final class ToyRegister implements SimulatedProcess {
             case ClientRequest.ManageCache ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.GetKeys ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.GetChanges ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientRequest.GetInvalidations ignored ->
+                throw new IllegalStateException("not used in this simulation");
             case ClientRequest.GetRing ignored -> throw new IllegalStateException("not used in this simulation");
         }
     }

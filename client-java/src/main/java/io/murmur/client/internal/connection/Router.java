@@ -313,7 +313,7 @@ public final class Router implements Link.Listener {
         if (call.isDone()) {
             return;
         }
-        if (call.id() % SAMPLE_ONE_IN == 0 && !call.isPermitRequest()) {
+        if (call.id() % SAMPLE_ONE_IN == 0 && !call.isPermitRequest() && !isLongPoll(reply)) {
             latencies.record(call.nanosSinceSent(clock.monotonicNanos()));
         }
         if (reply instanceof ClientReply.One one && one.result() instanceof Failed failed) {
@@ -326,6 +326,10 @@ public final class Router implements Link.Listener {
         if (reply.epoch() > known.epoch() && !(reply instanceof ClientReply.RingReply)) {
             fetchRing(link);
         }
+    }
+
+    private static boolean isLongPoll(ClientReply reply) {
+        return reply instanceof ClientReply.One one && one.result() instanceof ClientReply.Invalidations;
     }
 
     /** Accepts a late reply only if it is a success: one attempt's rejection says nothing about the other attempts. */

@@ -58,7 +58,8 @@ public final class DefaultAsyncLoadingCache<K, V> implements AsyncLoadingCache<K
 
     @Override
     public CompletableFuture<Void> put(K key, V value) {
-        return deliver(cache.put(cache.encode(key), cache.store().encode(Objects.requireNonNull(value, "value"))));
+        return deliver(cache.put(cache.encode(key), cache.store().encode(Objects.requireNonNull(value, "value")))
+                .thenAccept(written -> {}));
     }
 
     @Override

@@ -8,11 +8,15 @@ import io.murmur.client.MurmurException;
 import io.murmur.client.NearCache;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.WriteResult;
+import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.near.DefaultNearCache;
 import io.murmur.client.internal.near.NearCacheSource;
+import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
+import io.murmur.model.Key;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -66,6 +70,16 @@ public final class DefaultLoadingCache<K, V> implements LoadingCache<K, V> {
 
     private final class LoadingSource implements NearCacheSource<K, V> {
         @Override
+        public CacheRequests requests() {
+            return entries.requests();
+        }
+
+        @Override
+        public Key encode(K key) {
+            return entries.codec().key(cache.encode(key).bytes());
+        }
+
+        @Override
         public Found<V> find(K key) {
             return cache.find(key, singleLoader);
         }
@@ -91,8 +105,10 @@ public final class DefaultLoadingCache<K, V> implements LoadingCache<K, V> {
                     continue;
                 }
                 Found<V> found = Objects.requireNonNull(before.get(key.key())).revalidated(read, cache.store()::decode);
-                if (found != null) {
-                    now.put(key.key(), found);
+                if (singleLoader == null && read.value().isEmpty()) {
+                    now.put(key.key(), Found.<V>nothing().readAs(read));
+                } else if (found != null) {
+                    now.put(key.key(), cache.refresher().renewableUntilDue(found, read));
                     if (singleLoader != null) {
                         cache.refresher().refreshIfDue(key, read, singleLoader);
                     }
@@ -102,7 +118,7 @@ public final class DefaultLoadingCache<K, V> implements LoadingCache<K, V> {
         }
 
         @Override
-        public int store(K key, V value) {
+        public Found<V> store(K key, V value) {
             return DefaultLoadingCache.this.store(key, value);
         }
 
@@ -149,8 +165,8 @@ public final class DefaultLoadingCache<K, V> implements LoadingCache<K, V> {
         store(key, value);
     }
 
-    /** Writes a value and returns its encoded size in bytes. */
-    private int store(K key, V value) {
+    /** Writes a value and returns it with its size and version. */
+    private Found<V> store(K key, V value) {
         entries.checkBlockingAllowed();
         EncodedKey<K> encoded = cache.encode(key);
         byte[] entry = cache.store().encode(Objects.requireNonNull(value, "value"));
@@ -159,14 +175,14 @@ public final class DefaultLoadingCache<K, V> implements LoadingCache<K, V> {
             write(encoded, () -> to.write(key, value));
         }
         try {
-            Futures.await(cache.put(encoded, entry));
+            WriteResult written = Futures.await(cache.put(encoded, entry));
+            return new Found<>(Optional.of(value), entry.length).writtenAs(written.version());
         } catch (MurmurException e) {
             if (to != null) {
                 invalidate(encoded, e);
             }
             throw e;
         }
-        return entry.length;
     }
 
     @Override

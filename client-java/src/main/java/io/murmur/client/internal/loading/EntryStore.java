@@ -3,7 +3,7 @@ package io.murmur.client.internal.loading;
 import io.murmur.client.BatchResult;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
-import io.murmur.client.ConditionalResult;
+import io.murmur.client.EntryVersion;
 import io.murmur.client.LoadingCache;
 import io.murmur.client.MurmurException;
 import io.murmur.client.ReadResult;
@@ -141,11 +141,11 @@ final class EntryStore<V> {
     }
 
     /**
-     * Stores a loader's result if the key still has the previous entry, and returns whether it did.
+     * Stores a loader's result if the key still has the previous entry, and returns its version if it did.
      *
      * @param loaded the encoded value; null if the loader found none
      */
-    CompletableFuture<Boolean> replace(byte[] key, byte[] previous, byte @Nullable [] loaded) {
+    CompletableFuture<Optional<EntryVersion>> replace(byte[] key, byte[] previous, byte @Nullable [] loaded) {
         return guarded(key, () -> {
                     if (loaded != null) {
                         return entries.compareAndSet(key, previous, loaded, options.writeOptions());
@@ -158,7 +158,7 @@ final class EntryStore<V> {
                                     Marker.cachedMiss(),
                                     RequestOptions.defaults().ttl(options.missTtl()));
                 })
-                .thenApply(ConditionalResult::applied);
+                .thenApply(result -> result.applied() ? result.version() : Optional.empty());
     }
 
     private long nowNanos() {

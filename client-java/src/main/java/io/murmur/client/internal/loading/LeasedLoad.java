@@ -257,9 +257,10 @@ final class LeasedLoad<K, V> {
                                 "cannot cache a loaded value: {}",
                                 Steps.unwrap(failure).getMessage());
                         lease.release();
-                        return false;
+                        return Optional.empty();
                     })
-                    .thenAccept(isStored -> finish(found, isStored ? storeTick : loadTick));
+                    .thenAccept(stored -> stored.ifPresentOrElse(
+                            version -> finish(found.writtenAs(version), storeTick), () -> finish(found, loadTick)));
         }
 
         private void finish(Found<V> found, long tick) {

@@ -4,6 +4,7 @@ import io.murmur.client.Codec;
 import io.murmur.client.LoadingStats;
 import io.murmur.client.MurmurException;
 import io.murmur.client.ReadResult;
+import io.murmur.client.WriteResult;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
@@ -122,14 +123,14 @@ final class ReadThrough<K, V> {
     private @Nullable Found<V> inspect(EncodedKey<K> key, ReadResult<byte[]> read, @Nullable Loader<K, V> loader) {
         if (loader == null && (read.value().isEmpty() || refresher.isStale(read))) {
             stats.recordLookup(false);
-            return Found.nothing();
+            return read.value().isEmpty() ? Found.<V>nothing().readAs(read) : Found.nothing();
         }
         Found<V> found = store.decode(read.value().orElse(null));
         stats.recordLookup(found != null);
         if (found != null && loader != null) {
             refresher.refreshIfDue(key, read, loader);
         }
-        return found;
+        return found == null ? null : refresher.renewableUntilDue(found, read);
     }
 
     /** Turns a failed read into a miss, or rethrows the failure if the key must not be loaded without the cluster. */
@@ -161,13 +162,16 @@ final class ReadThrough<K, V> {
                 chunk -> new LeasedLoad<>(store, inFlight, stats, loader, executor, results).run(chunk));
     }
 
-    CompletableFuture<Void> put(EncodedKey<K> key, byte[] entry) {
+    CompletableFuture<WriteResult> put(EncodedKey<K> key, byte[] entry) {
         return store.guarded(
                         key.bytes(),
                         () -> store.entries()
                                 .put(key.bytes(), entry, store.options().writeOptions()))
                 .whenComplete((result, failure) -> inFlight.remove(key))
-                .thenRun(stats::recordPut);
+                .thenApply(result -> {
+                    stats.recordPut();
+                    return result;
+                });
     }
 
     CompletableFuture<Void> delete(EncodedKey<K> key) {

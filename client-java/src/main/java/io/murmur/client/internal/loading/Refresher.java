@@ -4,11 +4,13 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.LoadingCache;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.model.Marker;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -113,7 +115,11 @@ final class Refresher<K, V> {
                             byte[] entry = value == null ? null : store.encode(value);
                             // Compare-and-set alone would miss a concurrent write of identical bytes.
                             return ifStillDue(
-                                    key, previous, executor, () -> store.replace(key.bytes(), previous, entry));
+                                    key,
+                                    previous,
+                                    executor,
+                                    () -> store.replace(key.bytes(), previous, entry)
+                                            .thenApply(Optional::isPresent));
                         },
                         executor);
     }
@@ -131,5 +137,20 @@ final class Refresher<K, V> {
 
     private long nowMillis() {
         return store.entries().clock().wallMillis();
+    }
+
+    /** Lets a near cache renew the result of a read until it is stale or due for a reload. */
+    Found<V> renewableUntilDue(Found<V> decoded, ReadResult<byte[]> read) {
+        Found<V> found = decoded.readAs(read);
+        if (found.value().isEmpty()) {
+            return found;
+        }
+        if (read.expiresAt().isPresent()) {
+            found = found.dueAt(read.expiresAt().get().minus(store.options().staleWhileRevalidate()));
+        }
+        Duration refresh = store.options().refreshAfterWrite();
+        return refresh == null
+                ? found
+                : found.dueAt(read.version().orElseThrow().writtenAt().plus(refresh));
     }
 }

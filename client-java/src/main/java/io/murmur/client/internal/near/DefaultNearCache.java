@@ -3,9 +3,16 @@ package io.murmur.client.internal.near;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.murmur.client.CacheLoader;
 import io.murmur.client.NearCache;
+import io.murmur.client.NearCacheStats;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
+import io.murmur.model.Cell;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.protocol.feed.LocalCopies;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -17,18 +24,19 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Implements {@link NearCache}. */
+/** Implements {@link NearCache}. Stores and refreshes the values; {@link LocalCopies} decides how stale they may be. */
 public final class DefaultNearCache<K, V> implements NearCache<K, V> {
 
     private static final Logger LOG = LoggerFactory.getLogger(NearCache.class);
 
     /** Approximate memory overhead per entry. */
-    private static final int OVERHEAD_BYTES = 150;
+    private static final int OVERHEAD_BYTES = 450;
 
     /** Maximum number of keys in one refresh batch. */
     private static final int MAX_REFRESH_BATCH = 1000;
@@ -36,41 +44,54 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
     /** Refreshes are delayed by the staleness bound divided by this number, so that they can be batched. */
     private static final int BATCH_DELAY_DIVISOR = 12;
 
+    /** A copy in use is read once in this many staleness bounds, so that the cluster does not evict it as unused. */
+    private static final int BOUNDS_PER_READ = 30;
+
     private final NearCacheSource<K, V> source;
-    private final ConcurrentMap<K, LocalEntry<V>> entries;
+    private final Clock clock;
+    private final LocalCopies copies;
+    private final InvalidationPoller poller;
+
+    /** The entries by {@link #localKey}. An entry that leaves this map must be released. */
+    private final ConcurrentMap<Object, LocalEntry<K, V>> entries;
+
     private final long maxStalenessNanos;
 
-    /** The age after which a hit triggers a background refresh. */
+    /** The age after which a hit renews its entry, or else triggers a background refresh. */
     private final long refreshAfterNanos;
 
-    private final Queue<Map.Entry<K, LocalEntry<V>>> refreshQueue = new ConcurrentLinkedQueue<>();
+    private final Queue<LocalEntry<K, V>> refreshQueue = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isRefreshing = new AtomicBoolean();
     private final Executor delayedExecutor;
 
-    /** The time of the last clear. Results of reads that started earlier are not cached. */
-    private volatile long clearedNanos = System.nanoTime();
+    private final LongAdder hits = new LongAdder();
+    private final LongAdder misses = new LongAdder();
+    private final LongAdder invalidations = new LongAdder();
+    private final LongAdder refreshes = new LongAdder();
+    private final LongAdder evictions = new LongAdder();
 
-    /** A locally cached result of a read or a write. */
-    private static final class LocalEntry<V> {
-        private final Found<V> found;
+    /** A locally cached result of a read or a write. The result is set before the entry is stored. */
+    private static final class LocalEntry<K, V> extends LocalCopies.Copy {
+        private final K key;
+        private final int keyBytes;
+        private final long startNanos;
+        private Found<V> found = Found.nothing();
 
         /** The unwrapped value, which saves two pointer dereferences per hit. */
-        private final @Nullable V value;
+        private @Nullable V value;
 
-        /** Orders concurrent updates of a key: the later one wins. */
-        private final long orderNanos;
-
-        /** The entry reflects all writes before this time. Its age is measured from here. */
-        private volatile long sinceNanos;
-
-        /** Whether a refresh is queued. Two threads may both queue one, which is harmless. */
+        /** Whether a refresh was queued. Two threads may both queue one, which is harmless. */
         private volatile boolean isRefreshQueued;
 
-        LocalEntry(Found<V> found, long sinceNanos, long orderNanos) {
-            this.found = found;
-            this.value = found.value().orElse(null);
-            this.sinceNanos = sinceNanos;
-            this.orderNanos = orderNanos;
+        LocalEntry(LocalCopies copies, K key, Key encoded, long startNanos) {
+            copies.super(encoded, startNanos);
+            this.key = key;
+            this.keyBytes = encoded.bytes().length;
+            this.startNanos = startNanos;
+        }
+
+        int weight() {
+            return OVERHEAD_BYTES + keyBytes + found.bytes();
         }
     }
 
@@ -80,6 +101,9 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
                     + maxBytes + " bytes and " + maxStaleness);
         }
         this.source = source;
+        this.clock = source.requests().clock();
+        this.copies = new LocalCopies(source.requests().cacheName(), maxStaleness);
+        this.poller = new InvalidationPoller(source.requests(), copies, maxStaleness);
         this.maxStalenessNanos = maxStaleness.toNanos();
         this.refreshAfterNanos = maxStalenessNanos / 3 * 2;
         this.delayedExecutor = CompletableFuture.delayedExecutor(
@@ -88,50 +112,132 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
                 DefaultLoadingOptions.DEFAULTS.blockingExecutor());
         this.entries = Caffeine.newBuilder()
                 .maximumWeight(maxBytes)
-                .weigher((K key, LocalEntry<V> entry) -> entry.found.bytes() + OVERHEAD_BYTES)
-                .<K, LocalEntry<V>>build()
+                .weigher((Object key, LocalEntry<K, V> entry) -> entry.weight())
+                .<Object, LocalEntry<K, V>>evictionListener((key, entry, cause) -> {
+                    Objects.requireNonNull(entry).release();
+                    evictions.increment();
+                })
+                .<Object, LocalEntry<K, V>>build()
                 .asMap();
+    }
+
+    /** Wraps a byte array, so that it is compared by content. */
+    private static Object localKey(Object key) {
+        return key instanceof byte[] bytes ? ByteBuffer.wrap(bytes) : Objects.requireNonNull(key, "key");
     }
 
     @Override
     public Optional<V> get(K key) {
-        Objects.requireNonNull(key, "key");
-        LocalEntry<V> entry = entries.get(key);
-        return entry != null && isFresh(key, entry)
-                ? Optional.ofNullable(entry.value)
-                : read(key, () -> source.find(key));
+        LocalEntry<K, V> entry = entries.get(localKey(key));
+        return entry != null && isFresh(entry) ? hit(entry) : read(key, () -> source.find(key));
     }
 
     @Override
     public Optional<V> get(K key, CacheLoader<? super K, V> loader) {
-        Objects.requireNonNull(key, "key");
         Objects.requireNonNull(loader, "loader");
-        LocalEntry<V> entry = entries.get(key);
+        LocalEntry<K, V> entry = entries.get(localKey(key));
         // A cached empty result may come from a lookup that had no loader.
-        return entry != null && entry.value != null && isFresh(key, entry)
-                ? Optional.ofNullable(entry.value)
+        return entry != null && entry.value != null && isFresh(entry)
+                ? hit(entry)
                 : read(key, () -> source.find(key, loader));
     }
 
-    /** Returns whether an entry is within the staleness bound, and queues a refresh if it is close to it. */
-    private boolean isFresh(K key, LocalEntry<V> entry) {
-        long ageNanos = System.nanoTime() - entry.sinceNanos;
+    @Override
+    public Optional<V> getIfPresent(K key) {
+        LocalEntry<K, V> entry = entries.get(localKey(key));
+        if (entry != null && isFresh(entry)) {
+            return hit(entry);
+        }
+        misses.increment();
+        return Optional.empty();
+    }
+
+    private Optional<V> hit(LocalEntry<K, V> entry) {
+        hits.increment();
+        return Optional.ofNullable(entry.value);
+    }
+
+    private boolean isFresh(LocalEntry<K, V> entry) {
+        long now = clock.monotonicNanos();
+        long limitNanos = entry.isRefreshQueued ? maxStalenessNanos : refreshAfterNanos;
+        return entry.ageNanos(now) < limitNanos || renew(entry, now);
+    }
+
+    /** Tries to renew an old entry, and queues a refresh if needed. Returns whether it is within the bound. */
+    private boolean renew(LocalEntry<K, V> entry, long now) {
+        poller.markUsed(now);
+        entry.renew();
+        long ageNanos = entry.ageNanos(now);
+        if (ageNanos == LocalCopies.Copy.INVALID && discard(entry)) {
+            invalidations.increment();
+        }
         if (ageNanos >= maxStalenessNanos) {
             return false;
         }
-        if (ageNanos > refreshAfterNanos && !entry.isRefreshQueued) {
-            entry.isRefreshQueued = true;
-            refreshQueue.add(Map.entry(key, entry));
-            scheduleRefresh();
+        if (ageNanos >= refreshAfterNanos || (now - entry.startNanos) / BOUNDS_PER_READ > maxStalenessNanos) {
+            queueRefresh(entry);
         }
         return true;
     }
 
+    private boolean discard(LocalEntry<K, V> entry) {
+        entry.release();
+        return entries.remove(localKey(entry.key), entry);
+    }
+
     private Optional<V> read(K key, Supplier<Found<V>> lookup) {
-        long sinceNanos = System.nanoTime();
-        Found<V> found = lookup.get();
-        storeLocally(key, new LocalEntry<>(found, sinceNanos, sinceNanos));
-        return found.value();
+        misses.increment();
+        return fill(newEntry(key), lookup).value();
+    }
+
+    /** Creates the entry for a request that is about to be sent. It must be stored or released. */
+    private LocalEntry<K, V> newEntry(K key) {
+        @SuppressWarnings("unchecked") // The copy has the key's type. The caller may reuse its array.
+        K retained = key instanceof byte[] bytes ? (K) bytes.clone() : key;
+        long now = clock.monotonicNanos();
+        poller.markUsed(now);
+        return new LocalEntry<>(copies, retained, source.encode(retained), now);
+    }
+
+    private Found<V> fill(LocalEntry<K, V> entry, Supplier<Found<V>> request) {
+        try {
+            Found<V> found = request.get();
+            store(entry, found);
+            return found;
+        } catch (Throwable e) {
+            entry.release();
+            throw e;
+        }
+    }
+
+    /** Stores an entry, unless its key has changed or a later request has stored a valid one. */
+    private void store(LocalEntry<K, V> entry, Found<V> found) {
+        long now = clock.monotonicNanos();
+        entry.found = found;
+        entry.value = found.value().orElse(null);
+        entry.complete(found.wireVersion(), clusterMillis(found.renewableUntil()), now);
+        entries.compute(localKey(entry.key), (ignored, before) -> {
+            if (!entry.isValid() || (before != null && before.isValid() && before.startNanos - entry.startNanos > 0)) {
+                entry.release();
+                return before;
+            }
+            if (before != null) {
+                before.release();
+            }
+            return entry;
+        });
+    }
+
+    private long clusterMillis(Instant time) {
+        return time.equals(Instant.MAX)
+                ? Cell.NEVER
+                : time.toEpochMilli() + source.requests().router().leadMillis();
+    }
+
+    private void queueRefresh(LocalEntry<K, V> entry) {
+        entry.isRefreshQueued = true;
+        refreshQueue.add(entry);
+        scheduleRefresh();
     }
 
     private void scheduleRefresh() {
@@ -142,7 +248,7 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
 
     private void refreshQueued() {
         try {
-            Map<K, LocalEntry<V>> batch;
+            Map<K, Found<V>> batch;
             do {
                 batch = takeBatch();
                 refresh(batch);
@@ -155,76 +261,74 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
         }
     }
 
-    private Map<K, LocalEntry<V>> takeBatch() {
-        Map<K, LocalEntry<V>> batch = new HashMap<>();
+    private Map<K, Found<V>> takeBatch() {
+        Map<K, Found<V>> batch = new HashMap<>();
         while (batch.size() < MAX_REFRESH_BATCH && !refreshQueue.isEmpty()) {
-            Map.Entry<K, LocalEntry<V>> next = refreshQueue.remove();
-            batch.put(next.getKey(), next.getValue());
+            LocalEntry<K, V> next = refreshQueue.remove();
+            if (next.isValid()) {
+                batch.put(next.key, next.found);
+            }
         }
         return batch;
     }
 
-    @SuppressWarnings("ReferenceEquality") // An unchanged value is the same object.
-    private void refresh(Map<K, LocalEntry<V>> batch) {
-        Map<K, Found<V>> before = new HashMap<>();
-        batch.forEach((key, entry) -> before.put(key, entry.found));
-        long sinceNanos = System.nanoTime();
-        source.revalidate(before).forEach((key, found) -> {
-            LocalEntry<V> entry = batch.get(key);
-            if (entry != null && entry.found == found) {
-                entry.sinceNanos = sinceNanos;
-                entry.isRefreshQueued = false;
-            } else {
-                storeLocally(key, new LocalEntry<>(found, sinceNanos, sinceNanos));
-            }
-        });
-    }
-
-    @Override
-    public Optional<V> getIfPresent(K key) {
-        Objects.requireNonNull(key, "key");
-        LocalEntry<V> entry = entries.get(key);
-        return entry != null && isFresh(key, entry) ? Optional.ofNullable(entry.value) : Optional.empty();
+    private void refresh(Map<K, Found<V>> batch) {
+        Map<K, LocalEntry<K, V>> pending = new HashMap<>();
+        try {
+            batch.keySet().forEach(key -> pending.put(key, newEntry(key)));
+            refreshes.add(batch.size());
+            source.revalidate(batch).forEach((key, found) -> store(Objects.requireNonNull(pending.remove(key)), found));
+        } finally {
+            pending.values().forEach(LocalEntry::release);
+        }
     }
 
     @Override
     public void put(K key, V value) {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(value, "value");
-        long sinceNanos = System.nanoTime();
-        int bytes = source.store(key, value);
-        // Order the entry by the write's end, because a read that started earlier may still return the previous value.
-        storeLocally(key, new LocalEntry<>(new Found<>(Optional.of(value), bytes), sinceNanos, System.nanoTime()));
+        LocalEntry<K, V> entry = newEntry(key);
+        fill(entry, () -> {
+            try {
+                return source.store(key, value);
+            } finally {
+                entry.invalidateOthers();
+            }
+        });
     }
 
     @Override
     public void delete(K key) {
         Objects.requireNonNull(key, "key");
-        source.delete(key);
-        evictLocal(key);
+        try {
+            source.delete(key);
+        } finally {
+            evictLocal(key);
+        }
     }
 
     @Override
     public void evictLocal(K key) {
-        Objects.requireNonNull(key, "key");
-        // Store an expired entry: it overrides reads that are in flight, and makes the next caller read again.
-        long now = System.nanoTime();
-        storeLocally(key, new LocalEntry<>(Found.nothing(), now - maxStalenessNanos, now));
+        LocalEntry<K, V> entry = entries.get(localKey(key));
+        copies.invalidate(source.encode(key));
+        if (entry != null) {
+            discard(entry);
+        }
     }
 
     @Override
     public void clear() {
-        source.clear();
-        clearedNanos = System.nanoTime();
-        entries.clear();
+        try {
+            source.clear();
+        } finally {
+            copies.invalidateAll();
+            entries.values().forEach(this::discard);
+        }
     }
 
-    private void storeLocally(K key, LocalEntry<V> latest) {
-        entries.compute(key, (ignored, before) -> {
-            if (latest.orderNanos - clearedNanos < 0 || (before != null && latest.orderNanos - before.orderNanos < 0)) {
-                return before;
-            }
-            return latest;
-        });
+    @Override
+    public NearCacheStats stats() {
+        return new DefaultNearCacheStats(
+                hits.sum(), misses.sum(), invalidations.sum(), refreshes.sum(), evictions.sum(), entries.size());
     }
 }

@@ -4,12 +4,17 @@ import io.murmur.client.CacheLoader;
 import io.murmur.client.EntryVersion;
 import io.murmur.client.NearCache;
 import io.murmur.client.ReadResult;
+import io.murmur.client.internal.cache.CacheRequests;
+import io.murmur.client.internal.result.DefaultEntryVersion;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The underlying cache of a {@link NearCache}. All methods block. */
+/** The underlying cache of a {@link NearCache}. Reads and writes block. */
 public interface NearCacheSource<K, V> {
 
     /**
@@ -17,32 +22,57 @@ public interface NearCacheSource<K, V> {
      *
      * @param bytes the value's encoded size
      * @param version the value's version; empty if unknown
+     * @param renewableUntil when the result expires or is due for a reload; {@link Instant#EPOCH} if it does not come
+     *     from a read, and must therefore be read before the near cache may renew it
      */
-    record Found<V>(Optional<V> value, int bytes, Optional<EntryVersion> version) {
+    record Found<V>(Optional<V> value, int bytes, Optional<EntryVersion> version, Instant renewableUntil) {
 
         public Found(Optional<V> value, int bytes) {
-            this(value, bytes, Optional.empty());
+            this(value, bytes, Optional.empty(), Instant.EPOCH);
         }
 
         public static <V> Found<V> nothing() {
             return new Found<>(Optional.empty(), 0);
         }
 
+        /** Adds the version of the write that stored this result, so that the write does not invalidate it. */
+        public Found<V> writtenAs(EntryVersion written) {
+            return new Found<>(value, bytes, Optional.of(written), Instant.EPOCH);
+        }
+
+        /** Adds the version and expiry time of the read that returned this result. */
+        public Found<V> readAs(ReadResult<?> read) {
+            return new Found<>(value, bytes, read.version(), read.expiresAt().orElse(Instant.MAX));
+        }
+
+        /** Ends renewal at the given time, unless it ends earlier. */
+        public Found<V> dueAt(Instant time) {
+            return time.isBefore(renewableUntil) ? new Found<>(value, bytes, version, time) : this;
+        }
+
+        @Nullable
+        Version wireVersion() {
+            return version.isEmpty() ? null : ((DefaultEntryVersion) version.get()).wireVersion();
+        }
+
         /**
-         * Updates this result from a new read. Returns this object if the version is unchanged, which avoids decoding;
-         * otherwise the newly decoded value, or null if the key has none.
+         * Returns the result of a new read, or null if the key has no value. Decodes the value only if its version has
+         * changed.
          */
         public @Nullable Found<V> revalidated(ReadResult<byte[]> read, Function<byte[], @Nullable Found<V>> decode) {
             if (read.value().isEmpty()) {
                 return null;
             }
-            if (version.isPresent() && version.equals(read.version())) {
-                return this;
-            }
-            Found<V> found = decode.apply(read.value().get());
-            return found == null ? null : new Found<>(found.value, found.bytes, read.version());
+            Found<V> found = version.isPresent() && version.equals(read.version())
+                    ? this
+                    : decode.apply(read.value().get());
+            return found == null ? null : found.readAs(read);
         }
     }
+
+    CacheRequests requests();
+
+    Key encode(K key);
 
     Found<V> find(K key);
 
@@ -56,8 +86,8 @@ public interface NearCacheSource<K, V> {
      */
     Map<K, Found<V>> revalidate(Map<K, Found<V>> before);
 
-    /** Writes a value and returns its encoded size in bytes. */
-    int store(K key, V value);
+    /** Writes a value and returns it with its size and version. */
+    Found<V> store(K key, V value);
 
     void delete(K key);
 

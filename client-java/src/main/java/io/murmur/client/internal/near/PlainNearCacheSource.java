@@ -5,12 +5,13 @@ import io.murmur.client.Codec;
 import io.murmur.client.NearCache;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.near.NearCacheSource.Found;
+import io.murmur.model.Key;
 import io.murmur.model.Marker;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /** Adapts a {@link Cache} without a loader as the source of a {@link NearCache}. */
@@ -27,8 +28,23 @@ public final class PlainNearCacheSource<K, V> implements NearCacheSource<K, V> {
     }
 
     @Override
+    public CacheRequests requests() {
+        return cache.requests();
+    }
+
+    @Override
+    public Key encode(K key) {
+        return cache.codec().key(key);
+    }
+
+    @Override
     public Found<V> find(K key) {
-        return entries.get(key).map(this::found).orElseGet(Found::nothing);
+        return updated(Found.nothing(), entries.read(key));
+    }
+
+    private Found<V> updated(Found<V> previous, ReadResult<byte[]> read) {
+        Found<V> found = previous.revalidated(read, this::found);
+        return found == null ? Found.<V>nothing().readAs(read) : found;
     }
 
     private Found<V> found(byte[] entry) {
@@ -43,17 +59,17 @@ public final class PlainNearCacheSource<K, V> implements NearCacheSource<K, V> {
         before.forEach((key, previous) -> {
             ReadResult<byte[]> read = reads.get(key);
             if (read != null) {
-                now.put(key, Objects.requireNonNullElseGet(previous.revalidated(read, this::found), Found::nothing));
+                now.put(key, updated(previous, read));
             }
         });
         return now;
     }
 
     @Override
-    public int store(K key, V value) {
+    public Found<V> store(K key, V value) {
         byte[] entry = values.encode(value);
-        entries.put(key, entry);
-        return entry.length;
+        return new Found<>(Optional.of(value), entry.length)
+                .writtenAs(entries.put(key, entry).version());
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.AsOf;
 import io.murmur.cluster.message.TrackingMessage.Change;
+import io.murmur.cluster.message.TrackingMessage.Purpose;
 import io.murmur.cluster.message.TrackingMessage.SlotRange;
 import io.murmur.cluster.message.TrackingMessage.StoredCell;
 import io.murmur.cluster.wire.PackedChanges;
@@ -27,7 +28,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports changes in one shard's storage to the {@link ChangeTracker}s of subscribed nodes. Every stored cell is
+ * Reports changes in one shard's storage to subscribed nodes. Every stored cell is
  * reported, whether it came from a write, a hint, a repair or bootstrapping, so a change is noticed even if its
  * coordinator fails. Reports for change feeds also describe the stored cell, which saves a read
  * ({@link ReportedReads}). Confined to the shard's thread.
@@ -67,8 +68,12 @@ public final class ChangeReporter implements CellObserver {
         this.quorum = quorum;
     }
 
-    /** Starts or renews a subscription, and sends a report. Returns whether the subscription is new or had expired. */
-    public boolean receive(NodeId from, TrackingMessage.Track request) {
+    /**
+     * Starts or renews a subscription, and sends a report. Returns whether the subscription is new or had expired.
+     *
+     * @param silences an id for each of the request's silent nodes, which changes when that node sends a message
+     */
+    public boolean receive(NodeId from, TrackingMessage.Track request, List<Long> silences) {
         Subscriber subscriber = new Subscriber(from, request.id());
         Subscription subscription = subscriptions.stream()
                 .filter(candidate -> candidate.subscriber.equals(subscriber))
@@ -82,6 +87,11 @@ public final class ChangeReporter implements CellObserver {
         }
         subscription.renewedNanos = environment.clock().monotonicNanos();
         subscription.pollNumber = Math.max(subscription.pollNumber, request.sequence());
+        if (!silences.equals(subscription.silences)) {
+            // A node that does not report may have served reads, so the subscriber must see a gap.
+            subscription.silences = silences;
+            subscription.reports++;
+        }
         subscription.report();
         return isNew;
     }
@@ -117,16 +127,16 @@ public final class ChangeReporter implements CellObserver {
 
     @Override
     public void overwritten(Key key, Cell written, boolean isRead) {
-        // Evictions are not changes, and reserved keys are invisible to clients.
-        if (subscriptions.isEmpty() || ClearMark.isEviction(key, written.version()) || ReservedKey.isReserved(key)) {
+        if (subscriptions.isEmpty()) {
             return;
         }
+        boolean isInternal = ClearMark.isEviction(key, written.version()) || ReservedKey.isReserved(key);
         String cache = ClearMark.cacheOf(key.cache());
         for (Subscription subscription : subscriptions) {
-            if (!subscription.caches.contains(cache)) {
+            if (!subscription.caches.contains(cache) || (isInternal && !subscription.isForNearCache)) {
                 continue;
             }
-            if (Cell.isGhost(written)) {
+            if (Cell.isGhost(written) && !subscription.isForNearCache) {
                 subscription.invalidate(key.slot(), key.slot());
             } else {
                 StoredCell storedCell = subscription.isForChangeFeed && isRead
@@ -183,9 +193,11 @@ public final class ChangeReporter implements CellObserver {
         private final Subscriber subscriber;
         private final Set<String> caches;
         private final boolean isForChangeFeed;
+        private final boolean isForNearCache;
         private final long stream = environment.random().nextLong();
         private final List<Key> expired = new ArrayList<>();
         private final List<SlotRange> invalidated = new ArrayList<>();
+        private List<Long> silences = List.of();
         private long pollNumber;
         private PackedChanges changes = new PackedChanges();
         private long expiredBytes;
@@ -196,7 +208,8 @@ public final class ChangeReporter implements CellObserver {
         Subscription(Subscriber subscriber, TrackingMessage.Track request) {
             this.subscriber = subscriber;
             this.caches = Set.copyOf(request.caches());
-            this.isForChangeFeed = request.isForChangeFeed();
+            this.isForChangeFeed = request.purpose() == Purpose.CHANGE_FEED;
+            this.isForNearCache = request.purpose() == Purpose.NEAR_CACHE;
         }
 
         boolean hasExpired() {

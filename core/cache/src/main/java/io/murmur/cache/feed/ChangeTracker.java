@@ -4,6 +4,7 @@ import io.murmur.cluster.Network;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.Change;
+import io.murmur.cluster.message.TrackingMessage.Purpose;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
@@ -199,7 +200,9 @@ public final class ChangeTracker {
         polls++;
         Ring ring = rings.get();
         if (ring != null) {
-            TrackingMessage.Track request = new TrackingMessage.Track(id, List.copyOf(caches), isForChangeFeed, polls);
+            Purpose purpose = isForChangeFeed ? Purpose.CHANGE_FEED : Purpose.CLIENT_TRACKING;
+            TrackingMessage.Track request =
+                    new TrackingMessage.Track(id, List.copyOf(caches), purpose, polls, List.of());
             ring.participants().forEach(member -> network.send(member.id(), request));
         }
     }

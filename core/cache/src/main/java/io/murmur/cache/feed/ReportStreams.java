@@ -4,12 +4,13 @@ import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.model.NodeId;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Detects missing reports and silent senders for a {@link ChangeTracker}. Each shard of each node sends one numbered
+ * Detects missing reports and silent senders for one subscription. Each shard of each node sends one numbered
  * stream of reports.
  */
 final class ReportStreams {
@@ -92,6 +93,18 @@ final class ReportStreams {
         nodes.removeIf(
                 node -> !allShardsMatch(node, stream -> stream.pollNumber >= pollNumber && stream.epoch == epoch));
         return nodes;
+    }
+
+    /** Returns the last poll to which all shards of these nodes have replied using the given ring epoch, or 0. */
+    long lastPollRepliedBy(List<NodeId> nodes, long epoch) {
+        if (!nodes.stream().allMatch(node -> allShardsMatch(node, stream -> stream.epoch == epoch))) {
+            return 0;
+        }
+        return nodes.stream()
+                .flatMap(node -> byNode.getOrDefault(node, Map.of()).values().stream())
+                .mapToLong(Stream::pollNumber)
+                .min()
+                .orElse(0);
     }
 
     private boolean allShardsMatch(NodeId node, Predicate<Stream> test) {

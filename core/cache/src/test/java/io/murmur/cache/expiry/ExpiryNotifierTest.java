@@ -9,6 +9,7 @@ import io.murmur.cache.CacheBench;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.TrackingMessage.Purpose;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
@@ -226,7 +227,8 @@ class ExpiryNotifierTest {
     void notifiesConsumerAfterMaxClockDrift() {
         CacheBench plain = new CacheBench();
         plain.adopt(plain.ring);
-        plain.cache.track(SECOND, new TrackingMessage.Track(1, List.of("cache"), true, 1));
+        plain.cache.track(
+                SECOND, new TrackingMessage.Track(1, List.of("cache"), Purpose.CHANGE_FEED, 1, List.of()), List.of());
         Key key = IntStream.range(0, 10_000)
                 .mapToObj(number -> Key.of("cache", "key-" + number))
                 .filter(candidate -> plain.ring

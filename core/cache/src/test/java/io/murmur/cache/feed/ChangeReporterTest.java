@@ -10,6 +10,7 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.Change;
 import io.murmur.cluster.message.TrackingMessage.Changes;
+import io.murmur.cluster.message.TrackingMessage.Purpose;
 import io.murmur.cluster.message.TrackingMessage.SlotRange;
 import io.murmur.cluster.message.TrackingMessage.StoredCell;
 import io.murmur.cluster.message.TrackingMessage.Track;
@@ -37,7 +38,7 @@ class ChangeReporterTest {
 
     /** Polls on behalf of a node, and returns the resulting report. */
     private Changes poll(NodeId node) {
-        reporter.receive(node, new Track(1, List.of("cache"), true, ++polls));
+        reporter.receive(node, new Track(1, List.of("cache"), Purpose.CHANGE_FEED, ++polls, List.of()), List.of());
         return bench.sentTo(node, Changes.class).getLast();
     }
 
@@ -63,7 +64,7 @@ class ChangeReporterTest {
 
     @Test
     void reportsOnlyVersionsForClientSideCaching() {
-        reporter.receive(SECOND, new Track(1, List.of("cache"), false, 1));
+        reporter.receive(SECOND, new Track(1, List.of("cache"), Purpose.CLIENT_TRACKING, 1, List.of()), List.of());
         reporter.changed(KEY, null, CELL);
         reporter.changed(0, 1);
         bench.advance(Duration.ofMillis(1));

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.message.TrackingMessage.AsOf;
 import io.murmur.cluster.message.TrackingMessage.Change;
 import io.murmur.cluster.message.TrackingMessage.Changes;
+import io.murmur.cluster.message.TrackingMessage.Purpose;
 import io.murmur.cluster.message.TrackingMessage.SlotRange;
 import io.murmur.cluster.message.TrackingMessage.StoredCell;
 import io.murmur.cluster.message.TrackingMessage.Track;
@@ -46,7 +47,7 @@ class ReportedReadsTest {
     private final Map<NodeId, Long> reports = new HashMap<>();
     private final List<Optional<Value>> read = new ArrayList<>();
     private Ring ring = Layouts.ring(3);
-    private Track lastPoll = new Track(0, List.of(), true, 0);
+    private Track lastPoll = new Track(0, List.of(), Purpose.CHANGE_FEED, 0, List.of());
 
     private final ChangeTracker tracker = new ChangeTracker(
             SELF,

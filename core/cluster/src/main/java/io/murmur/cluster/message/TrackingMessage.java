@@ -2,6 +2,7 @@ package io.murmur.cluster.message;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,10 +17,22 @@ public sealed interface TrackingMessage extends PeerMessage {
      *
      * @param id identifies the subscription; changes whenever the subscription does
      * @param caches at most {@link #MAX_CACHES} cache names
-     * @param isForChangeFeed whether reports must also include stored cells and expired keys, for change-feed consumers
      * @param sequence the sender's sequence number for this message, starting at 1
+     * @param silent nodes that the sender assumes to be down; the replica leaves a gap in its report numbers if this
+     *     list has changed, or if it has received a message from one of them
      */
-    record Track(long id, List<String> caches, boolean isForChangeFeed, long sequence) implements TrackingMessage {}
+    record Track(long id, List<String> caches, Purpose purpose, long sequence, List<NodeId> silent)
+            implements TrackingMessage {}
+
+    /** Determines what a subscription reports in addition to written keys and clears. */
+    enum Purpose {
+        /** Nothing else. */
+        CLIENT_TRACKING,
+        /** Stored cells and expired keys. */
+        CHANGE_FEED,
+        /** Reserved keys and evictions. Deleting an evicted key may write nothing, so no copy may outlive it. */
+        NEAR_CACHE
+    }
 
     /** Maximum number of caches in one {@link Track}. */
     int MAX_CACHES = 1 << 12;

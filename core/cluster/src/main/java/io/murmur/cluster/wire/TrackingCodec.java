@@ -4,6 +4,7 @@ import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.AsOf;
 import io.murmur.cluster.message.TrackingMessage.Change;
 import io.murmur.cluster.message.TrackingMessage.Changes;
+import io.murmur.cluster.message.TrackingMessage.Purpose;
 import io.murmur.cluster.message.TrackingMessage.SlotRange;
 import io.murmur.cluster.message.TrackingMessage.StoredCell;
 import io.murmur.cluster.message.TrackingMessage.Track;
@@ -24,6 +25,12 @@ final class TrackingCodec {
     /** A shard index must fit in the low byte of a message id. */
     private static final int MAX_SHARDS = 256;
 
+    private static final int MAX_NODES = 1 << 16;
+
+    /** Indexed by wire code. */
+    private static final List<Purpose> PURPOSES =
+            List.of(Purpose.CLIENT_TRACKING, Purpose.CHANGE_FEED, Purpose.NEAR_CACHE);
+
     private TrackingCodec() {}
 
     static boolean isType(int type) {
@@ -36,8 +43,10 @@ final class TrackingCodec {
             out.writeLong(subscription.id());
             out.writeCount(subscription.caches().size(), TrackingMessage.MAX_CACHES);
             subscription.caches().forEach(cache -> CellCodec.writeCache(out, cache));
-            FieldCodec.writeBoolean(out, subscription.isForChangeFeed());
+            out.writeCount(PURPOSES.indexOf(subscription.purpose()), PURPOSES.size() - 1);
             out.writeVarint(subscription.sequence());
+            out.writeCount(subscription.silent().size(), MAX_NODES);
+            subscription.silent().forEach(node -> CellCodec.writeNode(out, node));
         } else if (message instanceof Changes changes) {
             out.writeByte(CHANGES);
             out.writeLong(changes.id());
@@ -86,7 +95,12 @@ final class TrackingCodec {
             for (int i = 0; i < count; i++) {
                 caches.add(CellCodec.readCache(in));
             }
-            return new Track(id, List.copyOf(caches), in.readBoolean(), in.readVarint());
+            return new Track(
+                    id,
+                    List.copyOf(caches),
+                    PURPOSES.get(in.readCount(PURPOSES.size() - 1)),
+                    in.readVarint(),
+                    FieldCodec.readList(in, MAX_NODES, CellCodec::readNode));
         }
         return new Changes(
                 id,

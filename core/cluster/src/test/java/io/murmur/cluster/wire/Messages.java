@@ -98,7 +98,12 @@ final class Messages {
                         .as(ClockMessage.Reading::new));
         kinds.put(
                 TrackingMessage.Track.class,
-                Combinators.combine(longs(), keys().map(Key::cache).list().ofMaxSize(3), booleans(), millis())
+                Combinators.combine(
+                                longs(),
+                                keys().map(Key::cache).list().ofMaxSize(3),
+                                Arbitraries.of(TrackingMessage.Purpose.class),
+                                millis(),
+                                nodes().list().ofMaxSize(3))
                         .as(TrackingMessage.Track::new));
         kinds.put(
                 TrackingMessage.Changes.class,
@@ -234,6 +239,17 @@ final class Messages {
                                 limit.getKey(),
                                 level,
                                 limit.getValue())));
+        kinds.put(
+                ClientRequest.GetInvalidations.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                keys().map(Key::cache),
+                                longs(),
+                                millis(),
+                                Arbitraries.integers().between(0, ClientRequest.GetInvalidations.MAX_WAIT_MILLIS))
+                        .as(ClientRequest.GetInvalidations::new));
         kinds.put(
                 ClientRequest.GetChanges.class,
                 Combinators.combine(
@@ -871,7 +887,16 @@ final class Messages {
                                 .ofSize(4))
                 .as((journal, number, until, isWhole, keys, values) -> new ClientReply.ChangedKeys(
                         journal, number, until, isWhole, keys, values.subList(0, keys.size())));
-        return Arbitraries.oneOf(found, nothing, written, changed, listed, followed, failed);
+        Arbitrary<ClientReply.Result> invalidations = Combinators.combine(
+                        longs(),
+                        millis(),
+                        booleans(),
+                        millis(),
+                        millis(),
+                        millis(),
+                        Arbitraries.maps(keys(), versions()).ofMaxSize(4))
+                .as(ClientReply.Invalidations::new);
+        return Arbitraries.oneOf(found, nothing, written, changed, listed, followed, invalidations, failed);
     }
 
     private static Arbitrary<Long> millis() {

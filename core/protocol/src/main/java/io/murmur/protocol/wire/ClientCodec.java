@@ -3,11 +3,14 @@ package io.murmur.protocol.wire;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
+import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ClientRequest.ManageCache.Action;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Encodes and decodes client requests and their replies. */
@@ -28,6 +31,7 @@ final class ClientCodec {
     private static final int RING_REPLY = 22;
     private static final int GET_CHANGES = 23;
     private static final int CACHES = 24;
+    private static final int GET_INVALIDATIONS = 28;
 
     /** Maximum number of caches in one reply, well above the number that a cluster can have. */
     private static final int MAX_LISTED = 1 << 16;
@@ -46,7 +50,7 @@ final class ClientCodec {
     }
 
     static boolean isRequest(int type) {
-        return (type >= GET && type <= GET_KEYS) || type == GET_CHANGES;
+        return (type >= GET && type <= GET_KEYS) || type == GET_CHANGES || type == GET_INVALIDATIONS;
     }
 
     static boolean isReply(int type) {
@@ -114,6 +118,12 @@ final class ClientCodec {
             out.writeCount(m.limit(), ClientRequest.MAX_LISTED_KEYS);
             FieldCodec.writeLevel(out, m.level());
             out.writeVarint(m.changedSinceMillis());
+        } else if (request instanceof ClientRequest.GetInvalidations m) {
+            header.writeRequest(out, GET_INVALIDATIONS, m);
+            CellCodec.writeCache(out, m.cache());
+            out.writeLong(m.log());
+            out.writeVarint(m.position());
+            out.writeCount(m.waitMillis(), ClientRequest.GetInvalidations.MAX_WAIT_MILLIS);
         } else if (request instanceof ClientRequest.GetChanges m) {
             header.writeRequest(out, GET_CHANGES, m);
             CellCodec.writeCache(out, m.cache());
@@ -233,6 +243,15 @@ final class ClientCodec {
                         in.readCount(ClientRequest.MAX_LISTED_KEYS),
                         FieldCodec.readLevel(in),
                         in.readVarint());
+            case GET_INVALIDATIONS ->
+                new ClientRequest.GetInvalidations(
+                        id,
+                        epoch,
+                        deadline,
+                        CellCodec.readCache(in),
+                        in.readLong(),
+                        in.readVarint(),
+                        in.readCount(ClientRequest.GetInvalidations.MAX_WAIT_MILLIS));
             case GET_CHANGES ->
                 new ClientRequest.GetChanges(
                         id,
@@ -282,6 +301,7 @@ final class ClientCodec {
     private static final int CHANGED = 3;
     private static final int KEYS = 4;
     private static final int CHANGED_KEYS = 5;
+    private static final int INVALIDATIONS = 8;
 
     private static void writeResult(WireWriter out, ClientReply.Result result) {
         if (result instanceof ClientReply.Value value) {
@@ -302,6 +322,9 @@ final class ClientCodec {
             keys.live().forEach(key -> CellCodec.writeKey(out, key));
             out.writeCount(keys.nextSlot() + 1, Slots.COUNT);
             CellCodec.writeOptionalKey(out, keys.after());
+        } else if (result instanceof ClientReply.Invalidations invalidations) {
+            out.writeByte(INVALIDATIONS);
+            writeInvalidations(out, invalidations);
         } else if (result instanceof ClientReply.ChangedKeys changed) {
             out.writeByte(CHANGED_KEYS);
             out.writeLong(changed.journal());
@@ -328,6 +351,28 @@ final class ClientCodec {
             FieldCodec.writeOptionalVersion(out, value.seen());
         }
         out.writeCount(value.responses(), FieldCodec.MAX_OWNERS);
+    }
+
+    private static void writeInvalidations(WireWriter out, ClientReply.Invalidations result) {
+        out.writeLong(result.log());
+        out.writeVarint(result.position());
+        FieldCodec.writeBoolean(out, result.isContiguous());
+        out.writeVarint(result.nextPoll());
+        out.writeVarint(result.confirmedPoll());
+        out.writeVarint(result.wallMillis());
+        out.writeCount(result.versions().size(), ClientRequest.MAX_BATCH);
+        result.versions().forEach((key, version) -> {
+            CellCodec.writeKey(out, key);
+            CellCodec.writeVersion(out, version);
+        });
+    }
+
+    private static Map<Key, Version> readVersions(WireReader in) {
+        Map<Key, Version> versions = new LinkedHashMap<>();
+        for (int left = in.readCount(ClientRequest.MAX_BATCH); left > 0; left--) {
+            versions.put(CellCodec.readKey(in), CellCodec.readVersion(in));
+        }
+        return versions;
     }
 
     private static ClientReply.ChangedKeys readChangedKeys(WireReader in) {
@@ -371,6 +416,15 @@ final class ClientCodec {
                         in.readCount(Slots.COUNT) - 1,
                         CellCodec.readOptionalKey(in));
             case CHANGED_KEYS -> readChangedKeys(in);
+            case INVALIDATIONS ->
+                new ClientReply.Invalidations(
+                        in.readLong(),
+                        in.readVarint(),
+                        in.readBoolean(),
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readVarint(),
+                        readVersions(in));
             default -> throw new MalformedException("unknown kind of result: " + kind);
         };
     }

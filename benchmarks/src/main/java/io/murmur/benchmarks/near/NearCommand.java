@@ -1,0 +1,146 @@
+package io.murmur.benchmarks.near;
+
+import io.murmur.benchmarks.common.ClusterOptions;
+import io.murmur.benchmarks.common.ResultOptions;
+import io.murmur.benchmarks.common.Results;
+import io.murmur.client.Cache;
+import io.murmur.client.Codec;
+import io.murmur.client.MurmurClient;
+import io.murmur.client.NearCache;
+import io.murmur.node.demo.LocalCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Measures how quickly a near cache sees another client's delete, and how often it reads unchanged keys. */
+@Command(
+        name = "near",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Measure the invalidation delay and the read load of a near cache, with all nodes up and with one killed.",
+            "Exits with 1 if the p99 delay exceeds 20 ms, or 10,000 hot keys cause more than 1,400 reads per second."
+        })
+public final class NearCommand implements Callable<Integer> {
+
+    private static final int DELETES = 1000;
+    private static final int WARM_UP_SECONDS = 3;
+    private static final double MAX_P99_MILLIS = 20;
+    private static final long MAX_READS_PER_SECOND = 1400;
+    private static final String VALUE = "v".repeat(100);
+
+    private final List<String> keys =
+            IntStream.range(0, 10_000).mapToObj(i -> "key" + i).toList();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Option(
+            names = "--seconds",
+            defaultValue = "32",
+            description = "time for which reads are counted; each key is read every 30 s (default: ${DEFAULT-VALUE})")
+    private int seconds;
+
+    @Mixin
+    private ResultOptions results = new ResultOptions();
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (seconds < 1) {
+            throw new IOException("--seconds must be at least 1");
+        }
+        Results report = new Results(
+                spec.commandLine().getOut(),
+                "Near caches",
+                String.join(" ", spec.commandLine().getParseResult().originalArgs()),
+                cluster.description());
+        report.header("Nodes down", "Reads/s", "Delay p50, ms", "Delay p99, ms", "Delay max, ms");
+        boolean isMet = true;
+        try (LocalCluster nodes = cluster.start();
+                MurmurClient writing = ClusterOptions.connect(ClusterOptions.addresses(nodes));
+                MurmurClient reading = ClusterOptions.connect(ClusterOptions.addresses(nodes))) {
+            Cache<String, String> cache = writing.cache("default", Codec.string(), Codec.string());
+            NearCache<String, String> near =
+                    reading.cache("default", Codec.string(), Codec.string()).near(100 << 20, Duration.ofSeconds(1));
+            for (int down = 0; down <= 1; down++) {
+                cache.putAll(keys.stream().collect(Collectors.toMap(key -> key, key -> VALUE)));
+                if (down == 1) {
+                    nodes.kill(0);
+                }
+                use(near, WARM_UP_SECONDS);
+                long before = reads(nodes, down);
+                use(near, seconds);
+                long rate = (reads(nodes, down) - before) / seconds;
+                double[] delays = delaysMillis(cache, near);
+                double p99 = delays[DELETES * 99 / 100];
+                report.row(down, rate, format(delays[DELETES / 2]), format(p99), format(delays[DELETES - 1]));
+                report.fact(Map.of("nodesDown", down, "readsPerSecond", rate, "p99Millis", p99));
+                isMet &= p99 <= MAX_P99_MILLIS && rate <= MAX_READS_PER_SECOND;
+            }
+        }
+        report.write(results.folder(), "near");
+        return isMet ? 0 : 1;
+    }
+
+    /** Looks up each key about 100 times per second. */
+    private void use(NearCache<String, String> near, int forSeconds) throws InterruptedException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(forSeconds);
+        while (System.nanoTime() - end < 0) {
+            keys.forEach(key -> near.get(key));
+            Thread.sleep(10);
+        }
+    }
+
+    /** Returns the sorted times from the start of a delete until the near cache returns no value. */
+    private double[] delaysMillis(Cache<String, String> cache, NearCache<String, String> near) {
+        double[] delays = new double[DELETES];
+        for (int i = 0; i < DELETES; i++) {
+            String key = keys.get(i);
+            if (near.get(key).isEmpty()) {
+                throw new IllegalStateException("key '" + key + "' has no value before its delete");
+            }
+            long start = System.nanoTime();
+            cache.delete(key);
+            while (near.get(key).isPresent()) {
+                LockSupport.parkNanos(100_000);
+            }
+            delays[i] = (System.nanoTime() - start) / 1e6;
+        }
+        Arrays.sort(delays);
+        return delays;
+    }
+
+    /** Returns the number of keys that the running nodes have read as coordinators. */
+    private static long reads(LocalCluster nodes, int firstRunning) throws IOException, InterruptedException {
+        long sum = 0;
+        for (int node = firstRunning; node < nodes.size(); node++) {
+            sum += Objects.requireNonNull(nodes.getText(node, "/metrics"), "a node did not return its metrics")
+                    .lines()
+                    .filter(line -> line.startsWith("murmur_reads_total"))
+                    .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                    .sum();
+        }
+        return sum;
+    }
+
+    private static String format(double millis) {
+        return String.format(Locale.ROOT, "%.1f", millis);
+    }
+}

@@ -1,0 +1,180 @@
+package io.murmur.simulation;
+
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.feed.LocalCopies;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A near cache that runs the Java client's rules ({@link LocalCopies}) and uses all its keys continuously. It reads an
+ * invalidated key immediately, because an early read is the most likely to be stale.
+ */
+public final class SimulatedNearCache {
+
+    /** The staleness bound. */
+    public static final Duration MAX_STALENESS = Duration.ofSeconds(1);
+
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+    private final World world;
+    private final ClientEnvironment environment;
+    private final List<Key> keys;
+    private final Supplier<NodeId> feedNodes;
+    private final Supplier<NodeId> coordinators;
+    private final LocalCopies copies;
+    private final Map<Key, Entry> entries = new HashMap<>();
+    private final Map<Entry, Operation> lastHits = new LinkedHashMap<>();
+    private final Map<Long, Consumer<ClientReply.Result>> callbacks = new HashMap<>();
+    private long lastId;
+    private int reads;
+
+    private final class Entry extends LocalCopies.Copy {
+        private final NodeId coordinator = coordinators.get();
+        private final long readNanos = world.nowNanos();
+
+        /** Null while the read is in flight. */
+        private Operation.@Nullable Read result;
+
+        Entry(LocalCopies copies, Key key, long nowNanos) {
+            copies.super(key, nowNanos);
+        }
+    }
+
+    /**
+     * Starts a near cache of {@code keys}, which must belong to one cache.
+     *
+     * @param feedNodes chooses the node to ask for invalidations, initially and after each failure
+     * @param coordinators chooses the coordinator of each read
+     */
+    public SimulatedNearCache(World world, List<Key> keys, Supplier<NodeId> feedNodes, Supplier<NodeId> coordinators) {
+        this.world = world;
+        this.keys = keys;
+        this.feedNodes = feedNodes;
+        this.coordinators = coordinators;
+        this.copies = new LocalCopies(keys.getFirst().cache(), MAX_STALENESS);
+        this.environment = world.addClient(Topology.idOf("^", 1), "near cache", this::receive);
+        pollAnotherNode();
+    }
+
+    private void pollAnotherNode() {
+        environment.timers().after(RETRY_DELAY, () -> poll(feedNodes.get()));
+    }
+
+    private void poll(NodeId node) {
+        long sentNanos = world.nowNanos();
+        send(node, copies.request(++lastId, world.ringEpoch(), deadline()), result -> {
+            if (result instanceof ClientReply.Invalidations reply) {
+                copies.apply(reply, sentNanos, world.nowNanos());
+                poll(node);
+            } else {
+                pollAnotherNode();
+            }
+            keys.forEach(this::get);
+        });
+    }
+
+    /** Returns the local result for a key. On a miss, starts a read and returns null. */
+    public Operation.@Nullable Read get(Key key) {
+        Entry entry = entries.get(key);
+        if (entry != null) {
+            Operation.Read result = entry.result;
+            if (result == null) {
+                return null;
+            }
+            entry.renew();
+            long ageNanos = entry.ageNanos(world.nowNanos());
+            if (ageNanos < MAX_STALENESS.toNanos()) {
+                recordHit(key, entry, result, world.nowNanos() - ageNanos);
+                return result;
+            }
+            entry.release();
+        }
+        read(key);
+        return null;
+    }
+
+    private void recordHit(Key key, Entry entry, Operation.Read result, long sinceNanos) {
+        if (sinceNanos > entry.readNanos) {
+            Operation hit = new Operation(
+                    "near cache",
+                    entry.coordinator,
+                    key,
+                    Level.LOCAL_QUORUM,
+                    false,
+                    new Operation.Get(),
+                    sinceNanos,
+                    world.nowNanos(),
+                    result);
+            if (lastHits.put(entry, hit) == null) {
+                world.count("near-cache copies renewed");
+            }
+        }
+    }
+
+    private void read(Key key) {
+        Entry entry = new Entry(copies, key, world.nowNanos());
+        entries.put(key, entry);
+        reads++;
+        ClientRequest get = new ClientRequest.Get(++lastId, world.ringEpoch(), deadline(), key, Level.LOCAL_QUORUM);
+        send(entry.coordinator, get, result -> {
+            if (result instanceof ClientReply.Value value) {
+                Cell.Live cell = value.cell();
+                entry.complete(value.seen(), cell == null ? Cell.NEVER : cell.expiresAtMillis(), world.nowNanos());
+                entry.result = new Operation.Read(
+                        cell == null ? null : new String(cell.value(), StandardCharsets.UTF_8), value.seen());
+            } else {
+                entry.release();
+                entries.remove(key);
+            }
+        });
+    }
+
+    /** Returns the number of reads sent to the cluster. */
+    public int reads() {
+        return reads;
+    }
+
+    /** Returns the last hit of each renewed copy, as a read that started at the time from which its age counted. */
+    List<Operation> hits() {
+        return new ArrayList<>(lastHits.values());
+    }
+
+    private long deadline() {
+        return environment.clock().monotonicNanos() + TIMEOUT.toNanos();
+    }
+
+    private void send(NodeId node, ClientRequest request, Consumer<ClientReply.Result> callback) {
+        callbacks.put(request.id(), callback);
+        environment.network().send(node, request);
+        environment
+                .timers()
+                .after(TIMEOUT, () -> complete(request.id(), new ClientReply.Failed(new Failure.Unavailable(0, 1))));
+    }
+
+    private void receive(NodeId from, Message message) {
+        complete(message.id(), ((ClientReply.One) message).result());
+    }
+
+    private void complete(long id, ClientReply.Result result) {
+        Consumer<ClientReply.Result> callback = callbacks.remove(id);
+        if (callback != null) {
+            callback.accept(result);
+        }
+    }
+}
