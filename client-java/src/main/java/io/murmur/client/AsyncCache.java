@@ -5,6 +5,8 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The asynchronous view of a {@link Cache}, with the same guarantees. Its methods never block. Thread-safe.
@@ -71,7 +73,7 @@ public interface AsyncCache<K, V> {
     /**
      * Stores a value, replacing any previous value and its TTL.
      *
-     * @param ttl the time to live, at least 1 ms
+     * @param ttl the TTL, from 1 ms to 36,525 days
      * @throws IllegalArgumentException if the TTL is out of range
      */
     default CompletableFuture<WriteResult> put(K key, V value, Duration ttl) {
@@ -135,7 +137,7 @@ public interface AsyncCache<K, V> {
     /**
      * Atomically stores a value if the key has none.
      *
-     * @param ttl the time to live, at least 1 ms
+     * @param ttl the TTL, from 1 ms to 36,525 days
      * @throws IllegalArgumentException if the TTL is out of range
      */
     default CompletableFuture<ConditionalResult<V>> putIfAbsent(K key, V value, Duration ttl) {
@@ -223,6 +225,121 @@ public interface AsyncCache<K, V> {
      * @see Cache#increment(Object, long, RequestOptions)
      */
     CompletableFuture<Long> increment(K key, long delta, RequestOptions options);
+
+    /** Returns whether the key has a value, and how long that value has left to live. Uses the default options. */
+    default CompletableFuture<TtlResult> ttl(K key) {
+        return ttl(key, RequestOptions.defaults());
+    }
+
+    /**
+     * Returns whether the key has a value, and how long that value has left to live.
+     *
+     * @see Cache#ttl(Object, RequestOptions)
+     */
+    CompletableFuture<TtlResult> ttl(K key, RequestOptions options);
+
+    /**
+     * Atomically sets a value's TTL, counted from now. Returns false, and changes nothing, if the key has no value.
+     *
+     * @param ttl the TTL, from 1 ms to 36,525 days
+     * @throws IllegalArgumentException if the TTL is out of range
+     */
+    default CompletableFuture<Boolean> expire(K key, Duration ttl) {
+        return expire(key, RequestOptions.defaults().ttl(ttl));
+    }
+
+    /**
+     * Atomically sets a value's TTL, counted from now. Returns false, and changes nothing, if the key has no value.
+     *
+     * @see Cache#expire(Object, RequestOptions)
+     */
+    CompletableFuture<Boolean> expire(K key, RequestOptions options);
+
+    /** Atomically removes a value's TTL, so that it never expires. Returns false if the key has no value. */
+    default CompletableFuture<Boolean> persist(K key) {
+        return expire(key, RequestOptions.defaults().noExpiry());
+    }
+
+    /**
+     * Atomically returns the key's value, if any, and sets its TTL, counted from now.
+     *
+     * @param ttl the TTL, from 1 ms to 36,525 days
+     * @throws IllegalArgumentException if the TTL is out of range
+     */
+    default CompletableFuture<Optional<V>> getAndTouch(K key, Duration ttl) {
+        return getAndTouch(key, RequestOptions.defaults().ttl(ttl));
+    }
+
+    /**
+     * Atomically returns the key's value, if any, and sets its TTL, counted from now.
+     *
+     * @see Cache#getAndTouch(Object, RequestOptions)
+     */
+    CompletableFuture<Optional<V>> getAndTouch(K key, RequestOptions options);
+
+    /**
+     * Atomically replaces the key's value with the result of a function, and returns that result. The function may run
+     * several times, usually on the client's event loop, and must not block. If it throws an exception, the future
+     * fails with it. Uses the default options.
+     */
+    default CompletableFuture<Optional<V>> compute(
+            K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
+        return compute(key, function, RequestOptions.defaults());
+    }
+
+    /**
+     * Atomically replaces the key's value with the result of a function, and returns that result. The function may run
+     * several times, usually on the client's event loop, and must not block. If it throws an exception, the future
+     * fails with it.
+     *
+     * @see Cache#compute(Object, BiFunction, RequestOptions)
+     */
+    CompletableFuture<Optional<V>> compute(
+            K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function, RequestOptions options);
+
+    /**
+     * Atomically stores {@code value} if the key has none, or else combines both values. Returns the new value. The
+     * function may run several times, usually on the client's event loop, and must not block. If it throws an
+     * exception, the future fails with it. Uses the default options.
+     */
+    default CompletableFuture<Optional<V>> merge(
+            K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
+        return merge(key, value, function, RequestOptions.defaults());
+    }
+
+    /**
+     * Atomically stores {@code value} if the key has none, or else combines both values. Returns the new value. The
+     * function may run several times, usually on the client's event loop, and must not block. If it throws an
+     * exception, the future fails with it.
+     *
+     * @see Cache#merge(Object, Object, BiFunction, RequestOptions)
+     */
+    CompletableFuture<Optional<V>> merge(
+            K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function, RequestOptions options);
+
+    /** Deletes several keys, and reports failures per key in {@link BatchResult#failed}. Uses the default options. */
+    default CompletableFuture<BatchResult<K, WriteResult>> deleteAll(Collection<? extends K> keys) {
+        return deleteAll(keys, RequestOptions.defaults());
+    }
+
+    /**
+     * Deletes several keys, and reports failures per key in {@link BatchResult#failed}.
+     *
+     * @see Cache#deleteAll(Collection, RequestOptions)
+     */
+    CompletableFuture<BatchResult<K, WriteResult>> deleteAll(Collection<? extends K> keys, RequestOptions options);
+
+    /** Deletes all keys that start with a non-empty prefix, and returns their number. Uses the default options. */
+    default CompletableFuture<Long> deleteByPrefix(K prefix) {
+        return deleteByPrefix(prefix, RequestOptions.defaults());
+    }
+
+    /**
+     * Deletes all keys that start with a non-empty prefix, and returns their number.
+     *
+     * @see Cache#deleteByPrefix(Object, RequestOptions)
+     */
+    CompletableFuture<Long> deleteByPrefix(K prefix, RequestOptions options);
 
     /** Reads several keys, and reports failures per key in {@link BatchResult#failed}. Uses the default options. */
     default CompletableFuture<BatchResult<K, V>> getAll(Collection<? extends K> keys) {

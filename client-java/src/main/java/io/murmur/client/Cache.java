@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A named cache in a Murmur cluster. Each operation blocks until it completes or times out; {@link #async} has the same
@@ -20,6 +22,9 @@ import java.util.Optional;
  * the client retries them. An expected value matches if it has the stored bytes, or if it equals the stored value and
  * both have the same {@linkplain Codec#canonical canonical} bytes. The second case takes a second request, with its own
  * timeout.
+ *
+ * <p><b>TTLs.</b> Unless the options set a TTL, a {@code put} uses the cache's default TTL. An atomic operation
+ * keeps the expiry time of the value that it replaces, and uses the default TTL only if the key has no value.
  *
  * @param <K> the type of keys
  * @param <V> the type of values
@@ -98,7 +103,7 @@ public interface Cache<K, V> {
     /**
      * Stores a value, replacing any previous value and its TTL.
      *
-     * @param ttl the time to live, at least 1 ms
+     * @param ttl the TTL, from 1 ms to 36,525 days
      * @throws IllegalArgumentException if the TTL is out of range
      * @throws MurmurException if the request fails
      * @see #put(Object, Object, RequestOptions)
@@ -192,7 +197,7 @@ public interface Cache<K, V> {
     /**
      * Atomically stores a value if the key has none.
      *
-     * @param ttl the time to live, at least 1 ms
+     * @param ttl the TTL, from 1 ms to 36,525 days
      * @throws IllegalArgumentException if the TTL is out of range
      * @throws MurmurException if the request fails
      * @see #putIfAbsent(Object, Object, RequestOptions)
@@ -223,6 +228,7 @@ public interface Cache<K, V> {
 
     /**
      * Atomically stores a value if the key already has one.
+     * Keeps the expiry time unless the options set a TTL.
      *
      * @param options may set level SERIAL, a TTL, tracing and a timeout
      * @throws IllegalArgumentException if any other option is set
@@ -244,6 +250,7 @@ public interface Cache<K, V> {
      * Atomically stores a value if the key has the expected value. Otherwise the result has the
      * {@linkplain ConditionalResult#currentValue current value}. The two encoded values together must not exceed
      * {@link #MAX_COMPARE_AND_SET_BYTES}.
+     * Keeps the expiry time unless the options set a TTL.
      *
      * @param options may set level SERIAL, a TTL, tracing and a timeout
      * @throws IllegalArgumentException if any other option is set
@@ -283,6 +290,7 @@ public interface Cache<K, V> {
 
     /**
      * Atomically stores a value and returns the previous one, if any.
+     * Keeps the expiry time unless the options set a TTL.
      *
      * @param options may set level SERIAL, a TTL, tracing and a timeout
      * @throws IllegalArgumentException if any other option is set
@@ -333,6 +341,178 @@ public interface Cache<K, V> {
      * @throws MurmurException if the request fails
      */
     long increment(K key, long delta, RequestOptions options);
+
+    /**
+     * Returns whether the key has a value, and how long that value has left to live. Uses the default options.
+     *
+     * @throws MurmurException if the request fails
+     * @see #ttl(Object, RequestOptions)
+     */
+    default TtlResult ttl(K key) {
+        return ttl(key, RequestOptions.defaults());
+    }
+
+    /**
+     * Returns whether the key has a value, and how long that value has left to live. Uses the cluster's clock, not the
+     * local one. It costs as much as a {@code get}, but does not decode the value.
+     *
+     * @param options may set a consistency level, tracing and a timeout
+     * @throws IllegalArgumentException if any other option is set
+     * @throws MurmurException if the request fails
+     */
+    TtlResult ttl(K key, RequestOptions options);
+
+    /**
+     * Atomically sets a value's TTL, counted from now. Returns false, and changes nothing, if the key has no value.
+     *
+     * @param ttl the TTL, from 1 ms to 36,525 days
+     * @throws IllegalArgumentException if the TTL is out of range
+     * @throws MurmurException if the request fails
+     * @see #expire(Object, RequestOptions)
+     */
+    default boolean expire(K key, Duration ttl) {
+        return expire(key, RequestOptions.defaults().ttl(ttl));
+    }
+
+    /**
+     * Atomically sets a value's TTL, counted from now. Returns false, and changes nothing, if the key has no value.
+     *
+     * @param options must set {@code ttl}, {@code noExpiry} or {@code defaultTtl}, and may set level SERIAL, tracing
+     *     and a timeout
+     * @throws IllegalArgumentException if no TTL or any other option is set
+     * @throws MurmurException if the request fails
+     */
+    boolean expire(K key, RequestOptions options);
+
+    /**
+     * Atomically removes a value's TTL, so that it never expires. Returns false if the key has no value.
+     *
+     * @throws MurmurException if the request fails
+     * @see #expire(Object, RequestOptions)
+     */
+    default boolean persist(K key) {
+        return expire(key, RequestOptions.defaults().noExpiry());
+    }
+
+    /**
+     * Atomically returns the key's value, if any, and sets its TTL, counted from now.
+     *
+     * @param ttl the TTL, from 1 ms to 36,525 days
+     * @throws IllegalArgumentException if the TTL is out of range
+     * @throws MurmurException if the request fails
+     * @see #getAndTouch(Object, RequestOptions)
+     */
+    default Optional<V> getAndTouch(K key, Duration ttl) {
+        return getAndTouch(key, RequestOptions.defaults().ttl(ttl));
+    }
+
+    /**
+     * Atomically returns the key's value, if any, and sets its TTL, counted from now. If a reply is lost, the TTL may
+     * be set more than once before this method returns.
+     *
+     * @param options must set {@code ttl}, {@code noExpiry} or {@code defaultTtl}, and may set level SERIAL, tracing
+     *     and a timeout
+     * @throws IllegalArgumentException if no TTL or any other option is set
+     * @throws MurmurException if the request fails
+     */
+    Optional<V> getAndTouch(K key, RequestOptions options);
+
+    /**
+     * Atomically replaces the key's value with the result of a function, and returns that result. Uses the default
+     * options.
+     *
+     * @throws MurmurException if the request fails
+     * @see #compute(Object, BiFunction, RequestOptions)
+     */
+    default Optional<V> compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
+        return compute(key, function, RequestOptions.defaults());
+    }
+
+    /**
+     * Atomically replaces the key's value with the result of a function, and returns that result. As with {@link
+     * Map#compute}, the function receives null if the key has no value, and returns null to delete the key. An existing
+     * value keeps its expiry time unless the options set a TTL.
+     *
+     * <p>The function runs on the calling thread. It runs again after a conflict with another writer, so it should have
+     * no side effects, and it must not update the same key. At most one result is stored. If the function throws an
+     * exception, nothing changes and the exception is rethrown.
+     *
+     * <p>If conflicts use up the timeout, the operation fails with a {@link RequestTimeoutException}. The old and the
+     * new encoded value together must not exceed {@link #MAX_COMPARE_AND_SET_BYTES}.
+     *
+     * @param options may set level SERIAL, a TTL, tracing and a timeout, which covers all attempts
+     * @throws IllegalArgumentException if any other option is set
+     * @throws MurmurException if the request fails
+     */
+    Optional<V> compute(
+            K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function, RequestOptions options);
+
+    /**
+     * Atomically stores {@code value} if the key has none, or else combines both values. Returns the new value. Uses
+     * the default options.
+     *
+     * @throws MurmurException if the request fails
+     * @see #merge(Object, Object, BiFunction, RequestOptions)
+     */
+    default Optional<V> merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
+        return merge(key, value, function, RequestOptions.defaults());
+    }
+
+    /**
+     * Atomically stores {@code value} if the key has none, or else combines both values. Returns the new value. As with
+     * {@link Map#merge}, the function receives the current and the given value, and returns null to delete the key. The
+     * rules of {@link #compute(Object, BiFunction, RequestOptions)} apply.
+     *
+     * @param options may set level SERIAL, a TTL, tracing and a timeout, which covers all attempts
+     * @throws IllegalArgumentException if any other option is set
+     * @throws MurmurException if the request fails
+     */
+    Optional<V> merge(
+            K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function, RequestOptions options);
+
+    /**
+     * Deletes several keys, and reports failures per key in {@link BatchResult#failed}. Uses the default options.
+     *
+     * @see #deleteAll(Collection, RequestOptions)
+     */
+    default BatchResult<K, WriteResult> deleteAll(Collection<? extends K> keys) {
+        return deleteAll(keys, RequestOptions.defaults());
+    }
+
+    /**
+     * Deletes several keys, and reports failures per key in {@link BatchResult#failed}. Each key succeeds or fails
+     * independently. Deleting a key that has no value succeeds.
+     *
+     * @param options may set a consistency level, a sloppy quorum and a timeout
+     * @throws IllegalArgumentException if any other option is set
+     */
+    BatchResult<K, WriteResult> deleteAll(Collection<? extends K> keys, RequestOptions options);
+
+    /**
+     * Deletes all keys that start with a non-empty prefix, and returns their number. Uses the default options.
+     *
+     * @throws MurmurException if the request fails
+     * @see #deleteByPrefix(Object, RequestOptions)
+     */
+    default long deleteByPrefix(K prefix) {
+        return deleteByPrefix(prefix, RequestOptions.defaults());
+    }
+
+    /**
+     * Deletes all keys that start with a non-empty prefix, and returns their number. That number includes the cached
+     * misses and load leases of a {@link LoadingCache}. Needs the read and write permissions.
+     *
+     * <p>The nodes scan all keys of the cache, so the time grows with its size. The operation is not atomic: keys that
+     * are written while it runs may remain. After a failure, some keys may have been deleted; repeat the operation to
+     * delete the rest.
+     *
+     * @param options may set a consistency level, for both the scan and the deletes, and a timeout, which applies to
+     *     each request of about 1,000 keys
+     * @throws IllegalArgumentException if the prefix is empty, the key codec does not {@linkplain Codec#encodePrefix
+     *     support prefixes}, or any other option is set
+     * @throws MurmurException if the request fails
+     */
+    long deleteByPrefix(K prefix, RequestOptions options);
 
     /**
      * Reads several keys, and reports failures per key in {@link BatchResult#failed}. Uses the default options.

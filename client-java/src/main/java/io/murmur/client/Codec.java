@@ -1,6 +1,7 @@
 package io.murmur.client;
 
 import io.murmur.client.internal.codec.ObjectCodec;
+import io.murmur.client.internal.codec.PrefixPreservingCodec;
 import io.murmur.client.internal.codec.RawCodec;
 import io.murmur.client.internal.json.JsonCodecs;
 import java.nio.charset.StandardCharsets;
@@ -33,9 +34,21 @@ public interface Codec<T> {
         return this;
     }
 
+    /**
+     * Returns the bytes that start the encoding of every key with the given prefix, for {@link Cache#deleteByPrefix}.
+     * Only {@link #string} and {@link #bytes} support prefixes; a custom key codec may override this method.
+     *
+     * @throws IllegalArgumentException if this codec does not support prefixes
+     */
+    default byte[] encodePrefix(T prefix) {
+        throw new IllegalArgumentException(
+                "the key codec does not support prefixes; use Codec.string() or Codec.bytes(),"
+                        + " or override Codec.encodePrefix");
+    }
+
     /** Returns a codec that passes byte arrays through. Arrays are not copied, so do not modify them afterwards. */
     static Codec<byte[]> bytes() {
-        return of(bytes -> bytes, bytes -> bytes);
+        return new PrefixPreservingCodec<>(bytes -> bytes, bytes -> bytes);
     }
 
     /**
@@ -48,7 +61,8 @@ public interface Codec<T> {
 
     /** Returns a codec for UTF-8 strings. */
     static Codec<String> string() {
-        return of(text -> text.getBytes(StandardCharsets.UTF_8), bytes -> new String(bytes, StandardCharsets.UTF_8));
+        return new PrefixPreservingCodec<>(
+                text -> text.getBytes(StandardCharsets.UTF_8), bytes -> new String(bytes, StandardCharsets.UTF_8));
     }
 
     /** Returns a codec for integers as decimal text, the format of {@link Cache#increment} and Redis' {@code INCR}. */

@@ -25,13 +25,19 @@ public interface RequestOptions {
     /**
      * Sets the time to live (TTL) of stored values, instead of the cache's default TTL.
      *
-     * @param ttl at least 1 ms
+     * @param ttl from 1 ms to 36,525 days
      * @throws IllegalArgumentException if the argument is out of range
      */
     RequestOptions ttl(Duration ttl);
 
     /** Stores values without expiry, regardless of the cache's default TTL. Replaces an earlier {@link #ttl}. */
     RequestOptions noExpiry();
+
+    /**
+     * Gives stored values the cache's default TTL, or no expiry if it has none. Use it with atomic operations, which
+     * otherwise keep the current expiry time. Replaces an earlier {@link #ttl}.
+     */
+    RequestOptions defaultTtl();
 
     /**
      * Sets the total timeout including retries, instead of {@link MurmurClient.Builder#requestTimeout}.

@@ -299,6 +299,11 @@ public final class FakeNode implements AutoCloseable {
                                         .map(entry ->
                                                 write(entry.key(), entry.value(), all.timeToLiveMillis(), all.sloppy()))
                                         .toList());
+                    case ClientRequest.DeleteAll all ->
+                        new ClientReply.Many(
+                                all.id(),
+                                epoch(),
+                                all.keys().stream().map(this::delete).toList());
                     case ClientRequest.Change change -> one(change, change(change.key(), change.operation()));
                     case ClientRequest.Clear clear -> one(clear, clear(clear.cache()));
                     case ClientRequest.ManageCache manage -> one(manage, new ClientReply.Changed(true, null, null));
@@ -331,6 +336,7 @@ public final class FakeNode implements AutoCloseable {
             case ClientRequest.Change change -> change.traced() ? trace(Trace.Kind.CHANGE, change.key()) : null;
             case ClientRequest.GetAll ignored -> null;
             case ClientRequest.PutAll ignored -> null;
+            case ClientRequest.DeleteAll ignored -> null;
             case ClientRequest.Clear ignored -> null;
             case ClientRequest.ManageCache ignored -> null;
             case ClientRequest.GetKeys ignored -> null;
@@ -381,6 +387,10 @@ public final class FakeNode implements AutoCloseable {
             case AtomicOperation.CompareAndRemove it ->
                 Arrays.equals(held, it.expected()) ? removed(key, null) : unchanged(live);
             case AtomicOperation.GetAndPut it -> changed(key, it.value(), it.timeToLiveMillis(), held);
+            case AtomicOperation.Expire it ->
+                held == null ? unchanged(null) : changed(key, held, it.timeToLiveMillis(), null);
+            case AtomicOperation.GetAndTouch it ->
+                held == null ? unchanged(null) : changed(key, held, it.timeToLiveMillis(), held);
             case AtomicOperation.GetAndRemove ignored -> removed(key, held);
             case AtomicOperation.Increment it -> {
                 long before = held == null ? 0 : Long.parseLong(new String(held, StandardCharsets.UTF_8));

@@ -66,6 +66,9 @@ final class FrameFuzzer {
                 new ClientRequest.Delete(3, 1, deadline, key, new Level.Count(2)),
                 new ClientRequest.GetAll(4, 1, deadline, List.of(key, key, key), null),
                 new ClientRequest.PutAll(5, 1, deadline, List.of(entry, entry), 1000, Level.ANY),
+                new ClientRequest.DeleteAll(40, 1, deadline, List.of(key, key), Level.ONE, true, null),
+                new ClientRequest.GetKeys(41, 1, deadline, key.cache(), 0, null, 10, null, 0, new byte[] {'k'}),
+                new ClientRequest.Change(42, 1, deadline, key, new AtomicOperation.GetAndTouch(1000)),
                 new ClientRequest.GetRing(6, 1, deadline),
                 new ClientRequest.Change(22, 1, deadline, key, new AtomicOperation.Increment(-3, 1000)),
                 new ClientRequest.Change(

@@ -315,11 +315,25 @@ class KeyEventsTest {
             cache.putIfAbsent("k", "3");
             cache.putIfAbsent("n", "3");
             cache.increment("i", 2);
+            cache.expire("m", Duration.ofMinutes(1));
+            cache.persist("m");
+            cache.deleteAll(List.of("m"));
             cache.compareAndDelete("n", "3");
             cache.delete("k");
         }
-        List<String> expected =
-                List.of("set k", "set k", "expire k", "set m", "new n", "set n", "incrby i", "del n", "del k");
+        List<String> expected = List.of(
+                "set k",
+                "set k",
+                "expire k",
+                "set m",
+                "new n",
+                "set n",
+                "incrby i",
+                "expire m",
+                "persist m",
+                "del m",
+                "del n",
+                "del k");
         // Events come from different nodes, so their order is undefined.
         List<String> events = new ArrayList<>();
         while (events.size() < expected.size()) {

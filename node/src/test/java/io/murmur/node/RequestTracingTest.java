@@ -238,7 +238,11 @@ class RequestTracingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"trace=2, 1 is for a trace", "trace=1&level=SOME, unknown level", "trace=1&level=ANY, ANY is for writes"
+    @CsvSource({
+        "trace=2, 1 is for a trace",
+        "trace=1&level=SOME, unknown level",
+        "trace=1&level=ANY, ANY is for writes",
+        "trace=1&level=4, the cache has only 3"
     })
     void rejectsInvalidTraceParameters(String query, String remedy) throws Exception {
         TestCluster cluster = CLUSTER.get();

@@ -317,6 +317,10 @@ class RespTest {
     @Test
     void setsConsistencyLevelPerConnectionOrCommand() throws Exception {
         client.run("SET a 1");
+        client.run("MURMUR LEVEL LEVEL 4");
+        for (String command : List.of("GET k", "SET k v", "SCAN 0")) {
+            assertThat(client.run(command)).startsWith("(error) ERR").contains("needs 4 replicas");
+        }
         assertThat(client.run("MURMUR LEVEL READ one WRITE all")).isEqualTo("OK");
         assertThat(client.run("MURMUR LEVEL")).isEqualTo("[\"read\", \"ONE\", \"write\", \"ALL\"]");
         assertThat(client.run("MURMUR LEVEL READ any"))

@@ -56,6 +56,7 @@ final class Coordinator {
             case ClientRequest.Delete delete -> writes.delete(delete, sinceNanos, caller(id, delete.traced(), reply));
             case ClientRequest.GetAll all -> getAll(all, reply);
             case ClientRequest.PutAll all -> putAll(all, sinceNanos, reply);
+            case ClientRequest.DeleteAll all -> deleteAll(all, sinceNanos, reply);
             case ClientRequest.Change change
             when change.operation() instanceof PermitOperation operation ->
                 permits.coordinate(change, operation, caller(id, change.traced(), reply));
@@ -109,6 +110,13 @@ final class Coordinator {
                     all.sloppy(),
                     all.origin(),
                     batch.entry(i));
+        }
+    }
+
+    private void deleteAll(ClientRequest.DeleteAll all, long sinceNanos, Consumer<ClientReply> reply) {
+        MultiKeyReply batch = multiKeyReply(all.id(), all.keys().size(), reply);
+        for (int i = 0; i < all.keys().size(); i++) {
+            writes.delete(all.single(i), sinceNanos, batch.entry(i));
         }
     }
 

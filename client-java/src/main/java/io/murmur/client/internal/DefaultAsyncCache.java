@@ -10,13 +10,16 @@ import io.murmur.client.ConditionalResult;
 import io.murmur.client.LoadingOptions;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.TtlResult;
 import io.murmur.client.WriteResult;
 import io.murmur.client.internal.cache.AtomicOperations;
 import io.murmur.client.internal.cache.BatchOperations;
 import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.client.internal.cache.CacheRequests;
+import io.murmur.client.internal.cache.ComputeOperations;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.cache.KeyOperations;
+import io.murmur.client.internal.cache.PrefixDeletion;
 import io.murmur.client.internal.loading.DefaultAsyncLoadingCache;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.client.internal.options.DefaultRequestOptions;
@@ -28,6 +31,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link AsyncCache}: validates the arguments of each operation, and delegates it. */
@@ -39,6 +44,7 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
     private final KeyOperations<K, V> plain;
     private final AtomicOperations<K, V> atomics;
     private final BatchOperations<K, V> batches;
+    private final ComputeOperations<K, V> computations;
 
     DefaultAsyncCache(CacheRequests requests, Codec<K> keyCodec, Codec<V> valueCodec, boolean seesMarkers) {
         this.requests = requests;
@@ -49,6 +55,7 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
         this.plain = new KeyOperations<>(requests, codec);
         this.atomics = new AtomicOperations<>(requests, codec);
         this.batches = new BatchOperations<>(requests, codec);
+        this.computations = new ComputeOperations<>(requests, codec, atomics);
     }
 
     @Override
@@ -137,6 +144,82 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
     public CompletableFuture<Long> increment(K key, long delta, RequestOptions options) {
         Objects.requireNonNull(key, "key");
         return atomics.increment(key, delta, Operation.INCREMENT.check(options));
+    }
+
+    @Override
+    public CompletableFuture<TtlResult> ttl(K key, RequestOptions options) {
+        Objects.requireNonNull(key, "key");
+        return plain.ttl(key, Operation.TTL.check(options));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> expire(K key, RequestOptions options) {
+        Objects.requireNonNull(key, "key");
+        return atomics.expire(key, Operation.EXPIRE.check(options));
+    }
+
+    @Override
+    public CompletableFuture<Optional<V>> getAndTouch(K key, RequestOptions options) {
+        Objects.requireNonNull(key, "key");
+        return atomics.getAndTouch(key, Operation.GET_AND_TOUCH.check(options));
+    }
+
+    @Override
+    public CompletableFuture<Optional<V>> compute(
+            K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function, RequestOptions options) {
+        return compute(key, function, options, Runnable::run);
+    }
+
+    CompletableFuture<Optional<V>> compute(
+            K key,
+            BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function,
+            RequestOptions options,
+            Executor executor) {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(function, "function");
+        return computations.compute(
+                "compute",
+                key,
+                current -> Optional.ofNullable(function.apply(key, current.orElse(null))),
+                Operation.COMPUTE.check(options),
+                executor);
+    }
+
+    @Override
+    public CompletableFuture<Optional<V>> merge(
+            K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function, RequestOptions options) {
+        return merge(key, value, function, options, Runnable::run);
+    }
+
+    CompletableFuture<Optional<V>> merge(
+            K key,
+            V value,
+            BiFunction<? super V, ? super V, ? extends @Nullable V> function,
+            RequestOptions options,
+            Executor executor) {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(value, "value");
+        Objects.requireNonNull(function, "function");
+        return computations.compute(
+                "merge",
+                key,
+                current -> Optional.ofNullable(current.isEmpty() ? value : function.apply(current.get(), value)),
+                Operation.MERGE.check(options),
+                executor);
+    }
+
+    @Override
+    public CompletableFuture<BatchResult<K, WriteResult>> deleteAll(
+            Collection<? extends K> keys, RequestOptions options) {
+        Objects.requireNonNull(keys, "keys").forEach(key -> Objects.requireNonNull(key, "key"));
+        return batches.deleteAll(keys, Operation.DELETE_ALL.check(options));
+    }
+
+    @Override
+    public CompletableFuture<Long> deleteByPrefix(K prefix, RequestOptions options) {
+        Objects.requireNonNull(prefix, "prefix");
+        return new PrefixDeletion(requests, keyCodec.encodePrefix(prefix), Operation.DELETE_BY_PREFIX.check(options))
+                .start();
     }
 
     @Override

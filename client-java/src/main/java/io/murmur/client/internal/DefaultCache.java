@@ -12,10 +12,12 @@ import io.murmur.client.LoadingOptions;
 import io.murmur.client.NearCache;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.TtlResult;
 import io.murmur.client.WriteBehind;
 import io.murmur.client.WriteBehindOptions;
 import io.murmur.client.WriteResult;
 import io.murmur.client.internal.cache.KeyIterator;
+import io.murmur.client.internal.connection.CallingThreadExecutor;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.feed.DefaultChangeFeed;
 import io.murmur.client.internal.loading.DefaultLoadingCache;
@@ -33,7 +35,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Cache} by waiting for the asynchronous operations, and creates the views of a cache. */
 final class DefaultCache<K, V> implements Cache<K, V> {
@@ -111,6 +115,45 @@ final class DefaultCache<K, V> implements Cache<K, V> {
     @Override
     public long increment(K key, long delta, RequestOptions options) {
         return await(() -> async.increment(key, delta, options));
+    }
+
+    @Override
+    public TtlResult ttl(K key, RequestOptions options) {
+        return await(() -> async.ttl(key, options));
+    }
+
+    @Override
+    public boolean expire(K key, RequestOptions options) {
+        return await(() -> async.expire(key, options));
+    }
+
+    @Override
+    public Optional<V> getAndTouch(K key, RequestOptions options) {
+        return await(() -> async.getAndTouch(key, options));
+    }
+
+    @Override
+    public Optional<V> compute(
+            K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function, RequestOptions options) {
+        async.checkBlockingAllowed();
+        return CallingThreadExecutor.await(executor -> async.compute(key, function, options, executor));
+    }
+
+    @Override
+    public Optional<V> merge(
+            K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function, RequestOptions options) {
+        async.checkBlockingAllowed();
+        return CallingThreadExecutor.await(executor -> async.merge(key, value, function, options, executor));
+    }
+
+    @Override
+    public BatchResult<K, WriteResult> deleteAll(Collection<? extends K> keys, RequestOptions options) {
+        return await(() -> async.deleteAll(keys, options));
+    }
+
+    @Override
+    public long deleteByPrefix(K prefix, RequestOptions options) {
+        return await(() -> async.deleteByPrefix(prefix, options));
     }
 
     @Override

@@ -28,6 +28,7 @@ public final class Latencies {
         DELETE,
         GET_ALL,
         PUT_ALL,
+        DELETE_ALL,
         CHANGE,
         CHANGE_ALL,
         LIST_KEYS,
@@ -146,6 +147,7 @@ public final class Latencies {
             case ClientRequest.Delete ignored -> Operation.DELETE;
             case ClientRequest.GetAll ignored -> Operation.GET_ALL;
             case ClientRequest.PutAll ignored -> Operation.PUT_ALL;
+            case ClientRequest.DeleteAll ignored -> Operation.DELETE_ALL;
             case ClientRequest.Change ignored -> Operation.CHANGE;
             case ClientRequest.Clear ignored -> Operation.CLEAR;
             case ClientRequest.ManageCache ignored ->

@@ -70,6 +70,7 @@ final class ShardRouter {
                 throw new IllegalStateException("request cannot be routed to a shard: " + poll);
             case ClientRequest.GetRing getRing -> toShard(shards.get(0), getRing, sinceNanos, callerLoop, reply);
             case ClientRequest.GetAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);
+            case ClientRequest.DeleteAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);
             case ClientRequest.PutAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);
         }
     }
@@ -173,11 +174,12 @@ final class ShardRouter {
                 request.changedSinceMillis());
         keys(call, callerLoop, outcome -> {
             ClientReply.Result result = switch (outcome) {
-                case KeysOutcome.Page page ->
-                    page.last() != null
-                            ? new ClientReply.Keys(page.live(), first, page.last())
-                            : new ClientReply.Keys(
-                                    page.live(), next < Slots.COUNT ? next : ClientReply.Keys.NO_SLOT, null);
+                case KeysOutcome.Page page -> {
+                    List<Key> keys = request.prefix() == null ? page.live() : page.startingWith(request.prefix());
+                    yield page.last() != null
+                            ? new ClientReply.Keys(keys, first, page.last())
+                            : new ClientReply.Keys(keys, next < Slots.COUNT ? next : ClientReply.Keys.NO_SLOT, null);
+                }
                 case KeysOutcome.Failed failed -> new ClientReply.Failed(failed.failure());
             };
             reply.accept(new ClientReply.One(request.id(), currentRing.epoch(), result));

@@ -2,9 +2,15 @@ package io.murmur.protocol;
 
 /**
  * A linearizable read-modify-write operation on one key. Values are compared byte for byte. TTLs have the same meaning
- * as {@link ClientRequest.Put#timeToLiveMillis}.
+ * as {@link ClientRequest.Put#timeToLiveMillis}. Operations that overwrite a value also accept {@link #TTL_KEEP}.
  */
 public sealed interface AtomicOperation {
+
+    /**
+     * The TTL that keeps the expiry time of the overwritten value. It selects the cache's default TTL if the key is
+     * absent or holds a {@link io.murmur.model.Marker}, so a loaded value never inherits the TTL of its load lease.
+     */
+    long TTL_KEEP = -2;
 
     /**
      * An operation on a lock, a semaphore or a rate limiter. A lock is a semaphore with one permit. The package
@@ -42,7 +48,7 @@ public sealed interface AtomicOperation {
     /** Stores the value if the key is absent. Otherwise returns the current value. */
     record PutIfAbsent(byte[] value, long timeToLiveMillis) implements AtomicOperation {}
 
-    /** Stores the value if the key is present. Does not return the previous value. */
+    /** Stores the value if the key has a value that is not a marker. Does not return the previous value. */
     record Replace(byte[] value, long timeToLiveMillis) implements AtomicOperation {}
 
     /** Stores the value if the current value equals {@code expected}. Otherwise returns the current value. */
@@ -57,9 +63,19 @@ public sealed interface AtomicOperation {
     /** Deletes the key and returns its previous value. */
     record GetAndRemove() implements AtomicOperation {}
 
+    /** Sets the TTL if the key has a value that is not a marker. */
+    record Expire(long timeToLiveMillis) implements AtomicOperation {}
+
+    /**
+     * Sets the TTL like {@link Expire}, and returns the value. Replicas do not record large results, so the retry of an
+     * applied operation may succeed without a value. The client then sends a new operation.
+     */
+    record GetAndTouch(long timeToLiveMillis) implements AtomicOperation {}
+
     /**
      * Adds {@code delta} to a counter and returns the sum. As with Redis' INCR, the counter is a signed 64-bit decimal
-     * string without leading zeros, and an absent key counts as 0. Any other value, or an overflow, is a bad request.
+     * string without leading zeros, and an absent key or a marker counts as 0. Any other value, or an overflow, is a
+     * bad request.
      *
      * @param timeToLiveMillis the TTL of a new counter; an existing counter keeps its expiry time
      */

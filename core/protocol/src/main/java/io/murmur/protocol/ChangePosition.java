@@ -112,7 +112,7 @@ public record ChangePosition(
     public ClientRequest request(long id, long epoch, long deadlineNanos, String cache, int limit, int shares) {
         return isScanning()
                 ? new ClientRequest.GetKeys(
-                        id, epoch, deadlineNanos, cache, slot, after, limit, Level.QUORUM, sinceMillis)
+                        id, epoch, deadlineNanos, cache, slot, after, limit, Level.QUORUM, sinceMillis, null)
                 : new ClientRequest.GetChanges(id, epoch, deadlineNanos, cache, journal, number, limit, shares, false);
     }
 

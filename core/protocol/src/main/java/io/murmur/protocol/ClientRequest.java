@@ -17,7 +17,7 @@ public sealed interface ClientRequest extends Message.Request {
     /** A {@link Put#timeToLiveMillis} that disables expiry, even if the cache has a default TTL. */
     long TTL_NONE = -1;
 
-    /** Maximum number of keys in one {@link GetAll} or {@link PutAll}. */
+    /** Maximum number of keys in one {@link GetAll}, {@link PutAll} or {@link DeleteAll}. */
     int MAX_BATCH = 1024;
 
     /** Maximum number of keys in the reply to one {@link GetKeys}. */
@@ -193,6 +193,34 @@ public sealed interface ClientRequest extends Message.Request {
         }
     }
 
+    /** Deletes up to {@link #MAX_BATCH} keys independently. See {@link PutAll} for the parameters. */
+    record DeleteAll(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            List<Key> keys,
+            @Nullable Level level,
+            boolean sloppy,
+            @Nullable Origin origin)
+            implements ClientRequest {
+
+        /** Returns a copy that contains only the keys at the given indexes. */
+        public DeleteAll subset(List<Integer> indexes) {
+            return new DeleteAll(
+                    id, epoch, deadlineNanos, indexes.stream().map(keys::get).toList(), level, sloppy, origin);
+        }
+
+        /** Returns the equivalent request for the key at the given index. */
+        public Delete single(int index) {
+            return new Delete(id, epoch, deadlineNanos, keys.get(index), level, sloppy, false, origin);
+        }
+
+        @Override
+        public List<Key> orderingKeys() {
+            return keys;
+        }
+    }
+
     /**
      * Executes one linearizable atomic operation. It always uses a majority of the key's replicas, so it has no
      * consistency level.
@@ -263,6 +291,8 @@ public sealed interface ClientRequest extends Message.Request {
      *     expired since this time, in milliseconds since the Unix epoch, and a {@link io.murmur.model.ClearMark} key if
      *     the cache was cleared. Returns only {@link io.murmur.model.ClearMark#purgedTombstonesKey} if tombstones of
      *     that age may have been purged
+     * @param prefix the bytes that the returned keys start with, or null for all keys. Other keys still count towards
+     *     {@code limit}
      */
     record GetKeys(
             long id,
@@ -273,7 +303,8 @@ public sealed interface ClientRequest extends Message.Request {
             @Nullable Key after,
             int limit,
             @Nullable Level level,
-            long changedSinceMillis)
+            long changedSinceMillis,
+            byte @Nullable [] prefix)
             implements ClientRequest {
 
         /** Creates a request for the keys that have a value. */
@@ -286,7 +317,7 @@ public sealed interface ClientRequest extends Message.Request {
                 @Nullable Key after,
                 int limit,
                 @Nullable Level level) {
-            this(id, epoch, deadlineNanos, cache, slot, after, limit, level, 0);
+            this(id, epoch, deadlineNanos, cache, slot, after, limit, level, 0, null);
         }
     }
 

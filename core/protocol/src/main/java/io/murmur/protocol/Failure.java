@@ -63,10 +63,7 @@ public sealed interface Failure {
         throw new IllegalStateException("unknown failure type: " + this);
     }
 
-    /**
-     * The request was not sent, because fewer replicas are alive than the consistency level requires. Either replicas
-     * are down, or the level exceeds the number of replicas and can never be met.
-     */
+    /** The request was not sent, because fewer replicas are alive than the consistency level requires. */
     record Unavailable(int alive, int required) implements Failure {
         @Override
         public Effect effect() {
@@ -76,8 +73,7 @@ public sealed interface Failure {
         @Override
         public String message() {
             return "unavailable: the consistency level needs " + required + " replicas and only " + alive
-                    + " are alive; use a lower level, or restore the nodes that are down"
-                    + " (if all nodes are ready, there are too few replicas for this level)";
+                    + " are alive; use a lower level, or restore the nodes that are down";
         }
     }
 

@@ -25,7 +25,7 @@ class ChangePositionTest {
     }
 
     private static ClientRequest scanSince(long millis) {
-        return new ClientRequest.GetKeys(1, 1, 1, "sessions", 0, null, 10, Level.QUORUM, millis);
+        return new ClientRequest.GetKeys(1, 1, 1, "sessions", 0, null, 10, Level.QUORUM, millis, null);
     }
 
     @Test

@@ -10,7 +10,6 @@ import io.murmur.protocol.Failure;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -149,14 +148,8 @@ public final class PrefixRemovals {
             return clock.monotonicNanos() + REQUEST_TIMEOUT.toNanos();
         }
 
-        private boolean matchesPrefix(Key key) {
-            byte[] bytes = key.bytes();
-            return bytes.length >= prefix.length && Arrays.equals(bytes, 0, prefix.length, prefix, 0, prefix.length);
-        }
-
         private void delete(KeysOutcome.Page page) {
-            List<Key> matching =
-                    page.live().stream().filter(this::matchesPrefix).toList();
+            List<Key> matching = page.startingWith(prefix);
             Deletions deletions = new Deletions(page.last(), matching.size());
             if (matching.isEmpty()) {
                 deletions.finish();
@@ -171,7 +164,7 @@ public final class PrefixRemovals {
         }
 
         private void failed(Failure cause) {
-            if (++failures > MAX_FAILURES) {
+            if (cause instanceof Failure.BadRequest || ++failures > MAX_FAILURES) {
                 failure = cause.message()
                         + "; some keys may already be deleted; run the removal again to delete the rest";
             } else {

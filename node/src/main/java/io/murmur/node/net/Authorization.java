@@ -71,6 +71,7 @@ sealed interface Authorization {
             case ClientRequest.Change change ->
                 single(change, change.key(), requiredPermissions(change.operation()), user);
             case ClientRequest.GetAll all -> batch(all, all.keys(), Permission.READ, user, all::subset);
+            case ClientRequest.DeleteAll all -> batch(all, all.keys(), Permission.WRITE, user, all::subset);
             case ClientRequest.PutAll all -> batch(all, all.keys(), Permission.WRITE, user, all::subset);
         };
     }
@@ -82,6 +83,8 @@ sealed interface Authorization {
         return switch (operation) {
             case AtomicOperation.PermitOperation ignored -> List.of(Permission.WRITE);
             case AtomicOperation.Replace ignored -> List.of(Permission.WRITE);
+            case AtomicOperation.Expire ignored -> List.of(Permission.WRITE);
+            case AtomicOperation.GetAndTouch ignored -> READ_AND_WRITE;
             case AtomicOperation.PutIfAbsent ignored -> READ_AND_WRITE;
             case AtomicOperation.CompareAndSet ignored -> READ_AND_WRITE;
             case AtomicOperation.CompareAndRemove ignored -> READ_AND_WRITE;

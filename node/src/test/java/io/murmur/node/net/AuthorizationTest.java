@@ -104,6 +104,8 @@ class AuthorizationTest {
                 new AtomicOperation.CompareAndSet(value, value, 0),
                 new AtomicOperation.CompareAndRemove(value),
                 new AtomicOperation.GetAndPut(value, 0),
+                new AtomicOperation.Expire(1),
+                new AtomicOperation.GetAndTouch(1),
                 new AtomicOperation.GetAndRemove(),
                 new AtomicOperation.Increment(1, 0));
     }
@@ -112,7 +114,8 @@ class AuthorizationTest {
     @MethodSource("operations")
     void atomicOperationAlsoRequiresReadIfItRevealsValue(AtomicOperation operation) {
         Authorization notRead = new Authorization.Denied(new ClientReply.One(1, 0, forbidden("read", "writable")));
-        boolean revealsValue = !(operation instanceof AtomicOperation.Replace);
+        boolean revealsValue =
+                !(operation instanceof AtomicOperation.Replace || operation instanceof AtomicOperation.Expire);
 
         assertThat(change("own", operation)).isEqualTo(Authorization.ALLOWED);
         assertThat(change("readable", operation))
@@ -150,6 +153,17 @@ class AuthorizationTest {
         Authorization.PartlyAllowed some = (Authorization.PartlyAllowed) Authorization.of(all, USER);
 
         assertThat(some.request()).isEqualTo(new ClientRequest.PutAll(7, 3, 9, List.of(mine), 5, null, true, origin));
+    }
+
+    @Test
+    void forwardsOnlyPermittedDeletesOfBatch() {
+        Key mine = Key.of("writable", "1");
+        ClientRequest all =
+                new ClientRequest.DeleteAll(7, 3, 9, List.of(Key.of("readable", "2"), mine), null, true, null);
+
+        Authorization.PartlyAllowed some = (Authorization.PartlyAllowed) Authorization.of(all, USER);
+
+        assertThat(some.request()).isEqualTo(new ClientRequest.DeleteAll(7, 3, 9, List.of(mine), null, true, null));
     }
 
     @Test

@@ -46,13 +46,21 @@ public final class CallLimits {
         return switch (operation) {
             case AtomicOperation.PermitOperation ignored -> null;
             case AtomicOperation.PutIfAbsent it -> rejection(it.value(), it.timeToLiveMillis());
-            case AtomicOperation.Replace it -> rejection(it.value(), it.timeToLiveMillis());
-            case AtomicOperation.CompareAndSet it -> rejection(it.value(), it.timeToLiveMillis());
-            case AtomicOperation.GetAndPut it -> rejection(it.value(), it.timeToLiveMillis());
+            case AtomicOperation.Replace it -> updateRejection(it.value(), it.timeToLiveMillis());
+            case AtomicOperation.CompareAndSet it -> updateRejection(it.value(), it.timeToLiveMillis());
+            case AtomicOperation.GetAndPut it -> updateRejection(it.value(), it.timeToLiveMillis());
+            case AtomicOperation.Expire it -> rejection(it.timeToLiveMillis());
+            case AtomicOperation.GetAndTouch it -> rejection(it.timeToLiveMillis());
             case AtomicOperation.Increment it -> rejection(it.timeToLiveMillis());
             case AtomicOperation.CompareAndRemove ignored -> null;
             case AtomicOperation.GetAndRemove ignored -> null;
         };
+    }
+
+    private @Nullable Failure updateRejection(byte[] value, long timeToLiveMillis) {
+        return rejection(
+                value,
+                timeToLiveMillis == AtomicOperation.TTL_KEEP ? ClientRequest.TTL_CACHE_DEFAULT : timeToLiveMillis);
     }
 
     /** Returns why an atomic operation may not replace {@code current} with {@code value}, or null if it may. */

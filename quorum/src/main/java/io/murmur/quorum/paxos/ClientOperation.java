@@ -1,11 +1,15 @@
 package io.murmur.quorum.paxos;
 
 import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
+import io.murmur.model.Marker;
+import io.murmur.model.TaggedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallLimits;
 import java.nio.charset.StandardCharsets;
@@ -57,28 +61,33 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl)
     @Override
     public Step<Outcome> apply(Cell.@Nullable Live current, long wallMillis) {
         byte[] currentValue = current == null ? null : current.value();
+        // A marker can be compared and returned, which load leases rely on, but it has no value or TTL to update.
+        Cell.Live entry = current == null || Marker.isMarker(current.value()) ? null : current;
         return switch (operation) {
             case AtomicOperation.PermitOperation it ->
                 throw new IllegalStateException("not an operation on a value: " + it);
             case AtomicOperation.PutIfAbsent it ->
                 currentValue == null
-                        ? put(it.value(), it.timeToLiveMillis(), wallMillis, APPLIED)
+                        ? put(it.value(), it.timeToLiveMillis(), entry, wallMillis, APPLIED)
                         : notApplied(currentValue);
             case AtomicOperation.Replace it ->
-                currentValue == null ? notApplied(null) : put(it.value(), it.timeToLiveMillis(), wallMillis, APPLIED);
+                entry == null ? notApplied(null) : put(it.value(), it.timeToLiveMillis(), entry, wallMillis, APPLIED);
             case AtomicOperation.CompareAndSet it ->
                 Arrays.equals(currentValue, it.expected())
-                        ? put(it.value(), it.timeToLiveMillis(), wallMillis, APPLIED)
+                        ? put(it.value(), it.timeToLiveMillis(), entry, wallMillis, APPLIED)
                         : notApplied(currentValue);
             case AtomicOperation.CompareAndRemove it ->
                 Arrays.equals(currentValue, it.expected()) ? new Step.Remove<>(APPLIED) : notApplied(currentValue);
             case AtomicOperation.GetAndPut it ->
-                put(it.value(), it.timeToLiveMillis(), wallMillis, new Outcome.Completed(true, currentValue));
+                put(it.value(), it.timeToLiveMillis(), entry, wallMillis, new Outcome.Completed(true, currentValue));
             case AtomicOperation.GetAndRemove ignored ->
                 currentValue == null
                         ? new Step.Keep<>(APPLIED)
                         : new Step.Remove<>(new Outcome.Completed(true, currentValue));
-            case AtomicOperation.Increment it -> increment(it, current, wallMillis);
+            case AtomicOperation.Expire it -> expire(entry, it.timeToLiveMillis(), wallMillis, APPLIED);
+            case AtomicOperation.GetAndTouch it ->
+                expire(entry, it.timeToLiveMillis(), wallMillis, new Outcome.Completed(true, currentValue));
+            case AtomicOperation.Increment it -> increment(it, entry, wallMillis);
         };
     }
 
@@ -95,11 +104,16 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl)
             case Outcome.Invalid invalid -> encoded(INVALID, invalid.detail().getBytes(StandardCharsets.UTF_8));
             case Outcome.Completed completed -> {
                 byte[] value = completed.value();
-                yield value == null
+                yield value == null || isOmittedFromRetries(value)
                         ? encoded(completed.applied() ? APPLIED_WITHOUT_VALUE : NOT_APPLIED_WITHOUT_VALUE, new byte[0])
                         : encoded(completed.applied() ? APPLIED_WITH_VALUE : NOT_APPLIED_WITH_VALUE, value);
             }
         };
+    }
+
+    /** Returns whether a result is too large to record, and the client can get it by repeating the operation. */
+    private boolean isOmittedFromRetries(byte[] value) {
+        return operation instanceof AtomicOperation.GetAndTouch && 1 + value.length > PeerReply.MAX_RESULT_BYTES;
     }
 
     private static byte[] encoded(byte kind, byte[] rest) {
@@ -122,6 +136,16 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl)
             case INVALID -> new Outcome.Invalid(new String(rest, StandardCharsets.UTF_8));
             default -> APPLIED;
         };
+    }
+
+    private Step<Outcome> expire(Cell.@Nullable Live entry, long timeToLiveMillis, long wallMillis, Outcome outcome) {
+        if (entry == null) {
+            return notApplied(null);
+        }
+        // The expiry time of a collection's cell also depends on the TTLs of its elements.
+        return TaggedValue.isCollection(entry.value())
+                ? invalid("this key holds a Redis collection, such as a hash; set its TTL with a Redis client")
+                : put(entry.value(), timeToLiveMillis, entry, wallMillis, outcome);
     }
 
     private Step<Outcome> increment(AtomicOperation.Increment it, Cell.@Nullable Live current, long wallMillis) {
@@ -155,8 +179,14 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl)
         }
     }
 
-    private Step<Outcome> put(byte[] value, long timeToLiveMillis, long wallMillis, Outcome outcome) {
-        return new Step.Put<>(value, CallLimits.expiry(timeToLiveMillis, defaultTtl, wallMillis), outcome);
+    private Step<Outcome> put(
+            byte[] value, long timeToLiveMillis, Cell.@Nullable Live previous, long wallMillis, Outcome outcome) {
+        if (timeToLiveMillis != AtomicOperation.TTL_KEEP) {
+            return new Step.Put<>(value, CallLimits.expiry(timeToLiveMillis, defaultTtl, wallMillis), outcome);
+        }
+        return previous == null
+                ? put(value, ClientRequest.TTL_CACHE_DEFAULT, null, wallMillis, outcome)
+                : new Step.Put<>(value, previous.expiresAtMillis(), outcome);
     }
 
     private static Step<Outcome> notApplied(byte @Nullable [] currentValue) {

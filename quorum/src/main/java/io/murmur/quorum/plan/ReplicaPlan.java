@@ -4,6 +4,7 @@ import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Failure;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -229,6 +230,22 @@ public final class ReplicaPlan {
             fallbackNodes = cached;
         }
         return cached;
+    }
+
+    /** Returns the failure for a level that needs more replicas than the partition has, or null for any other level. */
+    public @Nullable Failure rejection(Level level) {
+        int required = level instanceof Level.Count count
+                ? count.replicas()
+                : level == Level.Named.THREE ? 3 : level == Level.Named.TWO ? 2 : 0;
+        if (required == 0) {
+            return null;
+        }
+        // A level that only the current or only the next owners can meet is unavailable until the partition has moved.
+        int existing = Math.max(Integer.bitCount(lists[0]), Integer.bitCount(lists[lists.length - 1]));
+        return required <= existing
+                ? null
+                : new Failure.BadRequest("consistency level " + level + " needs " + required
+                        + " replicas, but the cache has only " + existing + "; use a lower level, or QUORUM or ALL");
     }
 
     /** Returns the quorum rule of a consistency level for these replicas. */

@@ -128,6 +128,11 @@ public final class KeyScanner {
         void start() {
             updatePlan();
             id = environment.calls().open(this);
+            Failure invalidLevel = plan.rejection(level);
+            if (invalidLevel != null) {
+                end(new KeysOutcome.Failed(invalidLevel));
+                return;
+            }
             pages.clear();
             contacted = 0;
             rejected = 0;

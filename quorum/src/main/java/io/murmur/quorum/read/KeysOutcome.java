@@ -2,6 +2,7 @@ package io.murmur.quorum.read;
 
 import io.murmur.model.Key;
 import io.murmur.protocol.Failure;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,16 @@ public sealed interface KeysOutcome {
      * @param live the live or changed keys, as requested, in key order; may be empty even if more pages follow
      * @param last the key to resume after, or null if this is the last page
      */
-    record Page(List<Key> live, @Nullable Key last) implements KeysOutcome {}
+    record Page(List<Key> live, @Nullable Key last) implements KeysOutcome {
+
+        /** Returns the keys of this page whose bytes start with {@code prefix}. */
+        public List<Key> startingWith(byte[] prefix) {
+            return live.stream()
+                    .filter(key -> key.bytes().length >= prefix.length
+                            && Arrays.equals(key.bytes(), 0, prefix.length, prefix, 0, prefix.length))
+                    .toList();
+        }
+    }
 
     record Failed(Failure failure) implements KeysOutcome {}
 }

@@ -58,8 +58,13 @@ public final class ReadCoordinator {
             caller.reject(key, new Failure.BadRequest("level ANY is for writes; read at ONE or above"));
             return;
         }
-        sendWritesOf.accept(key);
         ReplicaPlan plan = context.plans().plan(key, cache.replicas());
+        rejection = plan.rejection(level);
+        if (rejection != null) {
+            caller.reject(key, rejection);
+            return;
+        }
+        sendWritesOf.accept(key);
         boolean isSampled = ReadCall.readsSingleReplica(level)
                 && context.environment().random().nextDouble()
                         < context.settings().backgroundRepairShare();

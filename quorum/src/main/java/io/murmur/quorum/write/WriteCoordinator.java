@@ -175,7 +175,10 @@ public final class WriteCoordinator {
         Level level = requestedLevel == null ? cache.writeLevel() : requestedLevel;
         Failure rejection = level.equals(Level.SERIAL) && sloppy
                 ? new Failure.BadRequest("level SERIAL cannot be combined with a sloppy quorum")
-                : context.clockGate().writeRejection(level, plan);
+                : plan.rejection(level);
+        if (rejection == null) {
+            rejection = context.clockGate().writeRejection(level, plan);
+        }
         if (rejection == null) {
             rejection = context.times().observe(clientOrigin);
         }

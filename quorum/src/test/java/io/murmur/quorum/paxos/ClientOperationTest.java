@@ -1,5 +1,6 @@
 package io.murmur.quorum.paxos;
 
+import static io.murmur.protocol.AtomicOperation.TTL_KEEP;
 import static io.murmur.quorum.ShardTestBench.KEY;
 import static io.murmur.quorum.ShardTestBench.SECOND;
 import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
@@ -14,7 +15,9 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
+import io.murmur.model.Marker;
 import io.murmur.model.NodeId;
+import io.murmur.model.TaggedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
@@ -28,6 +31,7 @@ import io.murmur.quorum.paxos.ClientOperation.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,6 +135,62 @@ class ClientOperationTest {
         AtomicOperation operation = new AtomicOperation.GetAndPut(bytes("new"), timeToLiveMillis);
         return ((Step.Put<Outcome>) new ClientOperation(operation, defaultTtl).apply(null, WALL_MILLIS))
                 .expiresAtMillis();
+    }
+
+    private static Cell.Live expiring(byte[] value) {
+        return new Cell.Live(new Version(1, new NodeId(0, 1)), WALL_MILLIS + 42, value);
+    }
+
+    private static long expiryWithDefaultTtl(AtomicOperation operation, Cell.@Nullable Live current) {
+        Step<Outcome> step = new ClientOperation(operation, Duration.ofMillis(TTL)).apply(current, WALL_MILLIS);
+        return ((Step.Put<Outcome>) step).expiresAtMillis();
+    }
+
+    @Test
+    void updatesCanKeepTheExpiryTime() {
+        for (AtomicOperation update : List.of(
+                new AtomicOperation.Replace(bytes("new"), TTL_KEEP),
+                new AtomicOperation.CompareAndSet(bytes("old"), bytes("new"), TTL_KEEP),
+                new AtomicOperation.GetAndPut(bytes("new"), TTL_KEEP))) {
+            assertThat(expiryWithDefaultTtl(update, expiring(bytes("old")))).isEqualTo(WALL_MILLIS + 42);
+            assertThat(expiryWithDefaultTtl(update, held("old"))).isEqualTo(Cell.NEVER);
+        }
+        assertThat(expiryWithDefaultTtl(new AtomicOperation.GetAndPut(bytes("new"), TTL_KEEP), null))
+                .isEqualTo(WALL_MILLIS + TTL);
+    }
+
+    @Test
+    void markerHasNoValueOrTtlToUpdate() {
+        UUID id = new UUID(1, 2);
+        for (byte[] marker : List.of(Marker.lease(id), Marker.deletion(id), Marker.cachedMiss())) {
+            for (AtomicOperation write : List.of(
+                    new AtomicOperation.CompareAndSet(marker, bytes("new"), TTL_KEEP),
+                    new AtomicOperation.GetAndPut(bytes("new"), TTL_KEEP),
+                    new AtomicOperation.Increment(1, ClientRequest.TTL_CACHE_DEFAULT))) {
+                assertThat(expiryWithDefaultTtl(write, expiring(marker))).isEqualTo(WALL_MILLIS + TTL);
+            }
+            for (AtomicOperation update : List.of(
+                    new AtomicOperation.Replace(bytes("new"), TTL),
+                    new AtomicOperation.Expire(TTL),
+                    new AtomicOperation.GetAndTouch(TTL))) {
+                assertSame(step(update, expiring(marker)), NOT_APPLIED_TO_ABSENT_KEY);
+            }
+        }
+    }
+
+    @Test
+    void expireAndGetAndTouchChangeOnlyTheTtl() {
+        assertSame(step(new AtomicOperation.Expire(TTL), held("old")), put("old", null));
+        assertSame(step(new AtomicOperation.GetAndTouch(TTL), held("old")), put("old", "old"));
+        assertSame(step(new AtomicOperation.Expire(TTL), null), NOT_APPLIED_TO_ABSENT_KEY);
+        assertSame(step(new AtomicOperation.GetAndTouch(TTL), null), NOT_APPLIED_TO_ABSENT_KEY);
+    }
+
+    @Test
+    void expireRejectsRedisCollection() {
+        Cell.Live hash = expiring(TaggedValue.header(TaggedValue.Kind.HASH));
+
+        assertThat(step(new AtomicOperation.Expire(TTL), hash).result()).isInstanceOf(Outcome.Invalid.class);
     }
 
     // Increments.

@@ -208,10 +208,10 @@ class ReadsTest {
     }
 
     @Test
-    void unavailableWhenLevelExceedsReplicaCount() {
+    void rejectsLevelAboveReplicaCount() {
         bench.get(new Level.Count(4));
 
-        assertThat(bench.failure(Failure.Unavailable.class)).isEqualTo(new Failure.Unavailable(3, 4));
+        assertThat(bench.failure(Failure.BadRequest.class).detail()).contains("needs 4 replicas", "has only 3");
     }
 
     @Test

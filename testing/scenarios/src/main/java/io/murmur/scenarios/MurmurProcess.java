@@ -494,6 +494,8 @@ final class MurmurProcess implements SimulatedProcess {
         return switch (request) {
             case ClientRequest.GetAll all ->
                 new ClientReply.Many(all.id(), 0, Collections.nCopies(all.keys().size(), failed));
+            case ClientRequest.DeleteAll all ->
+                new ClientReply.Many(all.id(), 0, Collections.nCopies(all.keys().size(), failed));
             case ClientRequest.PutAll all ->
                 new ClientReply.Many(
                         all.id(), 0, Collections.nCopies(all.entries().size(), failed));

@@ -35,6 +35,7 @@ import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.ClusterId;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.Transition;
+import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
 import io.murmur.protocol.AtomicOperation.PermitOperation;
 import io.murmur.protocol.AtomicOperation.ReleaseLease;
@@ -1144,6 +1145,34 @@ enum Mutant {
             } else {
                 callback.accept(reply);
             }
+        }
+    },
+
+    /** A replaced value loses its expiry time. */
+    REPLACE_DROPS_TTL(Scenario.ATOMIC) {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.Change it
+                            && it.operation() instanceof AtomicOperation.Replace replace
+                    ? new ClientRequest.Change(
+                            it.id(),
+                            it.epoch(),
+                            it.deadlineNanos(),
+                            it.key(),
+                            new AtomicOperation.Replace(replace.value(), ClientRequest.TTL_CACHE_DEFAULT),
+                            it.traced(),
+                            it.origin())
+                    : request;
+        }
+    },
+
+    /** Every attempt of a get-and-touch is applied, so a delayed attempt can undo a later change of the TTL. */
+    REPEAT_RETRIED_TOUCH(Scenario.ATOMIC) {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.Change it && it.operation() instanceof AtomicOperation.GetAndTouch
+                    ? new ClientRequest.Change(it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.operation())
+                    : request;
         }
     },
 

@@ -44,6 +44,9 @@ class MutantsTest {
                 // Killed by RetriedOperationTest.
                 Mutant.OMIT_KEY_HISTORY,
                 Mutant.IGNORE_OVERWRITTEN_RESULTS,
+                // Killed by TtlOperationsTest.
+                Mutant.REPLACE_DROPS_TTL,
+                Mutant.REPEAT_RETRIED_TOUCH,
                 // Killed by ConflictingSettingsTest.
                 Mutant.USE_CONFIGURED_CACHES,
                 Mutant.OMIT_FIXED_SETTINGS,

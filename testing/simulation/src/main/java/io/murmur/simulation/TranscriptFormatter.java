@@ -93,6 +93,10 @@ final class TranscriptFormatter {
                                 .collect(Collectors.joining(", "))
                         + timeToLive(all.timeToLiveMillis())
                         + at(all.level(), all.sloppy());
+            case ClientRequest.DeleteAll all ->
+                "DeleteAll "
+                        + all.keys().stream().map(TranscriptFormatter::text).collect(Collectors.joining(", "))
+                        + at(all.level(), all.sloppy());
             case ClientRequest.Change change -> "Change " + text(change.key()) + " " + of(change.operation());
             case ClientRequest.Clear clear -> "Clear " + clear.cache();
             case ClientRequest.ManageCache ignored -> "ManageCache";
@@ -114,6 +118,8 @@ final class TranscriptFormatter {
                 "CompareAndSet " + text(it.expected()) + " to " + text(it.value()) + timeToLive(it.timeToLiveMillis());
             case AtomicOperation.CompareAndRemove it -> "CompareAndRemove " + text(it.expected());
             case AtomicOperation.GetAndPut it -> "GetAndPut " + text(it.value()) + timeToLive(it.timeToLiveMillis());
+            case AtomicOperation.Expire it -> "Expire" + timeToLive(it.timeToLiveMillis());
+            case AtomicOperation.GetAndTouch it -> "GetAndTouch" + timeToLive(it.timeToLiveMillis());
             case AtomicOperation.GetAndRemove ignored -> "GetAndRemove";
             case AtomicOperation.Increment it -> "Increment " + it.delta() + timeToLive(it.timeToLiveMillis());
         };

@@ -167,6 +167,7 @@ final class ToyRegister implements SimulatedProcess {
                     write(put(entry.value(), all.timeToLiveMillis()), entry.key(), batch.entry(i), quorum);
                 }
             }
+            case ClientRequest.DeleteAll ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.Change ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.Clear ignored -> throw new IllegalStateException("clear is not supported");
             case ClientRequest.ManageCache ignored -> throw new IllegalStateException("not used in this simulation");

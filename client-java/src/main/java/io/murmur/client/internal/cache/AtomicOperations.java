@@ -2,8 +2,10 @@ package io.murmur.client.internal.cache;
 
 import io.murmur.client.Cache;
 import io.murmur.client.ConditionalResult;
+import io.murmur.client.MurmurException;
 import io.murmur.client.RequestTrace;
 import io.murmur.client.internal.cache.CacheRequests.ResultMapper;
+import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Key;
@@ -102,7 +104,7 @@ public final class AtomicOperations<K, V> {
         return change(
                 "replace",
                 key,
-                () -> new AtomicOperation.Replace(codec.value(value), options.wireTtl()),
+                () -> new AtomicOperation.Replace(codec.value(value), options.wireUpdateTtl()),
                 options,
                 codec::change);
     }
@@ -114,17 +116,19 @@ public final class AtomicOperations<K, V> {
                 key,
                 expected,
                 null,
-                before -> {
-                    byte[] after = codec.value(value);
-                    if (before.length + after.length > Cache.MAX_COMPARE_AND_SET_BYTES) {
-                        throw CacheCodec.badRequest(
-                                "the two values of compareAndSet may total " + Cache.MAX_COMPARE_AND_SET_BYTES
-                                        + " bytes, but have " + (before.length + after.length),
-                                null);
-                    }
-                    return new AtomicOperation.CompareAndSet(before, after, options.wireTtl());
-                },
+                before -> checkedCompareAndSet(before, codec.value(value), options),
                 options);
+    }
+
+    /** Creates a compare-and-set, or throws an exception if its values are too large for one request. */
+    static AtomicOperation checkedCompareAndSet(byte[] before, byte[] after, DefaultRequestOptions options) {
+        if (before.length + after.length > Cache.MAX_COMPARE_AND_SET_BYTES) {
+            throw CacheCodec.badRequest(
+                    "the two values of compareAndSet may total " + Cache.MAX_COMPARE_AND_SET_BYTES + " bytes, but have "
+                            + (before.length + after.length),
+                    null);
+        }
+        return new AtomicOperation.CompareAndSet(before, after, options.wireUpdateTtl());
     }
 
     public CompletableFuture<ConditionalResult<V>> compareAndDelete(K key, V expected, DefaultRequestOptions options) {
@@ -176,13 +180,46 @@ public final class AtomicOperations<K, V> {
         return change(
                 "getAndPut",
                 key,
-                () -> new AtomicOperation.GetAndPut(codec.value(value), options.wireTtl()),
+                () -> new AtomicOperation.GetAndPut(codec.value(value), options.wireUpdateTtl()),
                 options,
                 codec::previousValue);
     }
 
     public CompletableFuture<Optional<V>> getAndDelete(K key, DefaultRequestOptions options) {
         return change("getAndDelete", key, AtomicOperation.GetAndRemove::new, options, codec::previousValue);
+    }
+
+    public CompletableFuture<Boolean> expire(K key, DefaultRequestOptions options) {
+        return change(
+                "expire",
+                key,
+                () -> new AtomicOperation.Expire(options.wireTtl()),
+                options,
+                (result, trace) -> CacheCodec.changed(result).applied());
+    }
+
+    public CompletableFuture<Optional<V>> getAndTouch(K key, DefaultRequestOptions options) {
+        CompletableFuture<Optional<V>> future =
+                requests.router().observed("getAndTouch", requests.cacheName(), new CompletableFuture<>());
+        try {
+            touch(call(codec.key(key), new AtomicOperation.GetAndTouch(options.wireTtl()), options), future);
+        } catch (MurmurException e) {
+            future.completeExceptionally(e);
+        }
+        return future;
+    }
+
+    private void touch(PendingCall call, CompletableFuture<Optional<V>> future) {
+        Futures.forwardFailure(
+                requests.send(call).thenApply(CacheCodec::changed).thenAccept(changed -> {
+                    if (changed.applied() && changed.value() == null) {
+                        // An earlier attempt was applied, but its value was too large to record for retries.
+                        touch(call.repetition(), future);
+                    } else {
+                        future.complete(codec.visibleValue(changed.value()));
+                    }
+                }),
+                future);
     }
 
     public CompletableFuture<Long> increment(K key, long delta, DefaultRequestOptions options) {
@@ -200,21 +237,18 @@ public final class AtomicOperations<K, V> {
             Supplier<AtomicOperation> change,
             DefaultRequestOptions options,
             ResultMapper<T> mapper) {
-        return requests.submit(
-                operation,
-                () -> {
-                    Key wireKey = codec.key(key);
-                    AtomicOperation wireChange = change.get();
-                    PendingCall call = requests.call(
-                            wireKey,
-                            (id, epoch, deadline, origin) -> new ClientRequest.Change(
-                                    id, epoch, deadline, wireKey, wireChange, options.isTraced(), origin),
-                            true,
-                            false,
-                            options);
-                    call.markAtomic();
-                    return call;
-                },
-                mapper);
+        return requests.submit(operation, () -> call(codec.key(key), change.get(), options), mapper);
+    }
+
+    PendingCall call(Key wireKey, AtomicOperation wireChange, DefaultRequestOptions options) {
+        PendingCall call = requests.call(
+                wireKey,
+                (id, epoch, deadline, origin) ->
+                        new ClientRequest.Change(id, epoch, deadline, wireKey, wireChange, options.isTraced(), origin),
+                true,
+                false,
+                options);
+        call.markAtomic();
+        return call;
     }
 }

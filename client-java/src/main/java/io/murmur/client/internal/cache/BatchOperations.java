@@ -15,12 +15,13 @@ import io.murmur.protocol.ClientRequest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Implements {@code getAll} and {@code putAll}. Keys with the same first replica share a request. Thread-safe. */
+/** Implements the multi-key operations. Keys with the same first replica share a request. Thread-safe. */
 public final class BatchOperations<K, V> {
 
     /** Approximate maximum size of the keys and values in one request. */
@@ -147,6 +148,26 @@ public final class BatchOperations<K, V> {
             parts.add(submit(call, chunk, (result, key, done) -> done.put(key, codec.receipt(result, null))));
         }
         return merge("putAll", invalid, parts);
+    }
+
+    public CompletableFuture<BatchResult<K, WriteResult>> deleteAll(
+            Collection<? extends K> keys, DefaultRequestOptions options) {
+        Map<K, MurmurException> invalid = new LinkedHashMap<>();
+        List<Item<K>> items = new ArrayList<>();
+        // Duplicates would be two writes of one key with the same version.
+        new LinkedHashSet<K>(keys).forEach(key -> item(key, () -> NO_VALUE, items, invalid));
+        List<CompletableFuture<BatchResult<K, WriteResult>>> parts = new ArrayList<>();
+        for (List<Item<K>> chunk : chunks(items)) {
+            List<Key> chunkKeys = chunk.stream().map(Item::wireKey).toList();
+            PendingCall call = requests.call(chunkKeys.get(0), deleteRequest(chunkKeys, options), true, true, options);
+            parts.add(submit(call, chunk, (result, key, done) -> done.put(key, codec.receipt(result, null))));
+        }
+        return merge("deleteAll", invalid, parts);
+    }
+
+    static PendingCall.RequestFactory deleteRequest(List<Key> keys, DefaultRequestOptions options) {
+        return (id, epoch, deadline, origin) ->
+                new ClientRequest.DeleteAll(id, epoch, deadline, keys, options.wireLevel(), options.isSloppy(), origin);
     }
 
     private record Item<K>(K key, Key wireKey, byte[] value) {}

@@ -10,6 +10,7 @@ import io.murmur.client.MurmurException;
 import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestTrace;
+import io.murmur.client.TtlResult;
 import io.murmur.client.WriteResult;
 import io.murmur.client.internal.codec.RawCodec;
 import io.murmur.client.internal.connection.PendingCall;
@@ -17,6 +18,7 @@ import io.murmur.client.internal.result.DefaultCacheDescription;
 import io.murmur.client.internal.result.DefaultConditionalResult;
 import io.murmur.client.internal.result.DefaultEntryVersion;
 import io.murmur.client.internal.result.DefaultReadResult;
+import io.murmur.client.internal.result.DefaultTtlResult;
 import io.murmur.client.internal.result.DefaultWriteResult;
 import io.murmur.client.internal.result.Failures;
 import io.murmur.model.Cell;
@@ -27,6 +29,7 @@ import io.murmur.model.TaggedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -168,6 +171,27 @@ public final class CacheCodec<K, V> {
                 Optional.ofNullable(trace));
     }
 
+    static Cell.@Nullable Live cell(Result result) {
+        if (result instanceof ClientReply.Value value) {
+            return value.cell();
+        }
+        throw unexpected(result);
+    }
+
+    TtlResult ttl(Result result, long clusterMillis) {
+        Cell.Live cell = cell(result);
+        if (cell == null || isHidden(cell.value())) {
+            return new DefaultTtlResult(false, Optional.empty());
+        }
+        // The estimated cluster time lags by a network delay, so it may precede the write.
+        long nowMillis = Math.max(clusterMillis, cell.version().wallMillis());
+        return new DefaultTtlResult(
+                true,
+                cell.expiresAtMillis() == Cell.NEVER
+                        ? Optional.empty()
+                        : Optional.of(Duration.ofMillis(Math.max(1, cell.expiresAtMillis() - nowMillis))));
+    }
+
     static ClientReply.Changed changed(Result result) {
         if (result instanceof ClientReply.Changed changed) {
             return changed;
@@ -178,15 +202,17 @@ public final class CacheCodec<K, V> {
     ConditionalResult<V> change(Result result, @Nullable RequestTrace trace) {
         ClientReply.Changed changed = changed(result);
         return new DefaultConditionalResult<>(
-                changed.applied(), visibleValue(changed), version(changed.version()), Optional.ofNullable(trace));
+                changed.applied(),
+                visibleValue(changed.value()),
+                version(changed.version()),
+                Optional.ofNullable(trace));
     }
 
     Optional<V> previousValue(Result result, @Nullable RequestTrace ignored) {
-        return visibleValue(changed(result));
+        return visibleValue(changed(result).value());
     }
 
-    private Optional<V> visibleValue(ClientReply.Changed changed) {
-        byte[] value = changed.value();
+    Optional<V> visibleValue(byte @Nullable [] value) {
         return value == null || isHidden(value) ? Optional.empty() : Optional.of(decoded(value));
     }
 

@@ -13,6 +13,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,13 +50,31 @@ public final class CacheRequests {
             boolean isWrite,
             boolean isBatch,
             DefaultRequestOptions options) {
-        Duration timeout = options.timeout() == null ? defaultTimeout : options.timeout();
-        long deadline = clock.monotonicNanos() + timeout.toNanos();
+        long deadline = clock.monotonicNanos() + timeout(options).toNanos();
         PendingCall call = new PendingCall(key, requestFactory, isWrite, isBatch, deadline);
         if (isWrite && Level.SERIAL.equals(options.wireLevel())) {
             call.markAtomic();
         }
         return call;
+    }
+
+    Duration timeout(DefaultRequestOptions options) {
+        return options.timeout() == null ? defaultTimeout : options.timeout();
+    }
+
+    /** Returns the options for a further request of an operation, which must end by the operation's deadline. */
+    DefaultRequestOptions withDeadline(DefaultRequestOptions options, long deadlineNanos) {
+        long remainingMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - clock.monotonicNanos());
+        return DefaultRequestOptions.of(options.timeout(Duration.ofMillis(Math.max(1, remainingMillis))));
+    }
+
+    /** Submits one of the several requests of an operation, without notifying the observer. */
+    CompletableFuture<Result> send(PendingCall call) {
+        router.submit(call);
+        return call.reply()
+                .thenApply(CacheCodec::one)
+                .thenApply(one ->
+                        CacheCodec.succeeded(one.result(), DefaultRequestTrace.of(one.trace(), router.ring()), call));
     }
 
     /** Converts a wire result to the caller's result, or throws a {@link MurmurException}. */

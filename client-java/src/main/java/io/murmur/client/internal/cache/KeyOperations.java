@@ -1,6 +1,7 @@
 package io.murmur.client.internal.cache;
 
 import io.murmur.client.ReadResult;
+import io.murmur.client.TtlResult;
 import io.murmur.client.WriteResult;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Key;
@@ -8,7 +9,6 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,16 +26,21 @@ public final class KeyOperations<K, V> {
     }
 
     public CompletableFuture<Optional<V>> get(K key, DefaultRequestOptions options) {
-        return read(key, options, ReadResult::value);
+        return read(
+                "get",
+                key,
+                options,
+                (result, trace) -> codec.read(result, trace).value());
     }
 
     public CompletableFuture<ReadResult<V>> read(K key, DefaultRequestOptions options) {
-        return read(key, options, read -> read);
+        return read("get", key, options, codec::read);
     }
 
-    private <T> CompletableFuture<T> read(K key, DefaultRequestOptions options, Function<ReadResult<V>, T> mapper) {
+    private <T> CompletableFuture<T> read(
+            String operation, K key, DefaultRequestOptions options, CacheRequests.ResultMapper<T> mapper) {
         return requests.submit(
-                "get",
+                operation,
                 () -> {
                     Key wireKey = codec.key(key);
                     return requests.call(
@@ -46,7 +51,15 @@ public final class KeyOperations<K, V> {
                             false,
                             options);
                 },
-                (result, trace) -> mapper.apply(codec.read(result, trace)));
+                mapper);
+    }
+
+    public CompletableFuture<TtlResult> ttl(K key, DefaultRequestOptions options) {
+        return read(
+                "ttl",
+                key,
+                options,
+                (result, trace) -> codec.ttl(result, requests.router().clusterMillis()));
     }
 
     public CompletableFuture<WriteResult> put(K key, V value, DefaultRequestOptions options) {

@@ -8,6 +8,18 @@ import java.util.concurrent.CompletionException;
 public final class Futures {
     private Futures() {}
 
+    /** Fails {@code operation} if one of its steps fails, without the wrapper that dependent futures add. */
+    public static void forwardFailure(CompletableFuture<?> step, CompletableFuture<?> operation) {
+        step.whenComplete((result, failure) -> {
+            if (failure != null) {
+                operation.completeExceptionally(
+                        failure instanceof CompletionException && failure.getCause() != null
+                                ? failure.getCause()
+                                : failure);
+            }
+        });
+    }
+
     /** Blocks until the future completes, and throws a {@link MurmurException} without a wrapper. */
     public static <T> T await(CompletableFuture<T> future) {
         try {

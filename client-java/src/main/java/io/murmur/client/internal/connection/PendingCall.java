@@ -82,6 +82,9 @@ public final class PendingCall {
     /** Whether any attempt may have had an effect. Never for reads. */
     private boolean mayHaveHappened;
 
+    /** Whether an earlier request of the same operation has changed data. */
+    private boolean isPartlyApplied;
+
     /** Whether this request counts against the in-flight limit. Internal requests do not. */
     private boolean isCounted;
 
@@ -105,6 +108,14 @@ public final class PendingCall {
         this.isWrite = isWrite;
         this.prefersFirstReplica = prefersFirstReplica;
         this.deadlineNanos = deadlineNanos;
+    }
+
+    /** Creates a copy of an applied atomic operation, which gets a new id and has the same deadline. */
+    public PendingCall repetition() {
+        PendingCall copy = continuation(requestFactory);
+        copy.markAtomic();
+        copy.markPartlyApplied();
+        return copy;
     }
 
     /** Creates a follow-up request for the remaining keys, with the same routing and the same deadline. */
@@ -301,13 +312,18 @@ public final class PendingCall {
         return isWrite;
     }
 
+    /** Records that an earlier request of the operation has changed data, so a failure has an unknown effect. */
+    public void markPartlyApplied() {
+        isPartlyApplied = true;
+    }
+
     /** Records that an attempt may have taken effect. Does nothing for reads. */
     void markOutcomeUnknown() {
         mayHaveHappened |= isWrite;
     }
 
     public Effect effect() {
-        return mayHaveHappened ? Effect.UNKNOWN : Effect.NONE;
+        return mayHaveHappened || isPartlyApplied ? Effect.UNKNOWN : Effect.NONE;
     }
 
     private static boolean mayHaveHappened(ClientReply.Result result) {

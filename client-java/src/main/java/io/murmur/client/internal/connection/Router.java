@@ -160,6 +160,11 @@ public final class Router implements Link.Listener {
         return leadMillis;
     }
 
+    /** Returns the estimated cluster time, in milliseconds since the Unix epoch. Thread-safe. */
+    public long clusterMillis() {
+        return versions.clusterMillis(clock.monotonicNanos());
+    }
+
     public long retries() {
         return retries.get();
     }
@@ -192,7 +197,7 @@ public final class Router implements Link.Listener {
                     call,
                     new OverloadedException(
                             "overloaded: " + maxInFlight + " requests of this client are in flight (maxInFlight)",
-                            Effect.NONE));
+                            call.effect()));
             return;
         }
         submitted.add(call);

@@ -28,7 +28,7 @@ final class VersionGenerator {
 
     private final RandomGenerator random;
     private final NodeId self;
-    private long offsetMillis;
+    private volatile long offsetMillis;
     private long last;
 
     VersionGenerator(RandomGenerator random) {
@@ -39,6 +39,11 @@ final class VersionGenerator {
     /** Synchronizes with the cluster time that a node has just reported. */
     void syncClock(long wallMillis, long nowNanos) {
         offsetMillis = wallMillis - nowNanos / NANOS_PER_MILLI;
+    }
+
+    /** Returns the estimated cluster time, in milliseconds since the Unix epoch. Thread-safe. */
+    long clusterMillis(long nowNanos) {
+        return nowNanos / NANOS_PER_MILLI + offsetMillis;
     }
 
     /** Ensures that later versions are higher than the given one. */
@@ -64,7 +69,7 @@ final class VersionGenerator {
      * @param node the node id that the version carries
      */
     Version next(NodeId node, long nowNanos) {
-        long millis = nowNanos / NANOS_PER_MILLI + offsetMillis;
+        long millis = clusterMillis(nowNanos);
         last = Math.max(last + 1, millis << COUNTER_BITS | FIRST_CLIENT_COUNTER | random.nextInt(FIRST_CLIENT_COUNTER));
         return new Version(last, node);
     }

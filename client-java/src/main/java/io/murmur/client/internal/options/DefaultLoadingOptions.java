@@ -168,7 +168,9 @@ public final class DefaultLoadingOptions implements LoadingOptions {
     @Override
     public RequestOptions writeOptions() {
         if (settings.ttl == null) {
-            return settings.isNoExpiry ? RequestOptions.defaults().noExpiry() : RequestOptions.defaults();
+            return settings.isNoExpiry
+                    ? RequestOptions.defaults().noExpiry()
+                    : RequestOptions.defaults().defaultTtl();
         }
         double share = 1 - ttlJitter() * ThreadLocalRandom.current().nextDouble();
         Duration jittered =

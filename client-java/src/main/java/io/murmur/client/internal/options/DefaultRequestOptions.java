@@ -3,10 +3,10 @@ package io.murmur.client.internal.options;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.RequestOptions;
 import io.murmur.model.Level;
+import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +19,7 @@ public final class DefaultRequestOptions implements RequestOptions {
     /** Modified only before it is passed to the constructor, whose final field publishes it safely. */
     private static final class Settings {
         private @Nullable Level level;
-        private @Nullable Duration ttl;
-        private boolean isNoExpiry;
+        private long wireTtl = AtomicOperation.TTL_KEEP;
         private @Nullable Duration timeout;
         private boolean isSloppy;
         private boolean isTraced;
@@ -38,8 +37,7 @@ public final class DefaultRequestOptions implements RequestOptions {
     private RequestOptions with(Consumer<Settings> change) {
         Settings copy = new Settings();
         copy.level = settings.level;
-        copy.ttl = settings.ttl;
-        copy.isNoExpiry = settings.isNoExpiry;
+        copy.wireTtl = settings.wireTtl;
         copy.timeout = settings.timeout;
         copy.isSloppy = settings.isSloppy;
         copy.isTraced = settings.isTraced;
@@ -55,18 +53,17 @@ public final class DefaultRequestOptions implements RequestOptions {
 
     @Override
     public RequestOptions ttl(Duration ttl) {
-        return with(copy -> {
-            copy.ttl = Durations.checkPositive("ttl", ttl);
-            copy.isNoExpiry = false;
-        });
+        return with(copy -> copy.wireTtl = Durations.checkTtl("ttl", ttl).toMillis());
     }
 
     @Override
     public RequestOptions noExpiry() {
-        return with(copy -> {
-            copy.ttl = null;
-            copy.isNoExpiry = true;
-        });
+        return with(copy -> copy.wireTtl = ClientRequest.TTL_NONE);
+    }
+
+    @Override
+    public RequestOptions defaultTtl() {
+        return with(copy -> copy.wireTtl = ClientRequest.TTL_CACHE_DEFAULT);
     }
 
     @Override
@@ -101,16 +98,18 @@ public final class DefaultRequestOptions implements RequestOptions {
         return settings.level;
     }
 
-    /** Returns whether {@link #ttl} or {@link #noExpiry} was called. */
+    /** Returns whether {@link #ttl}, {@link #noExpiry} or {@link #defaultTtl} was called. */
     public boolean hasTtl() {
-        return settings.ttl != null || settings.isNoExpiry;
+        return settings.wireTtl != AtomicOperation.TTL_KEEP;
     }
 
     /** Returns the TTL as the protocol encodes it. */
     public long wireTtl() {
-        if (settings.ttl != null) {
-            return TimeUnit.MILLISECONDS.convert(settings.ttl);
-        }
-        return settings.isNoExpiry ? ClientRequest.TTL_NONE : ClientRequest.TTL_CACHE_DEFAULT;
+        return hasTtl() ? settings.wireTtl : ClientRequest.TTL_CACHE_DEFAULT;
+    }
+
+    /** Returns the TTL for an atomic update, which keeps the expiry time if no TTL is set. */
+    public long wireUpdateTtl() {
+        return settings.wireTtl;
     }
 }

@@ -1,6 +1,7 @@
 package io.murmur.client.internal.options;
 
 import io.murmur.client.RequestOptions;
+import io.murmur.model.CacheSettings;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -14,6 +15,15 @@ public final class Durations {
     public static Duration checkTimeout(String name, Duration value) {
         if (Objects.requireNonNull(value, name).compareTo(MIN) < 0 || value.compareTo(RequestOptions.MAX_TIMEOUT) > 0) {
             throw new IllegalArgumentException(name + " must be from 1 ms to 30 minutes, not " + value);
+        }
+        return value;
+    }
+
+    /** Requires 1 ms to {@link CacheSettings#MAX_TIME_TO_LIVE}. */
+    static Duration checkTtl(String name, Duration value) {
+        if (checkPositive(name, value).compareTo(CacheSettings.MAX_TIME_TO_LIVE) > 0) {
+            throw new IllegalArgumentException(
+                    name + " must be at most 36,525 days, not " + value + "; use noExpiry() instead");
         }
         return value;
     }

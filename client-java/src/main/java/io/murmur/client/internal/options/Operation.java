@@ -6,8 +6,8 @@ import java.util.Set;
 
 /** Declares which {@link RequestOptions} apply to each operation. A timeout applies to all of them. */
 public enum Operation {
-    GET("get", Option.CONSISTENCY, Option.TRACE),
-    READ("read", Option.CONSISTENCY, Option.TRACE),
+    GET("get", Option.READ_CONSISTENCY, Option.TRACE),
+    READ("read", Option.READ_CONSISTENCY, Option.TRACE),
     PUT("put", Option.CONSISTENCY, Option.TTL, Option.SLOPPY_QUORUM, Option.TRACE),
     DELETE("delete", Option.CONSISTENCY, Option.SLOPPY_QUORUM, Option.TRACE),
     CLEAR("clear"),
@@ -18,18 +18,28 @@ public enum Operation {
     GET_AND_PUT("getAndPut", Option.SERIAL, Option.TTL, Option.TRACE),
     GET_AND_DELETE("getAndDelete", Option.SERIAL, Option.TRACE),
     INCREMENT("increment", Option.SERIAL, Option.TTL, Option.TRACE),
-    GET_ALL("getAll", Option.CONSISTENCY),
+    TTL("ttl", Option.READ_CONSISTENCY, Option.TRACE),
+    EXPIRE("expire", Option.SERIAL, Option.REQUIRED_TTL, Option.TRACE),
+    GET_AND_TOUCH("getAndTouch", Option.SERIAL, Option.REQUIRED_TTL, Option.TRACE),
+    COMPUTE("compute", Option.SERIAL, Option.TTL, Option.TRACE),
+    MERGE("merge", Option.SERIAL, Option.TTL, Option.TRACE),
+    DELETE_ALL("deleteAll", Option.CONSISTENCY, Option.SLOPPY_QUORUM),
+    DELETE_BY_PREFIX("deleteByPrefix", Option.READ_CONSISTENCY),
+    GET_ALL("getAll", Option.READ_CONSISTENCY),
     PUT_ALL("putAll", Option.CONSISTENCY, Option.TTL, Option.SLOPPY_QUORUM),
-    KEYS("keys", Option.CONSISTENCY);
+    KEYS("keys", Option.READ_CONSISTENCY);
 
     private enum Option {
 
         /** Any consistency level. */
         CONSISTENCY,
 
+        /** Any consistency level except ANY. */
+        READ_CONSISTENCY,
         /** Level SERIAL only. */
         SERIAL,
         TTL,
+        REQUIRED_TTL,
         SLOPPY_QUORUM,
         TRACE
     }
@@ -57,11 +67,23 @@ public enum Operation {
                 throw new IllegalArgumentException(
                         methodName + " is atomic and supports only consistency level SERIAL, not " + level);
             }
+        } else if (level != null && supported.contains(Option.READ_CONSISTENCY)) {
+            if (level.equals(Level.ANY)) {
+                throw new IllegalArgumentException("level ANY is for writes; use ONE or above for " + methodName);
+            }
         } else {
             checkOption(level != null, Option.CONSISTENCY, "a consistency level");
         }
-        checkOption(given.hasTtl(), Option.TTL, "a TTL");
+        if (!supported.contains(Option.REQUIRED_TTL)) {
+            checkOption(given.hasTtl(), Option.TTL, "a TTL");
+        } else if (!given.hasTtl()) {
+            throw new IllegalArgumentException(
+                    methodName + " needs a TTL; set ttl, noExpiry or defaultTtl in the RequestOptions");
+        }
         checkOption(given.isSloppy(), Option.SLOPPY_QUORUM, "a sloppy quorum");
+        if (given.isSloppy() && Level.SERIAL.equals(level)) {
+            throw new IllegalArgumentException(methodName + " cannot combine level SERIAL with a sloppy quorum");
+        }
         checkOption(given.isTraced(), Option.TRACE, "tracing");
         return given;
     }

@@ -9,10 +9,9 @@ import org.junit.jupiter.api.Test;
 class FailureTest {
 
     @Test
-    void unavailableDoesNotAdviseRetryBecauseLevelMayBeUnsatisfiable() {
+    void unavailableNamesBothRemedies() {
         assertThat(new Failure.Unavailable(3, 4).message())
-                .contains("needs 4 replicas", "use a lower level", "too few replicas for this level")
-                .doesNotContain("retry");
+                .contains("needs 4 replicas", "use a lower level", "restore the nodes");
     }
 
     @Test

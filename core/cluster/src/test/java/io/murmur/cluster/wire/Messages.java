@@ -195,6 +195,17 @@ final class Messages {
                                 longs(), longs(), deadlines(), entries, timesToLive(), levels(), booleans(), origins())
                         .as(ClientRequest.PutAll::new));
         kinds.put(
+                ClientRequest.DeleteAll.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                keys().list().ofMaxSize(5),
+                                levels(),
+                                booleans(),
+                                origins())
+                        .as(ClientRequest.DeleteAll::new));
+        kinds.put(
                 ClientRequest.GetRing.class,
                 Combinators.combine(longs(), longs(), deadlines()).as(ClientRequest.GetRing::new));
         kinds.put(
@@ -238,7 +249,8 @@ final class Messages {
                                 after,
                                 limit.getKey(),
                                 level,
-                                limit.getValue())));
+                                limit.getValue(),
+                                slot % 2 == 0 ? null : key.bytes())));
         kinds.put(
                 ClientRequest.GetInvalidations.class,
                 Combinators.combine(
@@ -446,6 +458,8 @@ final class Messages {
         kinds.put(
                 AtomicOperation.GetAndPut.class,
                 Combinators.combine(values(), timesToLive()).as(AtomicOperation.GetAndPut::new));
+        kinds.put(AtomicOperation.Expire.class, timesToLive().map(AtomicOperation.Expire::new));
+        kinds.put(AtomicOperation.GetAndTouch.class, timesToLive().map(AtomicOperation.GetAndTouch::new));
         kinds.put(AtomicOperation.GetAndRemove.class, Arbitraries.just(new AtomicOperation.GetAndRemove()));
         kinds.put(
                 AtomicOperation.Increment.class,

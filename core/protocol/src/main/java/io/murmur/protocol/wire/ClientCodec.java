@@ -2,6 +2,7 @@ package io.murmur.protocol.wire;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.Limits;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
@@ -31,6 +32,7 @@ final class ClientCodec {
     private static final int RING_REPLY = 22;
     private static final int GET_CHANGES = 23;
     private static final int CACHES = 24;
+    private static final int DELETE_ALL = 25;
     private static final int GET_INVALIDATIONS = 28;
 
     /** Maximum number of caches in one reply, well above the number that a cluster can have. */
@@ -50,7 +52,10 @@ final class ClientCodec {
     }
 
     static boolean isRequest(int type) {
-        return (type >= GET && type <= GET_KEYS) || type == GET_CHANGES || type == GET_INVALIDATIONS;
+        return (type >= GET && type <= GET_KEYS)
+                || type == GET_CHANGES
+                || type == GET_INVALIDATIONS
+                || type == DELETE_ALL;
     }
 
     static boolean isReply(int type) {
@@ -98,6 +103,13 @@ final class ClientCodec {
             FieldCodec.writeLevel(out, m.level());
             FieldCodec.writeBoolean(out, m.sloppy());
             header.writeOrigin(out, m.origin(), null);
+        } else if (request instanceof ClientRequest.DeleteAll m) {
+            header.writeRequest(out, DELETE_ALL, m);
+            out.writeCount(m.keys().size(), ClientRequest.MAX_BATCH);
+            m.keys().forEach(key -> CellCodec.writeKey(out, key));
+            FieldCodec.writeLevel(out, m.level());
+            FieldCodec.writeBoolean(out, m.sloppy());
+            header.writeOrigin(out, m.origin(), null);
         } else if (request instanceof ClientRequest.GetRing m) {
             header.writeRequest(out, GET_RING, m);
         } else if (request instanceof ClientRequest.Clear m) {
@@ -118,6 +130,10 @@ final class ClientCodec {
             out.writeCount(m.limit(), ClientRequest.MAX_LISTED_KEYS);
             FieldCodec.writeLevel(out, m.level());
             out.writeVarint(m.changedSinceMillis());
+            FieldCodec.writeBoolean(out, m.prefix() != null);
+            if (m.prefix() != null) {
+                out.writeBytes(m.prefix(), Limits.KEY_CEILING_BYTES);
+            }
         } else if (request instanceof ClientRequest.GetInvalidations m) {
             header.writeRequest(out, GET_INVALIDATIONS, m);
             CellCodec.writeCache(out, m.cache());
@@ -220,6 +236,15 @@ final class ClientCodec {
                         in.readBoolean(),
                         header.readOrigin(in, null));
             }
+            case DELETE_ALL ->
+                new ClientRequest.DeleteAll(
+                        id,
+                        epoch,
+                        deadline,
+                        FieldCodec.readList(in, ClientRequest.MAX_BATCH, CellCodec::readKey),
+                        FieldCodec.readLevel(in),
+                        in.readBoolean(),
+                        header.readOrigin(in, null));
             case GET_RING -> new ClientRequest.GetRing(id, epoch, deadline);
             case CLEAR ->
                 new ClientRequest.Clear(id, epoch, deadline, CellCodec.readCache(in), header.readOrigin(in, null));
@@ -242,7 +267,8 @@ final class ClientCodec {
                         CellCodec.readOptionalKey(in),
                         in.readCount(ClientRequest.MAX_LISTED_KEYS),
                         FieldCodec.readLevel(in),
-                        in.readVarint());
+                        in.readVarint(),
+                        in.readBoolean() ? in.readBytes(Limits.KEY_CEILING_BYTES) : null);
             case GET_INVALIDATIONS ->
                 new ClientRequest.GetInvalidations(
                         id,

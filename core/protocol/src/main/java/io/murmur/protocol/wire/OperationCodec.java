@@ -13,6 +13,8 @@ final class OperationCodec {
     private static final int GET_AND_PUT = 5;
     private static final int GET_AND_REMOVE = 6;
     private static final int INCREMENT = 7;
+    private static final int EXPIRE = 8;
+    private static final int GET_AND_TOUCH = 9;
     private static final int ACQUIRE_LEASE = 13;
     private static final int RENEW_LEASE = 14;
     private static final int RELEASE_LEASE = 15;
@@ -43,6 +45,12 @@ final class OperationCodec {
             out.writeVarint(m.timeToLiveMillis());
         } else if (operation instanceof AtomicOperation.GetAndRemove) {
             out.writeByte(GET_AND_REMOVE);
+        } else if (operation instanceof AtomicOperation.Expire m) {
+            out.writeByte(EXPIRE);
+            out.writeVarint(m.timeToLiveMillis());
+        } else if (operation instanceof AtomicOperation.GetAndTouch m) {
+            out.writeByte(GET_AND_TOUCH);
+            out.writeVarint(m.timeToLiveMillis());
         } else if (operation instanceof AtomicOperation.Increment m) {
             out.writeByte(INCREMENT);
             out.writeLong(m.delta());
@@ -82,6 +90,8 @@ final class OperationCodec {
             case COMPARE_AND_REMOVE -> new AtomicOperation.CompareAndRemove(FieldCodec.readValue(in));
             case GET_AND_PUT -> new AtomicOperation.GetAndPut(FieldCodec.readValue(in), in.readVarint());
             case GET_AND_REMOVE -> new AtomicOperation.GetAndRemove();
+            case EXPIRE -> new AtomicOperation.Expire(in.readVarint());
+            case GET_AND_TOUCH -> new AtomicOperation.GetAndTouch(in.readVarint());
             case INCREMENT -> new AtomicOperation.Increment(in.readLong(), in.readVarint());
             case ACQUIRE_LEASE ->
                 new AtomicOperation.AcquireLease(in.readLong(), in.readInt(), in.readInt(), in.readInt(), in.readInt());

@@ -19,6 +19,7 @@ import io.murmur.node.http.endpoints.RepairJson.PartitionDetails;
 import io.murmur.node.http.endpoints.RepairJson.PartitionFilter;
 import io.murmur.node.http.endpoints.RepairJson.SyncOfShard;
 import io.murmur.protocol.ClientReply;
+import io.murmur.quorum.plan.ReplicaPlan;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;
 import java.util.Collection;
@@ -134,7 +135,8 @@ final class RepairEndpoints implements HttpEndpointGroup {
         CacheSettings cache = RepairRequest.cache(node.caches(), request.variable("cache"));
         Ring ring = node.requireRing();
         Key key = key(cache, request);
-        TracedRead read = TracedRead.fromRequest(request, key);
+        ReplicaPlan plan = new ReplicaPlan(ring, ring.partitionOf(key.slot()), cache.replicas(), node.self());
+        TracedRead read = TracedRead.fromRequest(request, key, plan);
         EngineShard shard = node.shards().get(node.shardOfSlot(key.slot()));
         responder.respondAsync(shard.query(local -> inspect(local, key, cache.replicas(), read))
                 .thenCompose(inspection -> inspection)

@@ -9,6 +9,8 @@ import io.murmur.node.http.EndpointRequest;
 import io.murmur.node.http.HttpStatusException;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +24,8 @@ record TracedRead(Key key, Level level) {
      * Parses the {@code trace} and {@code level} parameters; the default level is QUORUM. Returns null if no trace is
      * requested.
      */
-    static @Nullable TracedRead fromRequest(EndpointRequest request, Key key) throws HttpStatusException {
+    static @Nullable TracedRead fromRequest(EndpointRequest request, Key key, ReplicaPlan plan)
+            throws HttpStatusException {
         String trace = request.parameters().getOrDefault("trace", "0");
         if (trace.equals("0")) {
             return null;
@@ -38,6 +41,9 @@ record TracedRead(Key key, Level level) {
         }
         if (level.equals(Level.ANY)) {
             throw HttpStatusException.badRequest("level ANY is for writes; trace a read at ONE or above");
+        }
+        if (plan.rejection(level) instanceof Failure.BadRequest invalid) {
+            throw HttpStatusException.badRequest(invalid.detail());
         }
         return new TracedRead(key, level);
     }

@@ -30,17 +30,26 @@ public final class NonRedisWrites {
             case ClientRequest.Change change
             when singleResult(reply) instanceof Changed changed && changed.applied() ->
                 changed(change.key(), change.operation(), changed.value() != null, listener);
-            case ClientRequest.PutAll all
-            when reply instanceof ClientReply.Many many -> {
-                List<Key> keys = all.keys();
-                for (int i = 0; i < keys.size(); i++) {
-                    if (many.results().get(i) instanceof Written) {
-                        listener.written(keys.get(i), "set", KeyChange.overwritten(all.timeToLiveMillis()));
-                    }
-                }
-            }
+            case ClientRequest.PutAll all ->
+                batch(all.keys(), reply, "set", KeyChange.overwritten(all.timeToLiveMillis()), listener);
+            case ClientRequest.DeleteAll all -> batch(all.keys(), reply, "del", KeyChange.DELETED, listener);
             default -> {}
         }
+    }
+
+    private static void batch(List<Key> keys, ClientReply reply, String command, KeyChange change, Listener listener) {
+        if (reply instanceof ClientReply.Many many) {
+            for (int i = 0; i < keys.size(); i++) {
+                if (many.results().get(i) instanceof Written) {
+                    listener.written(keys.get(i), command, change);
+                }
+            }
+        }
+    }
+
+    private static void touched(Key key, long timeToLiveMillis, Listener listener) {
+        String command = timeToLiveMillis == ClientRequest.TTL_NONE ? "persist" : "expire";
+        listener.written(key, command, KeyChange.stored(true, timeToLiveMillis));
     }
 
     private static Result singleResult(ClientReply reply) {
@@ -65,6 +74,8 @@ public final class NonRedisWrites {
                 listener.written(key, "set", KeyChange.stored(true, put.timeToLiveMillis()));
             case AtomicOperation.GetAndPut put ->
                 listener.written(key, "set", KeyChange.stored(hasValue, put.timeToLiveMillis()));
+            case AtomicOperation.Expire expire -> touched(key, expire.timeToLiveMillis(), listener);
+            case AtomicOperation.GetAndTouch touch -> touched(key, touch.timeToLiveMillis(), listener);
             case AtomicOperation.CompareAndRemove ignored -> listener.written(key, "del", KeyChange.DELETED);
             case AtomicOperation.GetAndRemove ignored -> {
                 if (hasValue) {
