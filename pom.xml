@@ -665,7 +665,7 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-path</arg>
+              <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-exports,-missing-explicit-ctor,-path</arg>
               <arg>-Werror</arg>
               <!-- Otherwise each string concatenation generates classes when it first runs, which stalls an event
                    loop. -->
@@ -676,6 +676,8 @@
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-Xms512m</arg>
             </compilerArgs>
+            <!-- Tests are compiled and run on the class path. ModulePathTest covers the module descriptors. -->
+            <useModulePath>false</useModulePath>
           </configuration>
         </plugin>
         <plugin>
@@ -684,6 +686,7 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xmx3g ${test.jit} ${test.gc} ${test.jvmArgs}</argLine>
+            <useModulePath>false</useModulePath>
             <enableAssertions>true</enableAssertions>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>

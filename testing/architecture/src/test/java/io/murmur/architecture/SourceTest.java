@@ -18,7 +18,8 @@ class SourceTest {
     void noTwoClassesShareAName() throws IOException {
         Map<Path, List<Path>> byName = Sources.endingWith(".java").stream()
                 .map(Sources.ROOT::relativize)
-                .filter(file -> file.toString().contains("/src/main/") && !file.endsWith("package-info.java"))
+                .filter(file -> file.toString().contains("/src/main/")
+                        && !file.toString().endsWith("-info.java"))
                 .filter(file -> !EXEMPT_FOLDERS.contains(file.getName(0).toString()))
                 .collect(Collectors.groupingBy(Path::getFileName));
 

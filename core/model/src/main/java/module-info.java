@@ -1,0 +1,7 @@
+/** The data model that nodes and clients share. Not an API for applications. */
+module io.murmur.model {
+    requires static org.jspecify;
+
+    exports io.murmur.model;
+    exports io.murmur.model.ring;
+}
