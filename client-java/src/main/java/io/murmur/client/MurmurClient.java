@@ -2,11 +2,13 @@ package io.murmur.client;
 
 import io.murmur.client.internal.DefaultClientBuilder;
 import io.murmur.client.internal.cache.CacheNames;
+import io.netty.channel.EventLoopGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 
 /**
  * A client for a Murmur cluster. It uses one multiplexed connection per node and one event loop thread. Thread-safe:
@@ -147,8 +149,8 @@ public interface MurmurClient extends AutoCloseable {
     long retryCount();
 
     /**
-     * Closes all connections. In-flight and later operations fail. Blocks until the event loop has terminated, unless
-     * it is called on the event loop. Idempotent.
+     * Closes all connections. In-flight and later operations fail. Blocks until that is done, unless it is called on
+     * an event loop. Does not shut down a {@linkplain Builder#eventLoopGroup shared group}. Idempotent.
      */
     @Override
     void close();
@@ -215,7 +217,12 @@ public interface MurmurClient extends AutoCloseable {
         /** Sets the zone that this client runs in. Replicas in that zone are preferred. */
         Builder zone(String zone);
 
-        /** Enables TLS with host name verification, trusting the JDK's default certificate authorities. */
+        /**
+         * Calls {@link #tls(SSLContext)} with the JDK's default context, which the {@code javax.net.ssl} system
+         * properties configure.
+         *
+         * @throws IllegalStateException if the default context cannot be created
+         */
         Builder tls();
 
         /**
@@ -225,6 +232,16 @@ public interface MurmurClient extends AutoCloseable {
          * @throws IllegalArgumentException if the file cannot be read or contains no certificate
          */
         Builder tls(Path trust);
+
+        /**
+         * Enables TLS 1.3 with host name verification, using the context's trusted certificate authorities and its
+         * client certificate, if it has one. A certificate does not replace credentials. The context's key and trust
+         * managers run on the event loop. A custom {@link javax.net.ssl.X509ExtendedTrustManager} must verify the host
+         * name itself, or delegate to the JDK's.
+         *
+         * @throws IllegalStateException if the context is not initialized
+         */
+        Builder tls(SSLContext context);
 
         /**
          * Authenticates with a user name and a password. Without {@link #tls(Path)}, the password is sent in plain
@@ -237,12 +254,27 @@ public interface MurmurClient extends AutoCloseable {
         Builder credentials(String user, String password);
 
         /**
+         * Asks a provider for the credentials of each new connection. Replaces earlier credentials or a token. Without
+         * TLS, secrets are sent in plain text.
+         */
+        Builder credentials(CredentialsProvider provider);
+
+        /**
          * Authenticates with a token. Without {@link #tls(Path)}, the token is sent in plain text.
          *
          * @param token 1 to 512 bytes in UTF-8
          * @throws IllegalArgumentException if the length is out of range
          */
         Builder token(String token);
+
+        /**
+         * Runs the client on one loop of the application's group, instead of starting a thread. Blocking methods,
+         * including {@link #build}, then throw {@link IllegalStateException} on every loop of the group. Closing the
+         * client does not shut the group down; shutting the group down closes the client.
+         *
+         * @param group a running NIO or epoll group; otherwise {@link #build} throws {@link IllegalArgumentException}
+         */
+        Builder eventLoopGroup(EventLoopGroup group);
 
         /**
          * Creates the client, connects to the seeds and discovers the cluster.

@@ -115,6 +115,7 @@ public final class FakeNode implements AutoCloseable {
     private final Queue<ClientRequest> received = new ConcurrentLinkedQueue<>();
     private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
     private final Queue<Peer> peers = new ConcurrentLinkedQueue<>();
+    private final Queue<Handshake.Hello> hellos = new ConcurrentLinkedQueue<>();
     private final AtomicInteger accepted = new AtomicInteger();
     private volatile @Nullable Message handshakeReply;
     private volatile boolean repliesToHandshake = true;
@@ -242,6 +243,11 @@ public final class FakeNode implements AutoCloseable {
 
     void clearReceived() {
         received.clear();
+    }
+
+    /** Returns the handshakes that were answered, in order. */
+    List<Handshake.Hello> hellos() {
+        return List.copyOf(hellos);
     }
 
     /** Returns the number of connections accepted so far. */
@@ -463,7 +469,8 @@ public final class FakeNode implements AutoCloseable {
             if (from == null) {
                 return;
             }
-            if (message instanceof Handshake.Hello && repliesToHandshake) {
+            if (message instanceof Handshake.Hello hello && repliesToHandshake) {
+                hellos.add(hello);
                 Message customReply = handshakeReply;
                 from.reply(
                         customReply == null

@@ -439,6 +439,7 @@ public final class Node implements NodeView, AutoCloseable {
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
         return new ConnectionSettings(
                 this::hello,
+                null,
                 server::checkHandshake,
                 bootstrap,
                 security == null ? null : security::newPeerTlsHandler,

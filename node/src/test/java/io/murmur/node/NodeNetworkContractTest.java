@@ -119,6 +119,7 @@ class NodeNetworkContractTest extends NetworkContract {
                     loop,
                     new ConnectionSettings(
                             () -> hello,
+                            null,
                             server::checkHandshake,
                             bootstrap,
                             null,

@@ -58,7 +58,8 @@ public final class SecurityFiles {
     public Security openSecurity() throws Exception {
         ca.issue("a");
         return Security.open(
-                new SecuritySettings(file("a.pem"), file("a.key"), file("ca.pem"), file("ca.pem"), file("users.yaml")),
+                new SecuritySettings(
+                        file("a.pem"), file("a.key"), file("ca.pem"), file("ca.pem"), file("users.yaml"), false),
                 "a",
                 new SystemClock());
     }

@@ -17,6 +17,7 @@ import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.transport.ClientTlsFactory;
 import io.murmur.transport.Connection;
 import io.murmur.transport.ConnectionSettings;
 import io.murmur.transport.SystemClock;
@@ -362,17 +363,26 @@ class WireSecurityTest {
 
     /** Connects with the given identity and TLS context. Returns the rejection reason, or null if accepted. */
     private @Nullable String rejectionReason(@Nullable NodeId nodeId, SslContext context) throws InterruptedException {
+        return rejectionReason(
+                "127.0.0.1:" + cluster.port("a"),
+                nodeId,
+                (channel, host, port) -> context.newHandler(channel.alloc(), host, port));
+    }
+
+    static @Nullable String rejectionReason(String address, @Nullable NodeId nodeId, ClientTlsFactory tls)
+            throws InterruptedException {
         EventLoopGroup loops = Transport.loops(1, "dialling");
         BlockingQueue<String> outcomes = new LinkedBlockingQueue<>();
         Bootstrap bootstrap = new Bootstrap().channel(Transport.channel());
         Handshake.Hello hello = new Handshake.Hello(MessageCodec.PROTOCOL, "murmur", nodeId, "visitor");
         Connection connection = new Connection(
-                "127.0.0.1:" + cluster.port("a"),
+                address,
                 new ConnectionSettings(
                         () -> hello,
+                        null,
                         welcome -> null,
                         bootstrap,
-                        (dialled, host, port) -> context.newHandler(dialled.alloc(), host, port),
+                        tls,
                         new SystemClock(),
                         PeerMessageCodec::new,
                         new WireWriter()),

@@ -1,14 +1,17 @@
 package io.murmur.client.internal;
 
 import io.murmur.client.ConnectionException;
+import io.murmur.client.Credentials;
+import io.murmur.client.CredentialsProvider;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.RequestObserver;
+import io.murmur.client.internal.connection.ClientLoop;
 import io.murmur.client.internal.connection.Router;
+import io.murmur.client.internal.options.DefaultCredentials;
 import io.murmur.client.internal.options.Durations;
 import io.murmur.model.Clock;
-import io.murmur.protocol.Credentials;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
@@ -17,15 +20,13 @@ import io.murmur.transport.ConnectionSettings;
 import io.murmur.transport.Pem;
 import io.murmur.transport.SystemClock;
 import io.murmur.transport.Tls;
-import io.murmur.transport.Transport;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,7 @@ import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link MurmurClient.Builder}. */
@@ -49,8 +50,9 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
     private Clock clock = new SystemClock();
     private String clientName = "java";
     private @Nullable String zone;
-    private @Nullable Credentials credentials;
-    private @Nullable SslContext tls;
+    private @Nullable CredentialsProvider credentials;
+    private @Nullable EventLoopGroup sharedGroup;
+    private @Nullable ClientTlsFactory tls;
     private @Nullable RequestObserver observer;
 
     @Override
@@ -141,52 +143,53 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
 
     @Override
     public DefaultClientBuilder tls() {
-        tls = tlsWith(null);
-        return this;
+        try {
+            return tls(SSLContext.getDefault());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("cannot initialize TLS; check the javax.net.ssl system properties", e);
+        }
     }
 
     @Override
     public DefaultClientBuilder tls(Path trust) {
         Objects.requireNonNull(trust, "trust");
         try {
-            tls = tlsWith(Pem.certificates(trust));
+            return tls(Tls.context(Pem.certificates(trust)));
         } catch (IOException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
-        }
-        return this;
-    }
-
-    private static SslContext tlsWith(@Nullable List<X509Certificate> trust) {
-        try {
-            return Tls.clientContext(trust, null);
-        } catch (SSLException e) {
-            throw new IllegalStateException("cannot initialize TLS in this JDK", e);
         }
     }
 
     @Override
+    public DefaultClientBuilder tls(SSLContext context) {
+        // Reports an uninitialized context here instead of on the event loop.
+        Objects.requireNonNull(context, "context").createSSLEngine();
+        tls = Tls.clientFactory(context);
+        return this;
+    }
+
+    @Override
     public DefaultClientBuilder credentials(String user, String password) {
-        Objects.requireNonNull(user, "user");
-        Objects.requireNonNull(password, "password");
-        credentials = new Credentials.Password(
-                checked("a user name", user, Credentials.MAX_USER_BYTES),
-                checked("a password", password, Credentials.MAX_SECRET_BYTES));
+        Credentials fixed = Credentials.password(user, password);
+        return credentials(() -> fixed);
+    }
+
+    @Override
+    public DefaultClientBuilder credentials(CredentialsProvider provider) {
+        credentials = Objects.requireNonNull(provider, "provider");
         return this;
     }
 
     @Override
     public DefaultClientBuilder token(String token) {
-        Objects.requireNonNull(token, "token");
-        credentials = new Credentials.Token(checked("a token", token, Credentials.MAX_SECRET_BYTES));
-        return this;
+        Credentials fixed = Credentials.token(token);
+        return credentials(() -> fixed);
     }
 
-    private static String checked(String label, String text, int maxBytes) {
-        int length = text.getBytes(StandardCharsets.UTF_8).length;
-        if (length < 1 || length > maxBytes) {
-            throw new IllegalArgumentException(label + " must have 1 to " + maxBytes + " bytes, but has " + length);
-        }
-        return text;
+    @Override
+    public DefaultClientBuilder eventLoopGroup(EventLoopGroup group) {
+        sharedGroup = Objects.requireNonNull(group, "group");
+        return this;
     }
 
     @Override
@@ -194,25 +197,24 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
         if (seeds.isEmpty()) {
             throw new IllegalArgumentException("no seed is configured; add at least one, as host:port");
         }
-        Handshake.Hello hello = new Handshake.Hello(MessageCodec.PROTOCOL, "", null, clientName, credentials);
-        EventLoopGroup group = Transport.loops(1, "murmur-client");
+        Handshake.Hello hello = new Handshake.Hello(MessageCodec.PROTOCOL, "", null, clientName);
+        ClientLoop loop = sharedGroup == null ? ClientLoop.create() : ClientLoop.of(sharedGroup);
         Bootstrap bootstrap = new Bootstrap()
-                .channel(Transport.channel())
+                .channel(loop.channelType())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis());
-        SslContext context = tls;
-        ClientTlsFactory dialling =
-                context == null ? null : (channel, host, port) -> context.newHandler(channel.alloc(), host, port);
+        CredentialsProvider provider = credentials;
         ConnectionSettings settings = new ConnectionSettings(
                 () -> hello,
+                provider == null ? null : () -> DefaultCredentials.fetch(provider),
                 welcome -> null,
                 bootstrap,
-                dialling,
+                tls,
                 clock,
                 MessageCodec::forClient,
                 WireWriter.zeroCopy());
-        Router router = new Router(group.next(), settings, zone, maxInFlight, minAttemptTimeout, seeds, observer);
-        DefaultMurmurClient client = new DefaultMurmurClient(group, router, clock, requestTimeout);
+        Router router = new Router(loop, settings, zone, maxInFlight, minAttemptTimeout, seeds, observer);
+        DefaultMurmurClient client = new DefaultMurmurClient(loop, router, clock, requestTimeout);
         router.start();
         if (!waitsForNodes) {
             return client;

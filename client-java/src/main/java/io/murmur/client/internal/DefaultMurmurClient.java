@@ -13,26 +13,25 @@ import io.murmur.client.RateLimiter;
 import io.murmur.client.internal.cache.AdminOperations;
 import io.murmur.client.internal.cache.CacheNames;
 import io.murmur.client.internal.cache.CacheRequests;
+import io.murmur.client.internal.connection.ClientLoop;
 import io.murmur.client.internal.connection.Router;
 import io.murmur.client.internal.permit.ClientPermits;
 import io.murmur.model.Clock;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest.ManageCache.Action;
-import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /** Implements {@link MurmurClient}. */
 public final class DefaultMurmurClient implements MurmurClient {
 
-    private final EventLoopGroup group;
+    private final ClientLoop loop;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final Router router;
     private final AdminOperations admin;
@@ -40,8 +39,8 @@ public final class DefaultMurmurClient implements MurmurClient {
     private final Clock clock;
     private final Duration requestTimeout;
 
-    DefaultMurmurClient(EventLoopGroup group, Router router, Clock clock, Duration requestTimeout) {
-        this.group = group;
+    DefaultMurmurClient(ClientLoop loop, Router router, Clock clock, Duration requestTimeout) {
+        this.loop = loop;
         this.router = router;
         this.admin = new AdminOperations(router, clock, requestTimeout);
         this.clientPermits = new ClientPermits(router, clock, requestTimeout);
@@ -142,11 +141,12 @@ public final class DefaultMurmurClient implements MurmurClient {
     public void close() {
         if (closing.compareAndSet(false, true)) {
             clientPermits.close();
-            group.next().execute(router::close);
-            group.shutdownGracefully(0, 2, TimeUnit.SECONDS);
+            router.close();
+            loop.release();
         }
         if (!router.inEventLoop()) {
-            group.terminationFuture().syncUninterruptibly();
+            router.awaitClosed();
+            loop.awaitRelease();
             router.drain();
         }
     }

@@ -4,6 +4,7 @@ import io.murmur.transport.Pem;
 import io.murmur.transport.Tls;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -23,14 +24,15 @@ import javax.net.ssl.X509TrustManager;
  * change.
  *
  * @param certificate this node's certificate
- * @param serverContext the context for inbound connections; a client certificate is optional, but must be valid if
- *     presented
+ * @param serverContext the context for the cluster and Redis ports; a client certificate must be valid if presented
+ * @param httpContext the context for the HTTP port, which never requires a certificate, because health probes have none
  * @param clientContext the context for outbound connections to other nodes
  * @param peerTrustManager verifies that a certificate belongs to a cluster node
  */
 record Certificates(
         X509Certificate certificate,
         SslContext serverContext,
+        SslContext httpContext,
         SslContext clientContext,
         X509TrustManager peerTrustManager) {
 
@@ -76,16 +78,25 @@ record Certificates(
                             + files.peerTrust() + ": " + e.getMessage(),
                     e);
         }
+        if (files.requiresClientCertificate() && peerAuthorities.containsAll(trusted)) {
+            throw new IOException(
+                    "tls.require-client-certificate needs separate CAs, or every client could act as a node;"
+                            + " put the clients' CA in tls.trust, and only the nodes' CA in tls.peer-trust");
+        }
         Tls.Identity identity = new Tls.Identity(key, chain);
         Set<X509Certificate> accepted = new LinkedHashSet<>(trusted);
         accepted.addAll(peerAuthorities);
         try {
-            SslContext serverContext = Tls.serverContextBuilder(identity)
-                    .trustManager(accepted)
-                    .clientAuth(ClientAuth.OPTIONAL)
-                    .build();
+            SslContextBuilder server = Tls.serverContextBuilder(identity).trustManager(accepted);
+            SslContext optional = server.clientAuth(ClientAuth.OPTIONAL).build();
             return new Certificates(
-                    certificate, serverContext, Tls.clientContext(peerAuthorities, identity), peerTrustManager);
+                    certificate,
+                    files.requiresClientCertificate()
+                            ? server.clientAuth(ClientAuth.REQUIRE).build()
+                            : optional,
+                    optional,
+                    Tls.clientContext(peerAuthorities, identity),
+                    peerTrustManager);
         } catch (SSLException e) {
             throw new IOException("TLS cannot be set up with " + files.certificate() + ": " + e.getMessage(), e);
         }

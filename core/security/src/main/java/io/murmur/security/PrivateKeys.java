@@ -16,7 +16,7 @@ import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
 
 /** Reads private keys from PEM files. Bouncy Castle parses the files, because Netty alone cannot read Ed25519 keys. */
-final class PrivateKeys {
+public final class PrivateKeys {
 
     private static final List<String> ALGORITHMS = List.of("EC", "RSA", "EdDSA");
 
@@ -27,7 +27,7 @@ final class PrivateKeys {
      *
      * @throws IOException if the file cannot be read or holds no such key; the message names the file and the remedy
      */
-    static PrivateKey read(Path file) throws IOException {
+    public static PrivateKey read(Path file) throws IOException {
         PKCS8EncodedKeySpec key = encodedKey(file);
         for (String algorithm : ALGORITHMS) {
             try {

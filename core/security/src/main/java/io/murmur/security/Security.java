@@ -126,7 +126,7 @@ public final class Security implements AutoCloseable {
 
     /** Returns the first pipeline handler for an inbound connection. It uses the current certificates. */
     public TlsDetector newTlsDetector() {
-        return newTlsDetector(inboundHandshakes);
+        return new TlsDetector(() -> certificates.current().serverContext(), inboundHandshakes);
     }
 
     /**
@@ -134,11 +134,7 @@ public final class Security implements AutoCloseable {
      * the other ports cannot delay each other.
      */
     public TlsDetector newHttpTlsDetector() {
-        return newTlsDetector(httpHandshakes);
-    }
-
-    private TlsDetector newTlsDetector(TlsHandshakeExecutor handshakes) {
-        return new TlsDetector(() -> certificates.current().serverContext(), handshakes);
+        return new TlsDetector(() -> certificates.current().httpContext(), httpHandshakes);
     }
 
     /**

@@ -1,17 +1,22 @@
 package io.murmur.transport;
 
+import io.murmur.protocol.Credentials;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MessageCodec;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.NetUtil;
+import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -78,6 +83,14 @@ public final class Connection {
     private final MessageCodec codec;
     private final long maxWaitingBytes;
     private final Listener listener;
+
+    private final CompletableFuture<Void> terminated = new CompletableFuture<>();
+
+    /** Cancels the current step towards a connection: the backoff, the preparation or the TCP handshake. */
+    private Runnable cancelConnecting = () -> {};
+
+    /** The credentials for the current connection attempt. */
+    private @Nullable Credentials credentials;
 
     private boolean isConnecting;
     private long connectStartNanos;
@@ -159,24 +172,37 @@ public final class Connection {
         }
         isConnecting = true;
         connectStartNanos = System.nanoTime();
-        if (NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)) {
-            open(new InetSocketAddress(host, port));
+        if (settings.credentials() == null && (NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host))) {
+            open(new InetSocketAddress(host, port), null);
         } else {
-            // A DNS lookup can block for seconds, so it must not run on the event loop.
-            Thread resolving = new Thread(this::resolve, "resolve " + host);
-            resolving.setDaemon(true);
-            resolving.start();
+            Thread preparing = new Thread(this::prepare, "connect " + address);
+            preparing.setDaemon(true);
+            cancelConnecting = preparing::interrupt;
+            preparing.start();
         }
     }
 
-    private void resolve() {
+    /** Resolves the host and fetches the credentials. Both can block, so this must not run on the event loop. */
+    private void prepare() {
         InetSocketAddress found = new InetSocketAddress(host, port);
+        if (found.isUnresolved()) {
+            resume(() -> onDisconnected("unknown host " + host, FailureKind.TRANSIENT));
+            return;
+        }
+        try {
+            Callable<Credentials> provider = settings.credentials();
+            Credentials fetched = provider == null ? null : provider.call();
+            resume(() -> open(found, fetched));
+        } catch (Exception | Error e) {
+            resume(() -> onDisconnected("the credentials provider failed: " + describe(e), FailureKind.TRANSIENT));
+        }
+    }
+
+    private void resume(Runnable step) {
         try {
             loop.execute(() -> {
-                if (found.isUnresolved()) {
-                    onDisconnected("unknown host " + host, FailureKind.TRANSIENT);
-                } else {
-                    open(found);
+                if (!closed) {
+                    step.run();
                 }
             });
         } catch (RejectedExecutionException e) {
@@ -185,8 +211,11 @@ public final class Connection {
         }
     }
 
-    private void open(InetSocketAddress to) {
-        bootstrap.connect(to).addListener(future -> {
+    private void open(InetSocketAddress to, @Nullable Credentials fetched) {
+        credentials = fetched;
+        ChannelFuture connecting = bootstrap.connect(to);
+        cancelConnecting = () -> connecting.channel().close();
+        connecting.addListener(future -> {
             if (!future.isSuccess()) {
                 onDisconnected(describe(future.cause()), FailureKind.TRANSIENT);
             }
@@ -236,9 +265,19 @@ public final class Connection {
         }
     }
 
+    /** Closes the connection permanently, and cancels its timers. */
     public void close() {
         closed = true;
+        if (channel == null) {
+            cancelConnecting.run();
+            terminated.complete(null);
+        }
         disconnect();
+    }
+
+    /** Returns a future that completes after {@link #close}, once the listener has been notified of the lost socket. */
+    public CompletableFuture<Void> terminated() {
+        return terminated;
     }
 
     private void onDisconnected(String reason, FailureKind kind) {
@@ -255,10 +294,15 @@ public final class Connection {
             long jittered = backoff / 2 + ThreadLocalRandom.current().nextLong(backoff / 2 + 1);
             // Count the failed attempt's duration towards the backoff, to reconnect quickly after a network partition.
             long spent = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - connectStartNanos);
-            loop.schedule(this::connect, Math.max(INITIAL_BACKOFF_MILLIS / 2, jittered - spent), TimeUnit.MILLISECONDS);
+            ScheduledFuture<?> retry = loop.schedule(
+                    this::connect, Math.max(INITIAL_BACKOFF_MILLIS / 2, jittered - spent), TimeUnit.MILLISECONDS);
+            cancelConnecting = () -> retry.cancel(false);
         }
         listener.onDisconnected(reason, wasReady);
         outbox = null;
+        if (closed) {
+            terminated.complete(null);
+        }
     }
 
     private final class Inbound extends ChannelInboundHandlerAdapter {
@@ -280,10 +324,18 @@ public final class Connection {
             outbox = fresh;
             // With TLS, the Hello is sent only after the server's certificate has been verified.
             Handshake.Hello hello = settings.hello().get();
+            if (credentials != null) {
+                hello = new Handshake.Hello(hello.protocol(), hello.cluster(), hello.node(), hello.name(), credentials);
+            }
             fresh.send(hello);
-            ctx.executor().schedule(() -> checkTlsTimeout(ctx), HANDSHAKE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            scheduleWhileOpen(ctx, () -> checkTlsTimeout(ctx), HANDSHAKE_TIMEOUT_MILLIS);
             long millis = hello.credentials() == null ? HANDSHAKE_TIMEOUT_MILLIS : AUTH_TIMEOUT_MILLIS;
-            ctx.executor().schedule(() -> checkHandshakeTimeout(ctx, millis), millis, TimeUnit.MILLISECONDS);
+            scheduleWhileOpen(ctx, () -> checkHandshakeTimeout(ctx, millis), millis);
+        }
+
+        private void scheduleWhileOpen(ChannelHandlerContext ctx, Runnable task, long millis) {
+            ScheduledFuture<?> timer = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
+            ctx.channel().closeFuture().addListener(ignored -> timer.cancel(false));
         }
 
         private void checkTlsTimeout(ChannelHandlerContext ctx) {

@@ -1,10 +1,12 @@
 package io.murmur.transport;
 
 import io.murmur.model.Clock;
+import io.murmur.protocol.Credentials;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
 import io.netty.bootstrap.Bootstrap;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The settings that all outbound connections of one event loop share.
  *
  * @param hello creates the first handshake message of each connection
+ * @param credentials supplies the credentials to add to {@code hello}, or null if there are none to add; called on a
+ *     separate thread before each connection attempt, so it may block
  * @param welcomeValidator returns the reason for rejecting a node of another cluster, or null to accept the node;
  *     called on the event loop
  * @param tls creates TLS handlers, or null for plain text
@@ -21,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConnectionSettings(
         Supplier<Handshake.Hello> hello,
+        @Nullable Callable<Credentials> credentials,
         Function<Handshake.Welcome, @Nullable String> welcomeValidator,
         Bootstrap bootstrap,
         @Nullable ClientTlsFactory tls,
@@ -30,6 +35,6 @@ public record ConnectionSettings(
 
     /** Returns a copy with a different validator for the handshake reply. */
     public ConnectionSettings withWelcomeValidator(Function<Handshake.Welcome, @Nullable String> validator) {
-        return new ConnectionSettings(hello, validator, bootstrap, tls, clock, codec, scratch);
+        return new ConnectionSettings(hello, credentials, validator, bootstrap, tls, clock, codec, scratch);
     }
 }

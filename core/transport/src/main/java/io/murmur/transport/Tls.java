@@ -1,7 +1,9 @@
 package io.murmur.transport;
 
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -11,7 +13,9 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -66,6 +70,24 @@ public final class Tls {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JDK does not support TLS 1.3", e);
         }
+    }
+
+    /** Creates a JDK context that presents a client certificate. */
+    public static SSLContext context(Collection<X509Certificate> trust, Identity identity) throws SSLException {
+        return ((JdkSslContext) clientContext(trust, identity)).context();
+    }
+
+    /** Returns a factory of handlers that use a JDK context, with TLS 1.3 and hostname verification. */
+    public static ClientTlsFactory clientFactory(SSLContext context) {
+        return (channel, host, port) -> {
+            SSLEngine engine = context.createSSLEngine(host, port);
+            engine.setUseClientMode(true);
+            SSLParameters parameters = engine.getSSLParameters();
+            parameters.setProtocols(new String[] {PROTOCOL});
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+            engine.setSSLParameters(parameters);
+            return new SslHandler(engine);
+        };
     }
 
     /** Creates a trust manager that accepts certificates issued by the given CAs. */

@@ -2,6 +2,7 @@ package io.murmur.transport;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
@@ -60,6 +61,32 @@ public final class Transport {
 
     public static Class<? extends Channel> channel() {
         return EPOLL ? EpollSocketChannel.class : NioSocketChannel.class;
+    }
+
+    /**
+     * Returns the type of socket channel for a loop that was created elsewhere. Blocks, because trying to register a
+     * channel is the only test that works in both Netty 4.1 and 4.2.
+     *
+     * @throws IllegalArgumentException if the loop uses neither NIO nor epoll
+     */
+    public static Class<? extends Channel> channel(EventLoop loop) {
+        if (accepts(loop, new NioSocketChannel())) {
+            return NioSocketChannel.class;
+        }
+        if (EPOLL && accepts(loop, new EpollSocketChannel())) {
+            return EpollSocketChannel.class;
+        }
+        throw new IllegalArgumentException("the event loop group must use Netty's NIO or epoll transport");
+    }
+
+    private static boolean accepts(EventLoop loop, Channel probe) {
+        boolean isAccepted = loop.register(probe).awaitUninterruptibly().isSuccess();
+        if (isAccepted) {
+            probe.close();
+        } else if (probe.isOpen()) {
+            probe.unsafe().closeForcibly();
+        }
+        return isAccepted;
     }
 
     public static Class<? extends ServerChannel> serverChannel() {

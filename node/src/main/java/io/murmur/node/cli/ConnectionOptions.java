@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,10 +54,10 @@ final class ConnectionOptions {
     }
 
     private void logIn(MurmurClient.Builder builder, Credentials.@Nullable Password user) throws IOException {
-        Path trust = login.trust();
+        SSLContext tls = login.tls();
         String token = tokenFile == null ? System.getenv("MURMUR_TOKEN") : LoginOptions.firstLine(tokenFile);
-        if (trust != null) {
-            builder.tls(trust);
+        if (tls != null) {
+            builder.tls(tls);
         } else if (user != null || token != null) {
             throw new IOException("a password or token requires TLS; pass the CA certificates with --tls-trust FILE, or"
                     + " omit the credentials if security is off");

@@ -302,7 +302,8 @@ public final class ConfigurationReader {
                 path(Setting.TLS_KEY),
                 path(Setting.TLS_TRUST),
                 path(peerTrust),
-                path(Setting.USERS));
+                path(Setting.USERS),
+                get(Setting.TLS_REQUIRE_CLIENT_CERTIFICATE, Setting::parseBoolean));
     }
 
     private Path path(Setting setting) {

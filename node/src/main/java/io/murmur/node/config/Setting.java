@@ -94,6 +94,11 @@ public enum Setting {
             "tls.peer-trust",
             "",
             "PEM file with the CA certificates used to authenticate other nodes; defaults to 'tls.trust'"),
+    TLS_REQUIRE_CLIENT_CERTIFICATE(
+            "tls.require-client-certificate",
+            "false",
+            "whether clients of the cluster and Redis ports must present a certificate from a CA in 'tls.trust',"
+                    + " in addition to their credentials"),
     USERS("users", "", "YAML file with the users and their permissions per cache; './murmur user' creates entries"),
     MAX_KEY_BYTES("limits.max-key-bytes", "64KiB", "maximum key size; larger keys are rejected; at most 64KiB"),
     WARN_VALUE_BYTES("limits.warn-value-bytes", "1MiB", "values above this size are stored, but a warning is logged"),

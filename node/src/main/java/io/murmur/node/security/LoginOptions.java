@@ -1,9 +1,13 @@
 package io.murmur.node.security;
 
 import io.murmur.protocol.Credentials;
+import io.murmur.security.PrivateKeys;
+import io.murmur.transport.Pem;
+import io.murmur.transport.Tls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -20,6 +24,12 @@ public final class LoginOptions {
             description = "connect with TLS, trusting the CA certificates in this PEM file (or: MURMUR_TLS_TRUST)")
     private @Nullable Path trust;
 
+    @Option(names = "--tls-cert", paramLabel = "FILE", description = "PEM file with a client certificate")
+    private @Nullable Path certificate;
+
+    @Option(names = "--tls-key", paramLabel = "FILE", description = "PEM file with the client certificate's PKCS#8 key")
+    private @Nullable Path key;
+
     @Option(
             names = "--user",
             paramLabel = "NAME",
@@ -34,6 +44,23 @@ public final class LoginOptions {
     public @Nullable Path trust() {
         // Treat an empty environment variable as unset.
         return trust == null || trust.toString().isEmpty() ? null : trust;
+    }
+
+    /**
+     * Returns the TLS context, or null to connect without TLS.
+     *
+     * @throws IOException if a file is unusable or the options are incomplete
+     */
+    public @Nullable SSLContext tls() throws IOException {
+        Path authorities = trust();
+        if (certificate == null && key == null) {
+            return authorities == null ? null : Tls.context(Pem.certificates(authorities));
+        }
+        if (certificate == null || key == null || authorities == null) {
+            throw new IOException("a client certificate needs all of --tls-cert, --tls-key and --tls-trust");
+        }
+        return Tls.context(
+                Pem.certificates(authorities), new Tls.Identity(PrivateKeys.read(key), Pem.certificates(certificate)));
     }
 
     /**

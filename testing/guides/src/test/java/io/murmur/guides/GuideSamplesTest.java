@@ -18,6 +18,7 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -82,6 +83,7 @@ class GuideSamplesTest {
     private static EmbeddedMurmur node;
     private static EmbeddedMurmur secureNode;
     private static URLClassLoader classes;
+    private static KeyStore keyStore;
 
     @EnableCaching
     @EnableAutoConfiguration(
@@ -92,10 +94,16 @@ class GuideSamplesTest {
         return node;
     }
 
+    /** Returns the key and certificate of the secure node. */
+    static KeyStore keyStore() {
+        return keyStore;
+    }
+
     @BeforeAll
     static void startNodesAndCompile(@TempDir Path folder) throws Exception {
         node = EmbeddedMurmur.startWithRedisPort();
         secureNode = SecureNode.start(folder);
+        keyStore = KeyStore.getInstance(folder.resolve("a.p12").toFile(), SecureNode.PASSWORD.toCharArray());
         List<String> arguments =
                 new ArrayList<>(List.of("-proc:none", "-parameters", "-cp", System.getProperty("java.class.path")));
         for (Sample sample : javaSamples().toList()) {

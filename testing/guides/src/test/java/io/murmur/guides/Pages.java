@@ -15,6 +15,7 @@ import io.opentelemetry.api.OpenTelemetry;
 import jakarta.servlet.http.HttpSession;
 import java.io.Serializable;
 import java.net.URI;
+import java.security.KeyStore;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -137,7 +138,11 @@ public final class Pages {
         }
     }
 
+    @Page.Imports({"java.security.KeyStore", "javax.net.ssl.*"})
     public static class SecurityPage extends Page {
+        public final KeyStore keyStore = GuideSamplesTest.keyStore();
+        public final KeyStore trustStore = keyStore;
+        public final Map<String, String> secrets = Map.of("murmur-password", SecureNode.PASSWORD);
         public final String password = SecureNode.PASSWORD;
     }
 

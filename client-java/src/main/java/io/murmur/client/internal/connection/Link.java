@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -183,8 +184,10 @@ public final class Link implements Connection.Listener {
         }
     }
 
-    void close() {
+    /** Closes the link. The future completes once its in-flight requests have been passed to the listener. */
+    CompletableFuture<Void> close() {
         connection.close();
+        return connection.terminated();
     }
 
     @Override

@@ -16,6 +16,8 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.transport.ConnectionSettings;
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.FutureListener;
+import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -66,6 +68,7 @@ public final class Router implements Link.Listener {
     /** A placeholder node id, used when there is no ring or no key. */
     private static final NodeId NO_NODE = new NodeId(0, 0);
 
+    private final ClientLoop clientLoop;
     private final EventLoop loop;
     private final Clock clock;
     private final int maxInFlight;
@@ -87,6 +90,9 @@ public final class Router implements Link.Listener {
     private final AtomicInteger pending = new AtomicInteger();
     private final Runnable drain = this::drain;
 
+    private final CompletableFuture<Void> terminated = new CompletableFuture<>();
+    private final FutureListener<Object> loopListener = ignored -> onLoopTerminated();
+    private @Nullable ScheduledFuture<?> sweeper;
     private final KnownRing known;
     private volatile long leadMillis;
     private boolean fetchingRing;
@@ -101,14 +107,15 @@ public final class Router implements Link.Listener {
      * @param minAttemptTimeout the minimum wait before a slow request is also sent to another node
      */
     public Router(
-            EventLoop loop,
+            ClientLoop clientLoop,
             ConnectionSettings settings,
             @Nullable String zone,
             int maxInFlight,
             Duration minAttemptTimeout,
             List<String> seeds,
             @Nullable RequestObserver observer) {
-        this.loop = loop;
+        this.clientLoop = clientLoop;
+        this.loop = clientLoop.eventLoop();
         this.clock = settings.clock();
         this.maxInFlight = maxInFlight;
         this.minAttemptTimeoutNanos = minAttemptTimeout.toNanos();
@@ -119,10 +126,11 @@ public final class Router implements Link.Listener {
     }
 
     public void start() {
+        loop.terminationFuture().addListener(loopListener);
         loop.execute(() -> {
             seeds.forEach(links::add);
             fetchRing(null);
-            loop.scheduleAtFixedRate(this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+            sweeper = loop.scheduleAtFixedRate(this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
         });
     }
 
@@ -174,7 +182,7 @@ public final class Router implements Link.Listener {
     }
 
     public boolean inEventLoop() {
-        return loop.inEventLoop();
+        return clientLoop.inGroup();
     }
 
     /**
@@ -205,7 +213,8 @@ public final class Router implements Link.Listener {
             try {
                 loop.execute(drain);
             } catch (RejectedExecutionException e) {
-                // The client was closed and its thread has ended.
+                // The event loop has shut down.
+                closed = true;
                 drain();
             }
         }
@@ -310,7 +319,7 @@ public final class Router implements Link.Listener {
             clockSyncedNanos = clock.monotonicNanos();
             versions.syncClock(ringReply.wallMillis(), clockSyncedNanos);
             leadMillis = ringReply.leadMillis();
-            if (known.adopt(ringReply.ring(), link, links)) {
+            if (!closed && known.adopt(ringReply.ring(), link, links)) {
                 links.connectToRing(ringReply.ring(), seeds);
                 firstRing.complete(ringReply.ring());
             }
@@ -553,11 +562,45 @@ public final class Router implements Link.Listener {
         }
     }
 
-    /** Fails all in-flight requests and closes the connections. */
+    /** Starts failing all in-flight requests and closing the connections. Thread-safe. */
     public void close() {
+        try {
+            loop.execute(this::closeOnLoop);
+        } catch (RejectedExecutionException e) {
+            // The application has shut its group down, so onLoopTerminated does the rest.
+            closed = true;
+        }
+    }
+
+    private void closeOnLoop() {
         closed = true;
-        links.all().forEach(Link::close);
+        if (sweeper != null) {
+            sweeper.cancel(false);
+        }
+        CompletableFuture<?>[] closing = links.all().stream().map(Link::close).toArray(CompletableFuture<?>[]::new);
         unpark();
+        CompletableFuture.allOf(closing).thenRun(() -> {
+            loop.terminationFuture().removeListener(loopListener);
+            terminated.complete(null);
+        });
+    }
+
+    /** Fails the remaining requests, which can no longer time out. */
+    private void onLoopTerminated() {
+        closed = true;
+        links.all()
+                .forEach(link -> link.inFlight().values().forEach(call -> {
+                    call.markOutcomeUnknown();
+                    failClosed(call);
+                }));
+        unpark();
+        drain();
+        terminated.complete(null);
+    }
+
+    /** Blocks until {@link #close} has finished. Thread-safe. */
+    public void awaitClosed() {
+        terminated.join();
     }
 
     /** Throws {@link IllegalStateException} on the client's event loop, where blocking would deadlock. */

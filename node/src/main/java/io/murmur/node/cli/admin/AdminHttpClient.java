@@ -6,8 +6,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmur.client.MurmurClient;
 import io.murmur.node.security.LoginOptions;
 import io.murmur.protocol.Credentials;
-import io.murmur.transport.Pem;
-import io.murmur.transport.Tls;
 import io.murmur.transport.TlsFailure;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -26,6 +24,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -153,8 +152,9 @@ final class AdminHttpClient {
         cluster().nodes().stream()
                 .filter(nodeInfo -> nodeInfo.state().equals("alive"))
                 .forEach(nodeInfo -> builder.seed(nodeInfo.address()));
-        if (login.trust() != null) {
-            builder.tls(login.trust());
+        SSLContext tls = login.tls();
+        if (tls != null) {
+            builder.tls(tls);
             Credentials.Password user = login.login();
             String given = token.configured();
             if (user != null) {
@@ -309,8 +309,9 @@ final class AdminHttpClient {
         HttpClient client = http;
         if (client == null) {
             HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2));
-            if (login.trust() != null) {
-                builder.sslContext(Tls.context(Pem.certificates(login.trust())));
+            SSLContext tls = login.tls();
+            if (tls != null) {
+                builder.sslContext(tls);
             }
             client = builder.build();
             http = client;

@@ -2,8 +2,6 @@ package io.murmur.node.cli.shell;
 
 import io.murmur.node.security.LoginOptions;
 import io.murmur.protocol.Credentials;
-import io.murmur.transport.Pem;
-import io.murmur.transport.Tls;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
@@ -89,8 +87,7 @@ public final class ShellCommand implements Callable<Integer> {
         OutputStream out = System.out;
         OutputStream err = System.err;
         ReplyFormat format = Boolean.getBoolean("murmur.terminal") ? ReplyFormat.TERMINAL : ReplyFormat.RAW;
-        ShellConnection.Settings settings = new ShellConnection.Settings(
-                trust == null ? null : Tls.context(Pem.certificates(trust)), user, protocol);
+        ShellConnection.Settings settings = new ShellConnection.Settings(login.tls(), user, protocol);
         try (ShellSession session = new ShellSession(
                 new Address(host, port),
                 address -> ShellConnection.open(address, settings),

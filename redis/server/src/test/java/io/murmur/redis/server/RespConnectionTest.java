@@ -198,7 +198,8 @@ class RespConnectionTest {
                 Files.writeString(folder.resolve("a.key"), nodeCertificate.getPrivateKeyPEM()),
                 trust,
                 trust,
-                Files.writeString(folder.resolve("users.yaml"), users));
+                Files.writeString(folder.resolve("users.yaml"), users),
+                false);
         return Security.open(files, "a", new SystemClock());
     }
 

@@ -1,0 +1,73 @@
+package io.murmur.client.internal.connection;
+
+import io.murmur.transport.Transport;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.StreamSupport;
+
+/** The event loop of a client: either its own, or one loop of the application's group. Thread-safe. */
+public final class ClientLoop {
+
+    private final EventLoop loop;
+    private final EventExecutor[] group;
+    private final boolean isShared;
+
+    private ClientLoop(EventLoopGroup loops, boolean isShared) {
+        this.loop = loops.next();
+        this.group = StreamSupport.stream(loops.spliterator(), false).toArray(EventExecutor[]::new);
+        this.isShared = isShared;
+    }
+
+    public static ClientLoop create() {
+        return new ClientLoop(Transport.loops(1, "murmur-client"), false);
+    }
+
+    public static ClientLoop of(EventLoopGroup shared) {
+        return new ClientLoop(shared, true);
+    }
+
+    EventLoop eventLoop() {
+        return loop;
+    }
+
+    /** Returns whether the current thread is any loop of the group. */
+    boolean inGroup() {
+        for (EventExecutor member : group) {
+            if (member.inEventLoop()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the type of socket channel that the loop supports. Blocks briefly if the loop is shared. */
+    public Class<? extends Channel> channelType() {
+        if (!isShared) {
+            return Transport.channel();
+        }
+        if (inGroup()) {
+            throw new IllegalStateException("build() blocks, so it must not be called on the shared event loop group");
+        }
+        if (loop.isShuttingDown()) {
+            throw new IllegalArgumentException("the event loop group has been shut down");
+        }
+        return Transport.channel(loop);
+    }
+
+    /** Shuts the loop down after its queued tasks, unless it is shared. */
+    public void release() {
+        if (!isShared) {
+            loop.shutdownGracefully(0, 2, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Waits until the loop has terminated, unless it is shared. */
+    public void awaitRelease() {
+        if (!isShared) {
+            loop.terminationFuture().syncUninterruptibly();
+        }
+    }
+}
