@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>murmur-example-spring-boot</artifactId>
-  <description>An example web application that caches products from PostgreSQL</description>
+  <description>An example web application with caching, sessions, a lock and a rate limiter</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -29,4 +29,13 @@ public class Products {
                 .params(product.name(), product.cents(), product.id())
                 .update();
     }
+
+    /** Sets a price unless a later holder of the lock has set one, and returns whether it did. */
+    @CacheEvict(cacheNames = "products", key = "#id")
+    public boolean setPrice(long id, int cents, long fencingToken) {
+        int rows = database.sql("update product set cents = ?, fencing_token = ? where id = ? and fencing_token <= ?")
+                .params(cents, fencingToken, id, fencingToken)
+                .update();
+        return rows == 1;
+    }
 }

@@ -76,7 +76,7 @@ class ShopTest {
     private static ConfigurableApplicationContext application(EmbeddedPostgres database, String seeds) {
         ConfigurableApplicationContext application = new SpringApplicationBuilder(ShopApplication.class)
                 .run(
-                        "--server.port=0",
+                        "--server.port=0", "--shop.supplier-period=5h",
                         "--spring.datasource.url=" + database.getJdbcUrl("postgres", "postgres"),
                         "--spring.datasource.username=postgres",
                         "--spring.murmur.seeds=" + seeds,
@@ -147,5 +147,31 @@ class ShopTest {
         cookies.getCookieStore().add(response.uri(), stolen);
 
         assertThat(get(other, "/cart")).isEqualTo("[]");
+    }
+
+    @Test
+    void repricingIsExclusiveFencedAndLimitedAcrossInstances() {
+        String path = "/products/2/reprice";
+        assertThat(send(one, "POST", "/products/9/reprice").join().statusCode()).isEqualTo(404);
+
+        FencedLock lock = one.getBean(MurmurClient.class).lock("price:2");
+        long oldToken;
+        lock.lock();
+        try {
+            oldToken = lock.fencingToken();
+            assertThat(send(other, "POST", path).join().statusCode()).isEqualTo(409);
+        } finally {
+            lock.unlock();
+        }
+
+        for (ConfigurableApplicationContext instance : List.of(one, other, one, other, one)) {
+            String repriced = send(instance, "POST", path).join().body();
+            assertThat(get(other, "/products/2")).isEqualTo(repriced);
+        }
+        assertThat(one.getBean(Products.class).setPrice(2, 1, oldToken)).isFalse();
+
+        HttpResponse<String> limited = send(other, "POST", path).join();
+        assertThat(limited.statusCode()).isEqualTo(429);
+        assertThat(limited.headers().firstValueAsLong("Retry-After").orElseThrow()).isBetween(1L, 3601L);
     }
 }
