@@ -312,6 +312,9 @@ public class MurmurProperties {
         /** Cache for the sessions. Applications that use the same cache share their logins. */
         private String cache = "spring-sessions";
 
+        /** Format of session attributes: java, json or the name of a Codec bean. */
+        private String serializer = "java";
+
         public boolean isEnabled() {
             return enabled;
         }
@@ -326,6 +329,14 @@ public class MurmurProperties {
 
         public void setCache(String cache) {
             this.cache = cache;
+        }
+
+        public String getSerializer() {
+            return serializer;
+        }
+
+        public void setSerializer(String serializer) {
+            this.serializer = serializer;
         }
     }
 }

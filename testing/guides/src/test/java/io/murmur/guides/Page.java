@@ -13,7 +13,8 @@ import java.lang.annotation.RetentionPolicy;
     "java.nio.file.*",
     "java.time.*",
     "java.util.*",
-    "java.util.concurrent.*"
+    "java.util.concurrent.*",
+    "java.util.stream.*"
 })
 public class Page {
 

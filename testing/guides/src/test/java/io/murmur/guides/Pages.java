@@ -13,7 +13,6 @@ import io.murmur.client.Codec;
 import io.murmur.client.LoadingCache;
 import io.opentelemetry.api.OpenTelemetry;
 import jakarta.servlet.http.HttpSession;
-import java.io.Serializable;
 import java.net.URI;
 import java.security.KeyStore;
 import java.util.Collection;
@@ -173,7 +172,7 @@ public final class Pages {
         "org.springframework.web.bind.annotation.*"
     })
     public static class SpringPage extends Page {
-        public record Product(long id, String name) implements Serializable {}
+        public record Product(long id, String name) {}
 
         public final long id = 1;
         public final HttpSession session = new MockHttpSession();

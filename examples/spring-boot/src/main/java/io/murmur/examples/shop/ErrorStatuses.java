@@ -1,3 +1,12 @@
+package io.murmur.examples.shop;
+
+import io.murmur.client.LeaseLostException;
+import org.springframework.dao.EmptyResultDataAccessException;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.ExceptionHandler;
+import org.springframework.web.bind.annotation.ResponseStatus;
+import org.springframework.web.bind.annotation.RestControllerAdvice;
+
 /** Maps exceptions to HTTP status codes. */
 @RestControllerAdvice
 public class ErrorStatuses {

@@ -1,3 +1,13 @@
+package io.murmur.examples.shop;
+
+import io.murmur.client.FencedLock;
+import io.murmur.client.MurmurClient;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.server.ResponseStatusException;
+
 /** Copies prices from the supplier, so that an older quote never replaces a newer one. */
 @RestController
 public class PriceController {

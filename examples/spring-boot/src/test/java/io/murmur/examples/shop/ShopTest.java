@@ -2,10 +2,14 @@ package io.murmur.examples.shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.client.FencedLock;
+import io.murmur.client.MurmurClient;
 import io.murmur.node.cli.TrainingRun;
 import io.murmur.testsupport.EmbeddedMurmur;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import jakarta.annotation.PreDestroy;
 import java.io.IOException;
+import java.io.Serializable;
 import java.net.CookieManager;
 import java.net.HttpCookie;
 import java.net.URI;
@@ -28,6 +32,9 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.context.annotation.SessionScope;
 
 /** Runs two instances of the application in one JVM, against a real database and three nodes. */
 @Timeout(120)
@@ -76,7 +83,8 @@ class ShopTest {
     private static ConfigurableApplicationContext application(EmbeddedPostgres database, String seeds) {
         ConfigurableApplicationContext application = new SpringApplicationBuilder(ShopApplication.class)
                 .run(
-                        "--server.port=0", "--shop.supplier-period=5h",
+                        "--server.port=0",
+                        "--shop.supplier-period=5h",
                         "--spring.datasource.url=" + database.getJdbcUrl("postgres", "postgres"),
                         "--spring.datasource.username=postgres",
                         "--spring.murmur.seeds=" + seeds,
@@ -172,6 +180,28 @@ class ShopTest {
 
         HttpResponse<String> limited = send(other, "POST", path).join();
         assertThat(limited.statusCode()).isEqualTo(429);
-        assertThat(limited.headers().firstValueAsLong("Retry-After").orElseThrow()).isBetween(1L, 3601L);
+        assertThat(limited.headers().firstValueAsLong("Retry-After").orElseThrow())
+                .isBetween(1L, 3601L);
+    }
+
+    @RestController
+    @SessionScope
+    static class Visits implements Serializable {
+        private int count;
+
+        @GetMapping("/visits")
+        int next() {
+            return ++count;
+        }
+
+        /** Makes Spring store a callback in the session, whose classes must be on the allow-list. */
+        @PreDestroy
+        void destroy() {}
+    }
+
+    @Test
+    void instancesShareSessionScopedBean() {
+        assertThat(Stream.of(one, other, one).map(instance -> get(instance, "/visits")))
+                .containsExactly("1", "2", "3");
     }
 }

@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.murmur.client.Codec;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Serializers {
 
+    private final ClassLoader classLoader;
+    private final List<String> allowedTypes;
     private final JavaSerializer java;
     private final JsonSerializer json;
     private final Function<String, @Nullable Codec<Object>> custom;
@@ -38,6 +42,16 @@ public final class Serializers {
         this.java = new JavaSerializer(allowed);
         this.json = new JsonSerializer(allowed, java);
         this.custom = custom;
+        this.classLoader = classLoader;
+        this.allowedTypes = List.copyOf(allowedTypes);
+    }
+
+    /** Returns a copy whose built-in codecs also allow the given packages and classes. */
+    public Serializers allowing(Collection<String> types) {
+        return new Serializers(
+                classLoader,
+                Stream.concat(allowedTypes.stream(), types.stream()).toList(),
+                custom);
     }
 
     /**

@@ -1,20 +1,20 @@
 package io.murmur.spring.session;
 
-import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.spring.MurmurAutoConfiguration;
 import io.murmur.spring.MurmurProperties;
+import io.murmur.spring.serializer.Serializers;
 import jakarta.servlet.DispatcherType;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -27,7 +27,6 @@ import org.springframework.boot.convert.DurationUnit;
 import org.springframework.boot.web.servlet.DelegatingFilterProxyRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
-import org.springframework.core.io.ResourceLoader;
 import org.springframework.session.MapSession;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.SessionRepository;
@@ -63,6 +62,23 @@ import org.springframework.session.web.http.SessionRepositoryFilter;
 @EnableSpringHttpSession
 public class MurmurSessionAutoConfiguration {
 
+    /** The types that Spring stores in sessions for logins, flash attributes and session-scoped beans. */
+    private static final List<String> FRAMEWORK_TYPES = List.of(
+            "org.springframework.security",
+            "org.springframework.web",
+            "org.springframework.http",
+            "org.springframework.util",
+            "org.springframework.validation",
+            "org.springframework.context.support.DefaultMessageSourceResolvable",
+            "org.springframework.beans.factory.support.DisposableBeanAdapter",
+            "org.springframework.beans.factory.annotation.InitDestroyAnnotationBeanPostProcessor",
+            "org.springframework.context.annotation.CommonAnnotationBeanPostProcessor",
+            "com.nimbusds",
+            "jakarta.annotation",
+            "javax.annotation",
+            "java.net.URL",
+            "java.security.cert");
+
     record TimeoutSettings(@DurationUnit(ChronoUnit.SECONDS) Duration timeout) {}
 
     record FilterSettings(
@@ -96,14 +112,15 @@ public class MurmurSessionAutoConfiguration {
     MurmurSessionRepository sessionRepository(
             MurmurClient client,
             MurmurProperties properties,
-            ResourceLoader resources,
-            @Qualifier("murmurSessionCodec") ObjectProvider<Codec<Object>> codec,
+            Serializers serializers,
             ObjectProvider<SessionIdGenerator> ids) {
         return new MurmurSessionRepository(
                 client,
                 properties.getSession().getCache(),
                 timeout(),
-                codec.getIfAvailable(() -> Codec.javaSerialization(Objects.requireNonNull(resources.getClassLoader()))),
+                serializers
+                        .allowing(FRAMEWORK_TYPES)
+                        .get(properties.getSession().getSerializer()),
                 ids.getIfAvailable(UuidSessionIdGenerator::getInstance));
     }
 

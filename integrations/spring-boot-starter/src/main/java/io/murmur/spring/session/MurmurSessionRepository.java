@@ -58,7 +58,8 @@ public final class MurmurSessionRepository implements SessionRepository<Session>
      * the session was deleted, has expired, or got a new id in another request. A change of only the access time is
      * stored once it exceeds 1% of the timeout, or one minute if that is less.
      *
-     * @throws IllegalArgumentException if the session comes from another kind of repository
+     * @throws IllegalArgumentException if the session comes from another kind of repository, or the codec rejects an
+     *     attribute
      */
     @Override
     public void save(Session session) {

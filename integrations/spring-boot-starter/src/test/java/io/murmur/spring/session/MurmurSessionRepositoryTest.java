@@ -12,6 +12,7 @@ import io.murmur.spring.MurmurAutoConfiguration;
 import io.murmur.testsupport.EmbeddedMurmur;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletRequest;
+import java.io.Serializable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
@@ -193,14 +195,27 @@ class MurmurSessionRepositoryTest {
         assertThat(sessions.findById(session.getId())).isNull();
     }
 
-    @Test
-    void storesSecurityContext() {
+    record Stranger() implements Serializable {}
+
+    @ParameterizedTest
+    @ValueSource(strings = {"java", "json"})
+    void storesSecurityContextButNoClassOutsideAllowList(String serializer) {
         SecurityContext context = new SecurityContextImpl(UsernamePasswordAuthenticationToken.authenticated(
                 "ada", null, AuthorityUtils.createAuthorityList("ROLE_ADMIN")));
-        save(find(id), "SPRING_SECURITY_CONTEXT", context);
+        application
+                .withPropertyValues("spring.murmur.session.serializer=" + serializer)
+                .run(beans -> {
+                    MurmurSessionRepository repository = beans.getBean(MurmurSessionRepository.class);
+                    Session session = repository.createSession();
+                    session.setAttribute("login", context);
+                    repository.save(session);
+                    Session loaded = Objects.requireNonNull(repository.findById(session.getId()));
+                    assertThat(loaded.<SecurityContext>getAttribute("login")).isEqualTo(context);
 
-        assertThat(find(id).<SecurityContext>getAttribute("SPRING_SECURITY_CONTEXT"))
-                .isEqualTo(context);
+                    session.setAttribute("other", new Stranger());
+                    assertThatThrownBy(() -> repository.save(session))
+                            .hasMessageContaining("spring.murmur.allowed-types");
+                });
     }
 
     @Test
@@ -282,7 +297,7 @@ class MurmurSessionRepositoryTest {
 
     static class Customizations {
         @Bean
-        Codec<Object> murmurSessionCodec() {
+        Codec<Object> text() {
             return TEXT;
         }
 
@@ -296,7 +311,7 @@ class MurmurSessionRepositoryTest {
     void usesConfiguredCacheCodecAndIds() {
         application
                 .withUserConfiguration(Customizations.class)
-                .withPropertyValues("spring.murmur.session.cache=sessions")
+                .withPropertyValues("spring.murmur.session.cache=sessions", "spring.murmur.session.serializer=text")
                 .run(context -> create(context.getBean(MurmurSessionRepository.class)));
 
         Session session = Objects.requireNonNull(repository("sessions", TEXT).findById("custom"));
