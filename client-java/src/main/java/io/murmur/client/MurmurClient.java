@@ -151,6 +151,8 @@ public interface MurmurClient extends AutoCloseable {
     /**
      * Closes all connections. In-flight and later operations fail. Blocks until that is done, unless it is called on
      * an event loop. Does not shut down a {@linkplain Builder#eventLoopGroup shared group}. Idempotent.
+     *
+     * <p>Held locks and permits are reported as lost, and left to expire.
      */
     @Override
     void close();

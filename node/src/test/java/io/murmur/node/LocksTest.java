@@ -197,6 +197,27 @@ class LocksTest {
     }
 
     @Test
+    void exhaustedLimiterRejectsMostRequestsLocally() throws Exception {
+        one.rateLimiter("flood", 1, DAY).acquire();
+        long before = atomicOperations();
+
+        for (int i = 0; i < 1000; i++) {
+            assertThat(one.rateLimiter("flood", 1, DAY).tryAcquire()).isFalse();
+        }
+
+        assertThat(atomicOperations() - before).isBetween(1L, 500L);
+    }
+
+    private static long atomicOperations() throws Exception {
+        return CLUSTER.get().nodes().stream()
+                .flatMap(node -> node.engine().shards().stream())
+                .map(shard -> CompletableFuture.supplyAsync(
+                        () -> shard.quorum().statistics().changes(), shard.loop()))
+                .mapToLong(CompletableFuture::join)
+                .sum();
+    }
+
+    @Test
     void cacheRequestsCannotReachLocks() {
         one.lock("hidden").lock();
         Cache<String, String> internal = one.cache("murmur.locks", Codec.string(), Codec.string());

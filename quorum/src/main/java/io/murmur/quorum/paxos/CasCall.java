@@ -79,7 +79,7 @@ public final class CasCall<R> {
 
     /** Returns whether this shard will soon change the key again. */
     boolean expectsFollowUp() {
-        return change instanceof TransactionStep<?> step && step.expectsFollowUp();
+        return change.expectsFollowUp();
     }
 
     /** Returns whether this operation may run while a transaction holds {@code lock}. */

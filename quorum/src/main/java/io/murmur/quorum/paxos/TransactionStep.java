@@ -24,9 +24,4 @@ public interface TransactionStep<R> extends ChangeFunction<R> {
     static boolean isUrgent(ChangeFunction<?> change) {
         return change instanceof TransactionStep<?> step && step.isUrgent();
     }
-
-    /** Returns whether this shard will soon change the key again, so that the next ballot is worth preparing. */
-    default boolean expectsFollowUp() {
-        return false;
-    }
 }

@@ -139,6 +139,11 @@ public final class PermitCoordinator {
         }
 
         @Override
+        public boolean expectsFollowUp() {
+            return operation instanceof AcquireLease;
+        }
+
+        @Override
         public byte[] encodeResult(PermitOutcome outcome) {
             return outcome.encode();
         }

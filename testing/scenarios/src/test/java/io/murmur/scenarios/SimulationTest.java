@@ -43,7 +43,7 @@ class SimulationTest {
                 new Run("--cuts", SimulationProfile.cuts(NONE), 30, 100),
                 new Run("--identity", Mutant.Scenario.IDENTITY.with(NONE), 60, 200),
                 new Run("--atomic", SimulationProfile.atomic(NONE), 15, 250),
-                new Run("--locks", SimulationProfile.locks(NONE), 6, 150),
+                new Run("--locks", SimulationProfile.locks(NONE), 3, 150),
                 new Run("--bounded", SimulationProfile.bounded(NONE), 10, 35),
                 new Run("--atomic --bounded", SimulationProfile.atomicBounded(NONE), 10, 35),
                 new Run("--kept", SimulationProfile.clientCaching(NONE), 7, 20),

@@ -292,7 +292,7 @@ final class Leases {
         public void onLost() {
             end();
             listeners.execute(() -> {
-                LOG.warn("thread '{}' lost its lease on '{}' before releasing it", holder.getName(), resource.name());
+                LOG.warn("{} lost its lease on '{}' before releasing it", holder, resource.name());
                 try {
                     options.listener().leaseLost(resource.name(), holder);
                 } catch (RuntimeException e) {

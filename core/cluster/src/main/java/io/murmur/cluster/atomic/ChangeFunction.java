@@ -33,6 +33,11 @@ public interface ChangeFunction<R> {
         return false;
     }
 
+    /** Returns whether this shard will soon change the key again, so that the next ballot is worth preparing. */
+    default boolean expectsFollowUp() {
+        return false;
+    }
+
     /**
      * A change function that also receives tombstones, so that it can see when an absent key
      * {@linkplain Cell#lastChange last changed}.

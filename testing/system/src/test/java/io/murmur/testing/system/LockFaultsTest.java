@@ -1,10 +1,17 @@
 package io.murmur.testing.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.client.Codec;
+import io.murmur.client.ConsistencyLevel;
+import io.murmur.client.MurmurClient;
+import io.murmur.client.MurmurException;
+import io.murmur.client.RequestOptions;
 import io.murmur.testing.system.LockWorker.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,12 +21,14 @@ import java.util.StringTokenizer;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -50,6 +59,7 @@ class LockFaultsTest {
 
     @Test
     @Tag("soak")
+    @Timeout(value = 40, unit = TimeUnit.MINUTES)
     void limitsHoldForAMillionAcquisitions(@TempDir Path folder) throws Exception {
         run(folder, 2048, 128, 5000, 1_000_000);
     }
@@ -58,16 +68,16 @@ class LockFaultsTest {
     private void run(Path folder, int locks, int threads, int step, int total) throws Exception {
         int round = 0;
         try (PeerRelays relays = new PeerRelays(folder, BASE_PORT);
-                Nodes nodes = Nodes.start("lock-faults", BASE_PORT, relays)) {
+                Nodes nodes = Nodes.start("lock-faults", BASE_PORT, relays);
+                MurmurClient client = nodes.client()) {
             for (int i = 0; i < WORKERS; i++) {
                 workers.add(new Worker(locks, threads));
             }
             for (; count(Kind.LOCK) < total || round == 0; round++) {
                 awaitProgress(step);
                 pauseLeader();
-                int isolated = round % Nodes.FOUNDERS;
-                relays.whileCutOff(isolated, () -> {
-                    await("the node loses its peers", () -> !nodes.isReady(isolated));
+                relays.whileCutOff(round % Nodes.FOUNDERS, () -> {
+                    assertThatThrownBy(() -> writeToAllReplicas(client)).isInstanceOf(MurmurException.class);
                     awaitProgress(step);
                 });
                 nodes.awaitReady();
@@ -86,6 +96,12 @@ class LockFaultsTest {
         checkLock(events(Kind.LEADERSHIP));
         checkHolders(events(Kind.SEMAPHORE), LockWorker.SEMAPHORE_PERMITS);
         checkLimiter(events(Kind.LIMITER_GRANT));
+    }
+
+    private static void writeToAllReplicas(MurmurClient client) {
+        RequestOptions all =
+                RequestOptions.defaults().consistency(ConsistencyLevel.ALL).timeout(Duration.ofSeconds(1));
+        client.cache("default", Codec.string(), Codec.string()).put("probe", "value", all);
     }
 
     /** Waits until every worker has acquired locks and the semaphore, which also shows that none starves. */

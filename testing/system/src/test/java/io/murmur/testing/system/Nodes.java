@@ -141,10 +141,6 @@ final class Nodes implements AutoCloseable {
         }
     }
 
-    boolean isReady(int node) throws IOException, InterruptedException {
-        return cluster.isReady(node);
-    }
-
     private static void signal(String signal, Process process) throws IOException, InterruptedException {
         String pid = String.valueOf(process.pid());
         assertThat(new ProcessBuilder("kill", signal, pid).start().waitFor()).isZero();
