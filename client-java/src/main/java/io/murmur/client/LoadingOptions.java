@@ -19,7 +19,7 @@ public interface LoadingOptions {
     /**
      * Sets the time to live (TTL) of stored values, instead of the cache's default TTL.
      *
-     * @param ttl at least 1 ms
+     * @param ttl from 1 ms to 36,525 days
      * @throws IllegalArgumentException if the argument is out of range
      */
     LoadingOptions ttl(Duration ttl);
@@ -39,7 +39,7 @@ public interface LoadingOptions {
      * Sets how long after its TTL a value is still returned while it is reloaded in the background. Set {@link #ttl}
      * first.
      *
-     * @param duration at least 1 ms, or zero (the default) to disable
+     * @param duration from 1 ms to 36,525 days, or zero (the default) to disable
      * @throws IllegalArgumentException if the argument is out of range
      */
     LoadingOptions staleWhileRevalidate(Duration duration);
@@ -55,7 +55,7 @@ public interface LoadingOptions {
     /**
      * Sets how long an empty result of the loader is cached (negative caching).
      *
-     * @param duration at least 1 ms, or zero (the default) to disable
+     * @param duration from 1 ms to 36,525 days, or zero (the default) to disable
      * @throws IllegalArgumentException if the argument is out of range
      */
     LoadingOptions cacheMissesFor(Duration duration);
@@ -63,7 +63,7 @@ public interface LoadingOptions {
     /**
      * Sets how long other callers wait to take over a load after the loading process has died. The default is 3 s.
      *
-     * @param duration at least 1 ms
+     * @param duration from 1 ms to 36,525 days
      * @throws IllegalArgumentException if the argument is out of range
      */
     LoadingOptions leaseTime(Duration duration);

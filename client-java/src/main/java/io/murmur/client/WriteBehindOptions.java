@@ -36,7 +36,7 @@ public interface WriteBehindOptions {
      * Gives each value a TTL once it is in the database. A cache with {@link CacheOptions.Eviction#TTL} then evicts
      * only written values. Costs one atomic operation per value, and cannot be combined with {@link #propagateDeletes}.
      *
-     * @param ttl at least 1 ms
+     * @param ttl from 1 ms to 36,525 days
      * @throws IllegalArgumentException if the argument is out of range
      */
     WriteBehindOptions ttlAfterWrite(Duration ttl);

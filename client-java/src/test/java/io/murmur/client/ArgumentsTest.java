@@ -174,6 +174,7 @@ class ArgumentsTest {
         assertRejected("ANY is for writes", () -> async.get("k", ConsistencyLevel.ANY));
         assertRejected("sloppy quorum", () -> async.put("k", "v", sloppySerial));
         assertRejected("at most 36,525 days", () -> async.put("k", "v", Duration.ofSeconds(Long.MAX_VALUE)));
+        assertRejected("at most 36,525 days", () -> LoadingOptions.defaults().ttl(Duration.ofDays(36_526)));
         assertRejected("at least 1 ms", () -> async.expire("k", Duration.ZERO));
         assertRejected("needs a TTL", () -> async.expire("k", RequestOptions.defaults()));
         assertRejected("needs a TTL", () -> async.getAndTouch("k", RequestOptions.defaults()));

@@ -9,6 +9,7 @@ import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.internal.DefaultMurmurClient;
 import io.murmur.client.internal.connection.SimulatedClock;
 import io.murmur.model.Key;
+import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -155,6 +156,21 @@ class MultiRequestOperationsTest {
                 .map(change -> requireNonNull(change.origin()).version())
                 .hasSize(2)
                 .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void refreshRestartsTheCachesDefaultTtl() {
+        cache.put("k", "old", Duration.ofHours(1));
+        // The fake node's versions date from 1970, so every value is due for a refresh.
+        LoadingOptions refreshing = LoadingOptions.defaults().refreshAfterWrite(Duration.ofHours(1));
+
+        cache.loading(key -> Optional.of("new"), refreshing).get("k");
+
+        FakeCluster.await(() -> cache.get("k").equals(Optional.of("new")));
+        assertThat(node.received(ClientRequest.Change.class))
+                .map(ClientRequest.Change::operation)
+                .anyMatch(operation -> operation instanceof AtomicOperation.CompareAndSet update
+                        && update.timeToLiveMillis() == ClientRequest.TTL_CACHE_DEFAULT);
     }
 
     @Test

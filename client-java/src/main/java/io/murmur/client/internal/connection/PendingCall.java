@@ -112,7 +112,9 @@ public final class PendingCall {
 
     /** Creates a copy of an applied atomic operation, which gets a new id and has the same deadline. */
     public PendingCall repetition() {
-        PendingCall copy = continuation(requestFactory);
+        // Use the long attempt timeout of a batch, or a slow cluster would cause a retry of every repetition.
+        PendingCall copy = new PendingCall(key, requestFactory, true, true, deadlineNanos);
+        copy.prefer(lastLink);
         copy.markAtomic();
         copy.markPartlyApplied();
         return copy;

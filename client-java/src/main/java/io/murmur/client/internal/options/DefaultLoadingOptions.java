@@ -71,7 +71,7 @@ public final class DefaultLoadingOptions implements LoadingOptions {
     @Override
     public LoadingOptions ttl(Duration ttl) {
         return with(copy -> {
-            copy.ttl = Durations.checkPositive("ttl", ttl);
+            copy.ttl = Durations.checkTtl("ttl", ttl);
             copy.isNoExpiry = false;
         });
     }
@@ -95,8 +95,7 @@ public final class DefaultLoadingOptions implements LoadingOptions {
 
     @Override
     public LoadingOptions staleWhileRevalidate(Duration duration) {
-        return with(
-                copy -> copy.staleWhileRevalidate = Durations.checkZeroOrPositive("staleWhileRevalidate", duration));
+        return with(copy -> copy.staleWhileRevalidate = Durations.checkZeroOrTtl("staleWhileRevalidate", duration));
     }
 
     public Duration staleWhileRevalidate() {
@@ -114,7 +113,7 @@ public final class DefaultLoadingOptions implements LoadingOptions {
 
     @Override
     public LoadingOptions cacheMissesFor(Duration duration) {
-        return with(copy -> copy.missTtl = Durations.checkZeroOrPositive("cacheMissesFor", duration));
+        return with(copy -> copy.missTtl = Durations.checkZeroOrTtl("cacheMissesFor", duration));
     }
 
     public Duration missTtl() {
@@ -123,7 +122,7 @@ public final class DefaultLoadingOptions implements LoadingOptions {
 
     @Override
     public LoadingOptions leaseTime(Duration duration) {
-        return with(copy -> copy.leaseTime = Durations.checkPositive("leaseTime", duration));
+        return with(copy -> copy.leaseTime = Durations.checkTtl("leaseTime", duration));
     }
 
     public Duration leaseTime() {

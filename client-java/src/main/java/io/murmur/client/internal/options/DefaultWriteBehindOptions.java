@@ -66,7 +66,7 @@ public final class DefaultWriteBehindOptions implements WriteBehindOptions {
 
     @Override
     public WriteBehindOptions ttlAfterWrite(Duration ttl) {
-        return with(copy -> copy.ttlAfterWrite = Durations.checkPositive("ttlAfterWrite", ttl));
+        return with(copy -> copy.ttlAfterWrite = Durations.checkTtl("ttlAfterWrite", ttl));
     }
 
     public @Nullable Duration ttlAfterWrite() {

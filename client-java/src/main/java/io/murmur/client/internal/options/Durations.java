@@ -22,8 +22,7 @@ public final class Durations {
     /** Requires 1 ms to {@link CacheSettings#MAX_TIME_TO_LIVE}. */
     static Duration checkTtl(String name, Duration value) {
         if (checkPositive(name, value).compareTo(CacheSettings.MAX_TIME_TO_LIVE) > 0) {
-            throw new IllegalArgumentException(
-                    name + " must be at most 36,525 days, not " + value + "; use noExpiry() instead");
+            throw new IllegalArgumentException(name + " must be at most 36,525 days, not " + value);
         }
         return value;
     }
@@ -36,8 +35,8 @@ public final class Durations {
         return value;
     }
 
-    /** Requires zero, which disables a feature, or at least 1 ms. */
-    static Duration checkZeroOrPositive(String name, Duration value) {
-        return Objects.requireNonNull(value, name).isZero() ? value : checkPositive(name, value);
+    /** Requires zero, which disables a feature, or a valid TTL. */
+    static Duration checkZeroOrTtl(String name, Duration value) {
+        return Objects.requireNonNull(value, name).isZero() ? value : checkTtl(name, value);
     }
 }
