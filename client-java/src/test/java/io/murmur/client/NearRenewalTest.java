@@ -110,6 +110,23 @@ class NearRenewalTest {
     }
 
     @Test
+    void pollsOnlyWhileInUse() {
+        NearCache<String, String> near = cache.near(1 << 20, BOUND);
+        near.get("k");
+        report(Duration.ZERO);
+
+        nanos.addAndGet(HOUR.toNanos());
+        polls.remove().accept(new ClientReply.Invalidations(1, 0, true, 1, 1, 1, Map.of()));
+        // After two round trips, the node would have received another poll.
+        cache.get("k");
+        cache.get("k");
+        assertThat(polls).isEmpty();
+
+        near.get("k");
+        FakeCluster.await(() -> !polls.isEmpty());
+    }
+
+    @Test
     void onlyWritesOfOthersInvalidate() {
         NearCache<String, String> near =
                 cache.loading(key -> Optional.of("loaded")).near(1 << 20, BOUND);

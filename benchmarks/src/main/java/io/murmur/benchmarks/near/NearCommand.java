@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.near;
 
+import com.google.common.collect.Lists;
 import io.murmur.benchmarks.common.ClusterOptions;
 import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
@@ -16,6 +17,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -38,6 +41,7 @@ import picocli.CommandLine.Spec;
 public final class NearCommand implements Callable<Integer> {
 
     private static final int DELETES = 1000;
+    private static final int FILL_BATCH = 250;
     private static final int WARM_UP_SECONDS = 3;
     private static final double MAX_P99_MILLIS = 20;
     private static final long MAX_READS_PER_SECOND = 1400;
@@ -79,8 +83,11 @@ public final class NearCommand implements Callable<Integer> {
             Cache<String, String> cache = writing.cache("default", Codec.string(), Codec.string());
             NearCache<String, String> near =
                     reading.cache("default", Codec.string(), Codec.string()).near(100 << 20, Duration.ofSeconds(1));
+            fill(cache, near, keys.size());
+            // Warms up the code for deletes and invalidations.
+            delaysMillis(cache, near);
             for (int down = 0; down <= 1; down++) {
-                cache.putAll(keys.stream().collect(Collectors.toMap(key -> key, key -> VALUE)));
+                fill(cache, near, DELETES);
                 if (down == 1) {
                     nodes.kill(0);
                 }
@@ -97,6 +104,16 @@ public final class NearCommand implements Callable<Integer> {
         }
         report.write(results.folder(), "near");
         return isMet ? 0 : 1;
+    }
+
+    /** Writes the first keys, and reads them into the near cache. */
+    private void fill(Cache<String, String> cache, NearCache<String, String> near, int count) {
+        for (List<String> batch : Lists.partition(keys.subList(0, count), FILL_BATCH)) {
+            cache.putAll(batch.stream().collect(Collectors.toMap(key -> key, key -> VALUE)));
+            try (ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor()) {
+                batch.forEach(key -> readers.execute(() -> near.get(key)));
+            }
+        }
     }
 
     /** Looks up each key about 100 times per second. */
