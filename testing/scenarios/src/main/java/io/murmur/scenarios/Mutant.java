@@ -146,7 +146,7 @@ enum Mutant {
     },
 
     /** A node hides from near caches that change reports were lost. */
-    HIDE_INVALIDATION_GAPS {
+    HIDE_INVALIDATION_GAPS(Scenario.KEPT) {
         @Override
         Invalidations mutateInvalidations(Invalidations reply) {
             return altered(reply, true, reply.confirmedPoll(), reply.versions());
@@ -154,7 +154,7 @@ enum Mutant {
     },
 
     /** A node confirms to near caches that nothing else has changed, without waiting for the replicas. */
-    CONFIRM_WITHOUT_REPLICAS {
+    CONFIRM_WITHOUT_REPLICAS(Scenario.KEPT) {
         @Override
         Invalidations mutateInvalidations(Invalidations reply) {
             return altered(reply, reply.isContiguous(), reply.nextPoll(), reply.versions());
@@ -162,7 +162,7 @@ enum Mutant {
     },
 
     /** Near caches are not notified of clear marks and eviction marks. */
-    OMIT_MARKS_FROM_INVALIDATIONS {
+    OMIT_MARKS_FROM_INVALIDATIONS(Scenario.KEPT) {
         @Override
         Invalidations mutateInvalidations(Invalidations reply) {
             Map<Key, Version> versions = new HashMap<>(reply.versions());
@@ -172,7 +172,7 @@ enum Mutant {
     },
 
     /** A node that sends no change reports counts as down, although it still serves reads with other nodes. */
-    IGNORE_MESSAGES_OF_SILENT_NODES {
+    IGNORE_MESSAGES_OF_SILENT_NODES(Scenario.KEPT) {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return environment.withNetwork((to, message) -> environment
