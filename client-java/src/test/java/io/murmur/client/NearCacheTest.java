@@ -1,6 +1,7 @@
 package io.murmur.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.client.internal.cache.InternalCache;
@@ -234,6 +235,11 @@ class NearCacheTest {
         mixed.put("42", "two");
 
         assertThat(mixed.get(42)).contains("two");
+    }
+
+    @Test
+    void evictLocalIgnoresKeyThatCannotBeStored() {
+        assertThatCode(() -> near.evictLocal("k".repeat(1 << 17))).doesNotThrowAnyException();
     }
 
     @Test

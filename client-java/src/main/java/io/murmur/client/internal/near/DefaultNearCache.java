@@ -2,6 +2,7 @@ package io.murmur.client.internal.near;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.murmur.client.CacheLoader;
+import io.murmur.client.InvalidRequestException;
 import io.murmur.client.NearCache;
 import io.murmur.client.NearCacheStats;
 import io.murmur.client.internal.near.NearCacheSource.Found;
@@ -310,7 +311,11 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
     @Override
     public void evictLocal(K key) {
         LocalEntry<K, V> entry = entries.get(localKey(key));
-        copies.invalidate(source.encode(key));
+        try {
+            copies.invalidate(source.encode(key));
+        } catch (InvalidRequestException e) {
+            LOG.debug("an invalid key has no local copy to discard", e);
+        }
         if (entry != null) {
             discard(entry);
         }
