@@ -103,6 +103,10 @@ class FailuresTest {
         Cache<String, String> cache =
                 manager.createCache(NAME, texts.setReadThrough(true).setCacheLoaderFactory(DroppingLoader::new));
 
+        assertThat(cache.getAll(Set.of("k")))
+                .as("as with get, a loaded value is returned even if it cannot be stored")
+                .containsEntry("k", "loaded");
+
         assertThat(List.<ThrowingCallable>of(
                         () -> cache.getAll(Set.of("k")),
                         () -> cache.get("k"),
