@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializerBase;
 import java.io.IOException;
 
 /** The default Jackson 2 mapper, which needs only {@code jackson-databind} to match {@link Jackson3Defaults}. */
@@ -21,35 +21,40 @@ final class Jackson2Defaults {
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .enable(MapperFeature.USE_STD_BEAN_NAMING)
-            .addModules(timeModule(), new Jackson2Backports())
+            .addModules(textModule(), new Jackson2Backports())
             .build();
 
     private Jackson2Defaults() {}
 
-    private static SimpleModule timeModule() {
-        SimpleModule module = new SimpleModule("murmur-time");
-        TimeType.ALL.forEach(time -> add(module, time));
+    private static SimpleModule textModule() {
+        SimpleModule module = new SimpleModule("murmur-text");
+        TextType.ALL.forEach(format -> add(module, format));
         return module;
     }
 
-    private static <T> void add(SimpleModule module, TimeType<T> time) {
-        module.addSerializer(time.type(), ToStringSerializer.instance);
-        module.addKeySerializer(time.type(), new JsonSerializer<T>() {
+    private static <T> void add(SimpleModule module, TextType<T> format) {
+        module.addSerializer(format.type(), new ToStringSerializerBase(format.type()) {
+            @Override
+            public String valueToString(Object value) {
+                return format.printer().apply(format.type().cast(value));
+            }
+        });
+        module.addKeySerializer(format.type(), new JsonSerializer<T>() {
             @Override
             public void serialize(T key, JsonGenerator out, SerializerProvider context) throws IOException {
-                out.writeFieldName(key.toString());
+                out.writeFieldName(format.printer().apply(key));
             }
         });
-        module.addDeserializer(time.type(), new FromStringDeserializer<T>(time.type()) {
+        module.addDeserializer(format.type(), new FromStringDeserializer<T>(format.type()) {
             @Override
             protected T _deserialize(String text, DeserializationContext context) {
-                return time.parser().apply(text);
+                return format.parser().apply(text);
             }
         });
-        module.addKeyDeserializer(time.type(), new KeyDeserializer() {
+        module.addKeyDeserializer(format.type(), new KeyDeserializer() {
             @Override
             public Object deserializeKey(String key, DeserializationContext context) {
-                return time.parser().apply(key);
+                return format.parser().apply(key);
             }
         });
     }

@@ -11,7 +11,7 @@ import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.deser.std.FromStringDeserializer;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
-import tools.jackson.databind.ser.std.ToStringSerializer;
+import tools.jackson.databind.ser.std.ToStringSerializerBase;
 
 /** The default Jackson 3 mapper, which must write the same JSON as {@link Jackson2Defaults}. */
 final class Jackson3Defaults {
@@ -20,35 +20,40 @@ final class Jackson3Defaults {
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .enable(MapperFeature.DETECT_PARAMETER_NAMES)
-            .addModule(timeModule())
+            .addModule(textModule())
             .build();
 
     private Jackson3Defaults() {}
 
-    private static SimpleModule timeModule() {
-        SimpleModule module = new SimpleModule("murmur-time");
-        TimeType.ALL.forEach(time -> add(module, time));
+    private static SimpleModule textModule() {
+        SimpleModule module = new SimpleModule("murmur-text");
+        TextType.ALL.forEach(format -> add(module, format));
         return module;
     }
 
-    private static <T> void add(SimpleModule module, TimeType<T> time) {
-        module.addSerializer(time.type(), ToStringSerializer.instance);
-        module.addKeySerializer(time.type(), new ValueSerializer<T>() {
+    private static <T> void add(SimpleModule module, TextType<T> format) {
+        module.addSerializer(format.type(), new ToStringSerializerBase(format.type()) {
+            @Override
+            public String valueToString(Object value) {
+                return format.printer().apply(format.type().cast(value));
+            }
+        });
+        module.addKeySerializer(format.type(), new ValueSerializer<T>() {
             @Override
             public void serialize(T key, JsonGenerator out, SerializationContext context) {
-                out.writeName(key.toString());
+                out.writeName(format.printer().apply(key));
             }
         });
-        module.addDeserializer(time.type(), new FromStringDeserializer<T>(time.type()) {
+        module.addDeserializer(format.type(), new FromStringDeserializer<T>(format.type()) {
             @Override
             protected T _deserialize(String text, DeserializationContext context) {
-                return time.parser().apply(text);
+                return format.parser().apply(text);
             }
         });
-        module.addKeyDeserializer(time.type(), new KeyDeserializer() {
+        module.addKeyDeserializer(format.type(), new KeyDeserializer() {
             @Override
             public Object deserializeKey(String key, DeserializationContext context) {
-                return time.parser().apply(key);
+                return format.parser().apply(key);
             }
         });
     }

@@ -10,6 +10,7 @@ import io.murmur.client.Codec;
 import io.murmur.client.GenericType;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -24,13 +25,16 @@ import java.time.Year;
 import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.Currency;
 import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -85,6 +89,28 @@ class JsonCodecsTest {
         assertInterchangeable(
                 JsonCodecs.typeOf(new GenericType<Map<ZonedDateTime, Map<Month, ZoneId>>>() {}),
                 Map.of(time, Map.of(Month.MAY, time.getZone())));
+    }
+
+    @Test
+    void bothVersionsAgreeOnOtherJdkValues() {
+        for (Object value : List.of(
+                Locale.forLanguageTag("zh-Hant-TW"),
+                Locale.ROOT,
+                new UUID(1, 2),
+                URI.create("a:/b"),
+                Currency.getInstance("EUR"),
+                new java.sql.Timestamp(1),
+                new java.sql.Date(1),
+                new byte[] {-1},
+                'c',
+                2e23,
+                Float.NaN,
+                new BigDecimal("1E+3"))) {
+            assertInterchangeable(value.getClass(), value);
+        }
+        assertInterchangeable(
+                JsonCodecs.typeOf(new GenericType<Map<Date, Map<Size, Map<Locale, Long>>>>() {}),
+                Map.of(Date.from(Instant.EPOCH), Map.of(Size.SMALL, Map.of(Locale.UK, 1L))));
     }
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
